@@ -76,7 +76,7 @@ struct CostsCommand {
         case "begin":
             for node in cluster.nodes {
                 node.meter.begin(waste: command.first, readsClock: command.second == 1)
-                node.process?.noteLeadership()
+                node.process?.recordLeadership()
             }
             probes_start_instrumentation()
         case "end":

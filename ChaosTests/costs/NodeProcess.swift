@@ -40,7 +40,7 @@ final class NodeProcess {
         ]
     }
 
-    func noteLeadership() { leadsCoordination = leads(GroupNumbers.coordination) }
+    func recordLeadership() { leadsCoordination = leads(GroupNumbers.coordination) }
 
     private func leads(_ group: ReplicaGroupID) -> Bool {
         instance.consensus(of: group)?.role == .leader

@@ -117,14 +117,14 @@ struct Supervisor {
             workers[index].isSeedDone = true
             count(line.split(separator: " ").dropFirst(2).compactMap { Int64($0) })
         case "missed": misses.append((seed, String(words[words.count - 1])))
-        case "bad": note(seed, words.count > 2 ? String(words[2]) : "")
-        case "tail": note(seed, Self.tailPrefix + (words.count > 2 ? String(words[2]) : ""))
+        case "bad": record(seed, words.count > 2 ? String(words[2]) : "")
+        case "tail": record(seed, Self.tailPrefix + (words.count > 2 ? String(words[2]) : ""))
         case "end": workers[index].isSeedDone = true
         default: if !tables.take(line) { print(line) }
         }
     }
 
-    private mutating func note(_ seed: UInt64, _ line: String) {
+    private mutating func record(_ seed: UInt64, _ line: String) {
         if let last = findings.indices.last(where: { findings[$0].seed == seed }) {
             findings[last].lines.append(line)
         } else {
@@ -145,14 +145,16 @@ struct Supervisor {
     private mutating func end(_ index: Int) throws(OptionsFailure) {
         let worker = workers.remove(at: index)
         guard let signal = worker.reap() else {
-            if !worker.isSeedDone { note(worker.seed, "the process exited; see its output above") }
+            if !worker.isSeedDone {
+                record(worker.seed, "the process exited; see its output above")
+            }
             return
         }
         let problem =
             signal == SIGPROF
             ? "RunEnds: the run did not end within \(Worker.runSecondsMaximum) s of CPU time"
             : "the process ended by signal \(signal); see its output above"
-        note(worker.seed, problem)
+        record(worker.seed, problem)
         let (next, hasOverflowed) = worker.seed.addingReportingOverflow(workersCount)
         if options.keepsGoing, !hasOverflowed, next <= worker.last {
             workers.append(try WorkerProcess.start(options, from: next, stride: workersCount))

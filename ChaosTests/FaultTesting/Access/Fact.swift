@@ -22,12 +22,14 @@ struct Fact {
     /// The calls that have written it, or may have.
     var calls: [AccessCall] { writes.map(\.by) }
 
-    mutating func set(_ value: Bool, by call: AccessCall) { note(value, call, isCertain: true) }
+    mutating func set(_ value: Bool, by call: AccessCall) { record(value, call, isCertain: true) }
 
     /// Notes a call that writes the value only in some states.
-    mutating func maySet(_ value: Bool, by call: AccessCall) { note(value, call, isCertain: false) }
+    mutating func maySet(_ value: Bool, by call: AccessCall) {
+        record(value, call, isCertain: false)
+    }
 
-    private mutating func note(_ value: Bool, _ call: AccessCall, isCertain: Bool) {
+    private mutating func record(_ value: Bool, _ call: AccessCall, isCertain: Bool) {
         guard call.call.outcome != .fail else { return }
         let completed = call.call.outcome == .ok ? call.call.completed : nil
         writes.append(Write(value: value, by: call, completed: completed, isCertain: isCertain))

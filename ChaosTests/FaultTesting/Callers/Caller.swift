@@ -67,7 +67,7 @@ extension Caller {
                 break
             }
             if let response = attempt([(request, node)])[0], response.isDefinite {
-                world.note("n\(node + 1) answers \(request) -> \(response.status)")
+                world.recordLine("n\(node + 1) answers \(request) -> \(response.status)")
                 return (response, isUncertain)
             }
             isUncertain = true

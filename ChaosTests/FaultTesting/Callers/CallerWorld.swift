@@ -27,7 +27,7 @@ public protocol CallerWorld {
     /// Lets a moment pass. Returns false if the run cannot go on.
     mutating func proceed() -> Bool
     /// Adds a line to the run's transcript, if it keeps one.
-    mutating func note(_ text: @autoclosure () -> String)
+    mutating func recordLine(_ text: @autoclosure () -> String)
 }
 
 extension CallerWorld {

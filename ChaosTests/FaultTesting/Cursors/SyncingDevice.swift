@@ -119,7 +119,7 @@ public struct SyncingDevice<World: RecordingWorld>: Caller {
         -> ConversationPage
     {
         let page: ConversationPage = try decode(response, ConversationPage.init(decoding:))
-        world.note("sync has the rows of \(page.chats.map(\.chat)), and \(page.changes)")
+        world.recordLine("sync has the rows of \(page.chats.map(\.chat)), and \(page.changes)")
         stored.apply(page)
         try record(.sync, response, since: began)
         return page

@@ -64,7 +64,7 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
         } catch {
             // Only the disks tell whether a missing text is hidden or destroyed, so the run goes
             // on until they do. The simulator's world is a value, and only a copy goes on there.
-            world.note("violation: \(error)")
+            world.recordLine("violation: \(error)")
             var later = self
             // A violation counts only if the run was still going when it was found.
             if later.step() { firstViolation = error }
@@ -196,7 +196,7 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
             people[person].session = try decode(opened, SessionAnswer.init(decoding:))
             response = try call(request, as: people[person])
         }
-        world.note(
+        world.recordLine(
             "\(request.route.target.text ?? "") has \(response.body.text?.prefix(300) ?? "")")
         return Answer(response: response, times: attemptBegan...wall)
     }

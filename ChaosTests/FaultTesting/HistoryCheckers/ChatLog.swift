@@ -41,14 +41,14 @@ struct ChatLog: Sendable {
         changes = SortedMap()
         for (seq, entry) in entries {
             switch entry.kind {
-            case .join: for user in entry.users { note(user, seq, isIn: true) }
-            case .leave: for user in entry.users { note(user, seq, isIn: false) }
+            case .join: for user in entry.users { record(user, seq, isIn: true) }
+            case .leave: for user in entry.users { record(user, seq, isIn: false) }
             case .message, .edit, .delete, .react, .role, .title, .pin, .settings: continue
             }
         }
     }
 
-    private mutating func note(_ user: UserID, _ seq: SequenceNumber, isIn: Bool) {
+    private mutating func record(_ user: UserID, _ seq: SequenceNumber, isIn: Bool) {
         changes[user, default: []].append((seq, isIn))
     }
 

@@ -37,7 +37,7 @@ enum Linearizable {
                 + reads(of: log, own)
             (operationsCount, chatsCount) = (operationsCount + operations.count, chatsCount + 1)
             var model = ChatModel(members: creation.users)
-            model.noteMessages(operations.map(\.input))
+            model.recordMessages(operations.map(\.input))
             let checker = LinearizabilityChecker(model: model, stepsMaximum: stepsMaximum)
             switch checker.check(operations) {
             case .linearizable: continue
@@ -73,13 +73,13 @@ enum Linearizable {
 
     private static func seenTimes(in history: History) -> [ChatID: SeenTimes] {
         var seen: [ChatID: SeenTimes] = [:]
-        func note(_ entry: EntryFrame, at time: WorldTime) {
+        func record(_ entry: EntryFrame, at time: WorldTime) {
             let first = min(seen[entry.chat]?[entry.seq] ?? time, time)
             seen[entry.chat, default: [:]][entry.seq] = first
         }
-        for showing in history.showings { note(showing.entry, at: showing.at) }
+        for showing in history.showings { record(showing.entry, at: showing.at) }
         for reading in history.readings + history.finalReadings {
-            for entry in reading.entries ?? [] { note(entry, at: reading.completed) }
+            for entry in reading.entries ?? [] { record(entry, at: reading.completed) }
         }
         return seen
     }

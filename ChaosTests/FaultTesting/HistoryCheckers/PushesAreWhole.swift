@@ -112,7 +112,7 @@ public struct PushesAreWhole: Sendable {
             pushedChats.insert(chat)
             learn(head, of: chat, at: now, isRecorded)
         case .change(_, .chat(let change)):
-            guard change.change != .read else { return noteCounts(in: change) }
+            guard change.change != .read else { return recordCounts(in: change) }
             // A member who is added again fetches what was said meanwhile.
             heads[change.chat] = nil
             pushedChats.insert(change.chat)
@@ -134,7 +134,7 @@ public struct PushesAreWhole: Sendable {
         }
     }
 
-    private mutating func noteCounts(in change: ConversationChange) {
+    private mutating func recordCounts(in change: ConversationChange) {
         guard let read = change.read, let unread = change.unread else { return }
         let head = lastEntries[change.chat]?.rawValue ?? 0
         openCounts.append(

@@ -92,7 +92,7 @@ public struct ChatModel: SequentialModel {
     /// Makes the search faster in a long chat.
     ///
     /// - Parameter inputs: those of all operations of the history.
-    mutating func noteMessages(_ inputs: [Input]) {
+    mutating func recordMessages(_ inputs: [Input]) {
         var repeated: Set<ClientMessageID> = []
         for case .send(let id, _) in inputs where !sentOnce.insert(id).inserted {
             repeated.insert(id)

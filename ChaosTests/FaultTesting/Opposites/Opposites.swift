@@ -124,7 +124,7 @@ public struct Opposites<World: RecordingWorld>: Caller {
         call.node = node
         let id = ClientMessageID(time: world.wall, random: (random.next(), random.next()))
         let request: Request = toggle.command(isOn: isOn, id: id).with(token)
-        world.note("n\(node + 1) is asked to turn \(toggle.key) \(isOn ? "on" : "off")")
+        world.recordLine("n\(node + 1) is asked to turn \(toggle.key) \(isOn ? "on" : "off")")
         return OpenCommand(
             call: call, request: world.open(request, at: node, within: Self.commandTimeout))
     }

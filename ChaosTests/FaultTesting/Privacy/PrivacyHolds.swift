@@ -104,7 +104,7 @@ public struct PrivacyHolds {
     private mutating func check(_ frame: SceneRecord.Frame) {
         var view = PrivacyModel.View(times: .start...frame.at)
         for earlier in record.frames where frame.isResumed && earlier.node == frame.node {
-            if earlier.at < frame.greeted { note(earlier.value, in: &view) }
+            if earlier.at < frame.greeted { recordEntry(earlier.value, in: &view) }
         }
         // A member who was removed stays at the position of his removal.
         if model.deeds(until: frame.at).contains(where: { model.removes(frame.reader, $0) }) {
@@ -116,7 +116,7 @@ public struct PrivacyHolds {
         walk(frame.value, shown)
     }
 
-    private func note(_ entry: JSONValue?, in view: inout PrivacyModel.View) {
+    private func recordEntry(_ entry: JSONValue?, in view: inout PrivacyModel.View) {
         guard let seq = entry?["seq"]?.integer, let talk = record.talk(of: entry?["chat"]) else {
             return
         }
@@ -126,7 +126,7 @@ public struct PrivacyHolds {
     private mutating func check(_ body: HookBody) {
         let own = body.events.filter { record.talk(of: $0["entry"]?["chat"]) != nil }
         var view = PrivacyModel.View(times: .start...body.at)
-        for event in own where event["user"] == nil { note(event["entry"], in: &view) }
+        for event in own where event["user"] == nil { recordEntry(event["entry"], in: &view) }
         for event in own {
             let kind = event["kind"]?.string
             if kind == "notify" {

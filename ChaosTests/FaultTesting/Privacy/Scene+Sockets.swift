@@ -83,7 +83,8 @@ extension Scene {
 
     private mutating func take(_ frame: JSONValue, _ user: Role, _ world: inout some ClientWorld) {
         guard let socket = sockets[user], let greeted = socket.greeted else { return }
-        world.note("scene \(record.number): \(user) gets from n\(socket.node + 1) \(frame.json)")
+        world.recordLine(
+            "scene \(record.number): \(user) gets from n\(socket.node + 1) \(frame.json)")
         if frame["op"]?.string == "welcome", let id = frame["session"] {
             let isResumed = frame["resumed"]?.bool == true
             sockets[user]?.isResumed = isResumed

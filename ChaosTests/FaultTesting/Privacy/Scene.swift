@@ -99,7 +99,7 @@ struct Scene: Sendable {
             record.deeds.append(deed)
             dial(&world)
         } catch {
-            world.note("scene \(record.number) leaves out \(step.user) \(step.act)")
+            world.recordLine("scene \(record.number) leaves out \(step.user) \(step.act)")
         }
     }
 
@@ -183,7 +183,7 @@ struct Scene: Sendable {
         }
         deed.answer = Deed.Answer(status: status, body: body, times: start...world.now)
         record.deeds[deed.index] = deed
-        world.note("scene \(record.number): \(deed.sentence) \(body.json)")
+        world.recordLine("scene \(record.number): \(deed.sentence) \(body.json)")
         world.mix(UInt64(status), XXH64.hash(response.body))
         if status < 300 { learn(from: body, deed) }
         (call, export) = (nil, nil)

@@ -114,7 +114,7 @@ public struct Stage: Sendable {
     }
 
     /// Called for each request that reaches the hook.
-    public mutating func note(_ body: HookBody) { hookBodies.append(body) }
+    public mutating func record(_ body: HookBody) { hookBodies.append(body) }
 
     /// Nil in a run without scenes.
     public func finding(calls: [ReceiverCall]) -> Finding? {

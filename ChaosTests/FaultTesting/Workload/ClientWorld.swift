@@ -12,7 +12,7 @@ public protocol ClientWorld {
     var adminToken: String { get }
 
     /// For the simulator's transcript: a line of text, and numbers that equal seeds must repeat.
-    mutating func note(_ text: @autoclosure () -> String)
+    mutating func recordLine(_ text: @autoclosure () -> String)
     mutating func mix(_ first: UInt64, _ second: UInt64)
 
     /// The address of the node with this index, as clients know it.

@@ -43,7 +43,7 @@ extension Workload {
         history.amendments[amendment].answeredAt = try SendReceipt(decoding: body).seq
     }
 
-    mutating func notePage(_ page: EntryPage?, for user: UserID) {
+    mutating func recordPage(_ page: EntryPage?, for user: UserID) {
         if let page, amendPercent > 0 { history.pages.append((user, page)) }
     }
 }

@@ -8,9 +8,9 @@ extension Workload {
         _ world: inout some ClientWorld
     ) {
         let now = world.now
-        world.note("client\(client + 1) \(attempt.request.route) -> \(status)")
+        world.recordLine("client\(client + 1) \(attempt.request.route) -> \(status)")
         world.mix(UInt64(status), XXH64.hash(body))
-        if status == 404 { noteDenial(attempt, client, at: now) }
+        if status == 404 { recordDenial(attempt, client, at: now) }
         let isGood = (200..<300).contains(status)
         do throws(FrameFailure) {
             switch attempt.request {
@@ -45,7 +45,7 @@ extension Workload {
             case .amend(_, _, let amendment): try amended(amendment, attempt, status, body)
             case .read(let chat, _), .readWhole(let chat):
                 let page = isGood ? try EntryPage(decoding: body) : nil
-                noteReading(page, chat, attempt, client, at: now)
+                recordReading(page, chat, attempt, client, at: now)
                 if page == nil { leaveIfGone(chat, status, client) }
             case .readAll(let chat, _, let entries):
                 let page = isGood ? try EntryPage(decoding: body) : nil
@@ -54,7 +54,7 @@ extension Workload {
                 guard isGood else { return reportViolation(attempt, status, body) }
                 readOn(try ConversationPage(decoding: body), rows, client, attempt.invoked...now)
             case .logOut: loggedOut(status, body, attempt, client, at: now)
-            case .probe: noteProbe(status, attempt, client)
+            case .probe: recordProbe(status, attempt, client)
             case .block(_, let block), .unblock(_, let block):
                 guard isGood else { return reportViolation(attempt, status, body) }
                 history.blocks[block].completed = now
@@ -62,7 +62,7 @@ extension Workload {
             case .putValue: if !isGood { reportViolation(attempt, status, body) }
             case .readCounts, .turnOnPush, .mute, .accept:
                 guard isGood else { return reportViolation(attempt, status, body) }
-                try noteLive(attempt, body, client, at: now)
+                try recordLive(attempt, body, client, at: now)
             case .readValues:
                 guard isGood else { return reportViolation(attempt, status, body) }
                 readValues(try ValuesAnswer(decoding: body), client)
@@ -73,14 +73,15 @@ extension Workload {
         }
     }
 
-    private mutating func noteDenial(_ attempt: RequestAttempt, _ client: Int, at now: WorldTime) {
+    private mutating func recordDenial(_ attempt: RequestAttempt, _ client: Int, at now: WorldTime)
+    {
         guard let user = clients[client].user, let chat = attempt.request.membersOnlyChat else {
             return
         }
         history.denials.append(History.Denial(user: user, chat: chat, times: attempt.invoked...now))
     }
 
-    private mutating func noteLive(
+    private mutating func recordLive(
         _ attempt: RequestAttempt, _ body: Bytes, _ client: Int, at now: WorldTime
     ) throws(FrameFailure) {
         guard let user = clients[client].user else { return }
@@ -97,7 +98,7 @@ extension Workload {
     ) {
         history.changes[change].completed = now
         history.changes[change].seq = seq
-        noteMembership(change, chat, client)
+        recordMembership(change, chat, client)
     }
 
     mutating func reportViolation(_ attempt: RequestAttempt, _ status: Int, _ body: Bytes) {
@@ -146,7 +147,7 @@ extension Workload {
         }
     }
 
-    private mutating func noteMembership(_ change: Int, _ chat: ChatID, _ client: Int) {
+    private mutating func recordMembership(_ change: Int, _ chat: ChatID, _ client: Int) {
         guard case .remove(let user) = history.changes[change].kind,
             user == clients[client].user
         else { return }
@@ -240,12 +241,12 @@ extension Workload {
         }
     }
 
-    private mutating func noteReading(
+    private mutating func recordReading(
         _ page: EntryPage?, _ chat: ChatID, _ attempt: RequestAttempt, _ client: Int,
         at now: WorldTime
     ) {
         guard let user = clients[client].user else { return }
-        notePage(page, for: user)
+        recordPage(page, for: user)
         history.readings.append(
             History.Reading(
                 client: client, user: user, chat: chat, times: attempt.invoked...now,
@@ -273,7 +274,7 @@ extension Workload {
         _ client: Int, at now: WorldTime
     ) {
         guard let user = clients[client].user else { return }
-        notePage(page, for: user)
+        recordPage(page, for: user)
         let all = entries + (page?.entries ?? [])
         if let page, let last = page.entries.last, last.seq < page.head {
             clients[client].queuedRequests.insert(

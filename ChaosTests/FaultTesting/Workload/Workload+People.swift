@@ -54,7 +54,7 @@ extension Workload {
         clients[client].queuedRequests.insert(.openSession, at: 0)
     }
 
-    mutating func noteProbe(_ status: Int, _ attempt: RequestAttempt, _ client: Int) {
+    mutating func recordProbe(_ status: Int, _ attempt: RequestAttempt, _ client: Int) {
         history.probesCount += 1
         guard status != 401 else { return }
         violations.append(

@@ -167,7 +167,7 @@ extension Workload {
     private mutating func attemptEnded(
         _ client: Int, _ end: AttemptResult, _ world: inout some ClientWorld
     ) {
-        noteAttempt(of: client, end, at: world.now)
+        recordAttempt(of: client, end, at: world.now)
         completeCall(client, end, at: world.now)
         switch end {
         case .unknown:
@@ -190,7 +190,7 @@ extension Workload {
         }
     }
 
-    private mutating func noteAttempt(of client: Int, _ end: AttemptResult, at now: WorldTime) {
+    private mutating func recordAttempt(of client: Int, _ end: AttemptResult, at now: WorldTime) {
         guard let attempt = clients[client].attempt, let node = attempt.lastNode else { return }
         var status: Int?
         if case .answered(let answered, _) = end { status = answered }

@@ -126,7 +126,7 @@ extension Workload {
     private mutating func take(
         _ report: ChatClientReport, _ client: Int, _ world: inout some ClientWorld
     ) {
-        world.note("client\(client + 1) \(report)")
+        world.recordLine("client\(client + 1) \(report)")
         switch report {
         case .acknowledged(let id, _, let receipt):
             guard let send = clients[client].waitingSends.removeValue(forKey: id) else { return }

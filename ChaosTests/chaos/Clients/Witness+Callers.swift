@@ -42,7 +42,7 @@ extension Witness: CallerWorld {
     }
 
     /// A real run keeps no transcript.
-    func note(_ text: @autoclosure () -> String) {}
+    func recordLine(_ text: @autoclosure () -> String) {}
 
     private func aim(_ request: Request, at index: Int) -> NodeRequest {
         let node = run.files.nodes[index]

@@ -19,19 +19,19 @@ public struct Silences: Sendable {
     }
 
     public mutating func nodeReturned(at now: Instant) {
-        for device in heardAt.keys { note(device, at: now) }
+        for device in heardAt.keys { record(device, at: now) }
         isNodeAway = false
     }
 
     /// The device was welcomed, or received an entry.
     public mutating func heard(_ device: Int, at now: Instant) {
-        note(device, at: now)
+        record(device, at: now)
         heardAt[device] = now
     }
 
     public mutating func disconnected(_ device: Int) { heardAt[device] = nil }
 
-    private mutating func note(_ device: Int, at now: Instant) {
+    private mutating func record(_ device: Int, at now: Instant) {
         guard isNodeAway, let last = heardAt[device] else { return }
         longest[longest.count - 1] = max(longest[longest.count - 1], now - last)
     }

@@ -83,7 +83,7 @@ final class RunCertificates: RunPart {
         for machine in run.machines {
             let (pin, since) = (try renew(machine.id), run.now)
             guard try shows(pin, machine) else {
-                noteMissingRenewal(on: machine.id, since: since, in: fault)
+                recordMissingRenewal(on: machine.id, since: since, in: fault)
                 return true
             }
             if machine.isUp { shownCount += 1 }
@@ -110,7 +110,7 @@ final class RunCertificates: RunPart {
         }
     }
 
-    private func noteMissingRenewal(on node: NodeID, since: WorldTime, in fault: Fault) {
+    private func recordMissingRenewal(on node: NodeID, since: WorldTime, in fault: Fault) {
         fault.detail = "\(node) does not show its new certificate after \(Self.renewalMaximum)"
         let isExcused = run.schedule.faults.contains {
             $0.record.harmed.contains(node) && $0.record.ended ?? run.now >= since

@@ -30,7 +30,7 @@ final class WorkloadClients: SocketOwner {
         }
 
         /// A real run keeps no transcript, since no other run can repeat it.
-        func note(_ text: @autoclosure () -> String) {}
+        func recordLine(_ text: @autoclosure () -> String) {}
         func mix(_ first: UInt64, _ second: UInt64) {}
 
         mutating func wake(_ client: Int, at time: WorldTime) {

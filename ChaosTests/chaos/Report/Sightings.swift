@@ -26,7 +26,7 @@ final class Sightings: RunPart {
         nextLook = now.advanced(by: Self.interval)
         let leaderships = run.groups.map(run.watch.leadership)
         for (group, leadership) in zip(run.groups, leaderships) {
-            note(group, leadership, at: now)
+            record(group, leadership, at: now)
         }
         let ended = groups.values.filter { !run.groups.contains($0.group) }.map(\.group)
         for group in ended.sorted() {
@@ -41,7 +41,7 @@ final class Sightings: RunPart {
         }
     }
 
-    private func note(_ group: ReplicaGroupID, _ leadership: GroupStatus?, at now: WorldTime) {
+    private func record(_ group: ReplicaGroupID, _ leadership: GroupStatus?, at now: WorldTime) {
         let last = groups[group]
         let voters = leadership?.isJoint == true ? [] : run.watch.voters(of: group) ?? last?.voters
         guard let voters, last?.voters != voters || last?.leader != leadership?.node else { return }

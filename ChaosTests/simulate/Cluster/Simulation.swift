@@ -66,7 +66,7 @@ public struct Simulation: Sendable {
         leaderReaders = LeaderReaders(plan: plan)
         workload = Workload(plan: plan, nemeses: nemesis.kinds, chance: chance)
         workload.history.recentMessagesCount = blueprint.recentMessagesCount
-        cluster.transcript.note(
+        cluster.transcript.record(
             .start,
             "plan \(plan.name), small limits: \(blueprint.hasSmallLimits), nemeses: "
                 + nemesis.kinds.map(\.rawValue).joined(separator: " "))
@@ -380,7 +380,7 @@ public struct Simulation: Sendable {
     }
 
     private mutating func beginPlan() {
-        cluster.note("the plan's clock starts")
+        cluster.recordLine("the plan's clock starts")
         scheduleSteps { !$0.isPartOfSetUp }
         if plan.lateNodes > 0, !plan.joinsFromSeeds { cluster.growLater() }
     }
@@ -406,7 +406,7 @@ public struct Simulation: Sendable {
     }
 
     private mutating func enter(_ phase: Phase) {
-        cluster.transcript.note(cluster.now, "phase: \(phase)")
+        cluster.transcript.record(cluster.now, "phase: \(phase)")
         self.phase = phase
         phaseBegan = cluster.now
     }
@@ -451,7 +451,7 @@ public struct Simulation: Sendable {
         checkedHistory = workload.history
         var findings: [Finding] = HistoryChecker.check(workload.history, into: &violations)
         if let finding = stage.finding(calls: cluster.receivers.calls) {
-            cluster.transcript.note(cluster.now, "\(finding.checker) saw \(finding.lookedAt)")
+            cluster.transcript.record(cluster.now, "\(finding.checker) saw \(finding.lookedAt)")
             findings.append(finding)
             violations += finding.violations + finding.doubts.map { Violation(finding.checker, $0) }
         }

@@ -37,7 +37,7 @@ public struct Transcript: Sendable {
 
     /// Adds one line of text.
     @inline(__always)
-    public mutating func note(_ time: WorldTime, _ text: @autoclosure () -> String) {
+    public mutating func record(_ time: WorldTime, _ text: @autoclosure () -> String) {
         if case .hashOnly = detail { return }
         add("\(time)  \(text())")
     }

@@ -14,7 +14,7 @@ struct BatchPlaces: Sendable {
 
     mutating func forget() { places = [] }
 
-    mutating func note(_ directives: [StorageDirective], of token: StorageToken) {
+    mutating func record(_ directives: [StorageDirective], of token: StorageToken) {
         var renamed: FileName?
         for case .rename(_, let name) in directives { renamed = name }
         for case .write(let name, let offset, let bytes) in directives {

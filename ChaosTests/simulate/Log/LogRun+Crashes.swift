@@ -25,13 +25,13 @@ extension LogRun {
     }
 
     mutating func crash(_ kind: LogCrash) {
-        transcript.note(now, "the process ends by \(kind)")
+        transcript.record(now, "the process ends by \(kind)")
         switch kind {
         case .kill: break
         case .powerLoss: disk.losePower(random: &chance)
         case .misdirectedWrite:
             if let place = disk.misdirectUnsynchronized(random: &chance) {
-                transcript.note(now, "a write is misdirected to \(place)")
+                transcript.record(now, "a write is misdirected to \(place)")
             }
             disk.losePower(random: &chance)
         }
@@ -43,12 +43,12 @@ extension LogRun {
     mutating func recover(after kind: LogCrash) {
         guard let recovery = restart() else { return }
         if let damage = recovery.damage.first {
-            return noteViolation("DamageIsReal", "after \(kind): \(damage)")
+            return recordViolation("DamageIsReal", "after \(kind): \(damage)")
         }
         let found = recovery.groups.requiredState
         let survivor = candidates.last { model.groups(through: $0).requiredState == found }
         guard let survivor else {
-            return noteViolation(
+            return recordViolation(
                 "AcknowledgedIsKept",
                 "no prefix with all up to \(acknowledged) is what was found: "
                     + Self.summary(of: found) + "; written: " + Self.summary(of: model.groups))
@@ -80,7 +80,7 @@ extension LogRun {
                 from: StoredFiles(disk.contents, unreadable: disk.unreadable),
                 identity: identity, settings: settings, random: random.stream(incarnation))
         } catch {
-            noteViolation("LogOpens", "\(error)")
+            recordViolation("LogOpens", "\(error)")
             return nil
         }
     }
@@ -100,7 +100,8 @@ extension LogRun {
         var expected = group.baseIndex.next
         for entry in group.retained + group.entries {
             guard entry.index == expected else {
-                return noteViolation("LogIsContiguous", "\(id) has \(entry.index) for \(expected)")
+                return recordViolation(
+                    "LogIsContiguous", "\(id) has \(entry.index) for \(expected)")
             }
             expected = expected.next
         }

@@ -14,10 +14,10 @@ extension LogRun {
             let place = disk.damage(
                 kind, lastFileStartingWith: "wal-", sparing: 2, random: &chance)
         else { return }
-        transcript.note(now, "\(kind) in \(place.file) at \(place.offset)")
+        transcript.record(now, "\(kind) in \(place.file) at \(place.offset)")
         guard let recovery = restart() else { return }
         guard recovery.damage.contains(where: { $0.file == place.file }) else {
-            return noteViolation(
+            return recordViolation(
                 "DamageIsNoticed", "\(kind) in \(place.file) at \(place.offset) was not reported")
         }
         let (found, written) = (recovery.groups.requiredState, model.groups.requiredState)
@@ -26,7 +26,7 @@ extension LogRun {
             if affected.contains(id) {
                 checkSaved(id, group, of: batches.batch(at: place.offset, of: place.file))
             } else if found[id] != written[id] {
-                noteViolation("WholeIsWhole", "\(id) is reported as complete, but is \(group)")
+                recordViolation("WholeIsWhole", "\(id) is reported as complete, but is \(group)")
             }
         }
         model.begin(with: recovery.groups)
@@ -52,13 +52,13 @@ extension LogRun {
     ) {
         let history = histories[id] ?? ReplicaHistory()
         if history.ids.contains(group.replica) || group.vote != nil {
-            noteViolation("SavedIsAnotherVoter", "\(id) continues as \(group.replica)")
+            recordViolation("SavedIsAnotherVoter", "\(id) continues as \(group.replica)")
         }
-        if !history.allows(group) { noteViolation("SavedWasOnceSo", "\(id) was never \(group)") }
+        if !history.allows(group) { recordViolation("SavedWasOnceSo", "\(id) was never \(group)") }
         guard let lost, let term = leastTerm(of: id, without: lost), group.term < term else {
             return
         }
-        noteViolation("SavedTermIsKept", "\(id) had \(term) and returns in \(group.term)")
+        recordViolation("SavedTermIsKept", "\(id) had \(term) and returns in \(group.term)")
     }
 
     /// The greatest term in the records of the current process, without the lost batch. Nil if a

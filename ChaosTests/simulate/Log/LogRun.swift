@@ -89,7 +89,7 @@ public struct LogRun: Sendable {
         guard acknowledged > StorageToken(.log, number: 0) else { return }
         var directives: [StorageDirective] = []
         guard let token = log?.flush(into: &directives) else { return }
-        batches.note(directives, of: token)
+        batches.record(directives, of: token)
         logLane += directives
     }
 
@@ -101,16 +101,16 @@ public struct LogRun: Sendable {
     mutating func performOne(_ lane: WritableKeyPath<LogRun, [StorageDirective]>) {
         guard !self[keyPath: lane].isEmpty else { return }
         let directive = self[keyPath: lane].removeFirst()
-        transcript.note(now, "\(directive)")
+        transcript.record(now, "\(directive)")
         guard case .complete(let token) = directive else {
             guard !disk.perform(directive) else { return }
-            return noteViolation("DiskIsUsedRightly", "no such file: \(directive)")
+            return recordViolation("DiskIsUsedRightly", "no such file: \(directive)")
         }
         log?.didComplete(token)
         if token.purpose == .log { acknowledged = token }
     }
 
-    mutating func noteViolation(_ checker: String, _ detail: String) {
+    mutating func recordViolation(_ checker: String, _ detail: String) {
         violations.append(Violation(checker, "step \(step): \(detail)"))
     }
 }

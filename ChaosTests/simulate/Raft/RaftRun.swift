@@ -36,7 +36,7 @@ public struct RaftRun: Sendable {
         let chance = Chance(seed: seed)
         world = RaftWorld(layout: layout, chance: chance, detail: detail)
         nemesis = RaftNemesis(layout: layout, random: chance.stream(.nemesis))
-        world.transcript.note(.start, layout.summary)
+        world.transcript.record(.start, layout.summary)
     }
 
     /// Runs to the end, or to the first violation.
@@ -105,7 +105,7 @@ public struct RaftRun: Sendable {
     }
 
     private mutating func enter(_ phase: Phase) {
-        world.transcript.note(world.now, "phase: \(phase)")
+        world.transcript.record(world.now, "phase: \(phase)")
         self.phase = phase
         phaseBegan = world.now
     }

@@ -83,7 +83,7 @@ public struct HistoryRun: Sendable {
             lastPoint = point
             if checksInvariants { host.store.checkInvariants() }
             for outcome in [nil] + PowerLossOutcome.allCases where violations.isEmpty {
-                transcript.note(
+                transcript.record(
                     time, "crash (\(outcome.map { "\($0)" } ?? "killed")) before \(point)")
                 var copy = self
                 violations = copy.crash(outcome)

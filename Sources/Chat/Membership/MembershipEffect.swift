@@ -24,5 +24,5 @@ public enum MembershipEffect: Hashable, Sendable {
     /// These users may have won or lost the right to see the presence of the first one.
     case audienceChanged(of: UserID, [UserID])
     /// For the leader: notes wait for this partition of another group.
-    case noted(PartitionID)
+    case commandQueued(PartitionID)
 }

@@ -44,7 +44,7 @@ extension MembershipMachine {
                 ? .audienceChanged(of: user, watchers.filter(isHere)) : nil
         case .accountChanged(let user, let event, let logIn):
             isHere(user) ? .accountChanged(user, event, except: logIn) : nil
-        case .outbox, .listChanged, .noted, .friendRequested, .countingChanged: nil
+        case .outbox, .listChanged, .commandQueued, .friendRequested, .countingChanged: nil
         }
     }
 

@@ -23,7 +23,7 @@ extension MembershipMachine {
         for place in 0..<users.count { checkAccount(at: place) }
         for place in 0..<chats.count { checkChat(at: place) }
         checkOutbox()
-        notes.checkInvariants()
+        crossPartitionQueue.checkInvariants()
         nameIndex.checkInvariants(over: users)
         if !isDivided { checkUndividedState() }
     }
@@ -76,7 +76,8 @@ extension MembershipMachine {
 
     /// Other groups learn these things by notes, so their copies may be behind.
     private func checkUndividedState() {
-        invariant(pointers.rows.isEmpty && notes.count == 0, "an undivided group has notes")
+        invariant(
+            pointers.rows.isEmpty && crossPartitionQueue.count == 0, "an undivided group has notes")
         var lists = [[ChatID]](repeating: [], count: users.count)
         for place in 0..<chats.count {
             for member in chats[place].members {

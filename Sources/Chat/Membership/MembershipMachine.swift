@@ -42,7 +42,7 @@ public struct MembershipMachine: ReplicatedMachine {
     var outboxCount = 0
     // These three stay empty in a group that has all partitions.
     var pointers = PointerTable()
-    var notes = NoteQueue()
+    var crossPartitionQueue = CrossPartitionQueue()
     var trails = Trails()
     /// Whether such a group has counted an erasure, so that a restore counts one too.
     var knowsOfErasure = false

@@ -47,11 +47,11 @@ extension ChatState {
             if entry.kind == .join { present.formUnion(entry.users) }
             if entry.kind == .leave { present.subtract(entry.users) }
             if kind == .group, entry.isImported, !present.contains(entry.from) {
-                noteFormerAuthor(entry.from)
+                recordFormerAuthor(entry.from)
             } else if let time = entry.clientID?.time, time > newestIDs[entry.from] ?? .zero {
                 newestIDs[entry.from] = time
             }
-            noteComingsAndGoings(in: entry)
+            recordComingsAndGoings(in: entry)
             followGroupRules(in: entry)
             for user in entry.users where entry.kind == .leave {
                 newestFormerID = max(newestFormerID, newestIDs.removeValue(forKey: user) ?? .zero)
@@ -77,7 +77,7 @@ extension ChatState {
             guard let body = entry.body else { continue }
             let message = message(
                 at: seq, by: entry.from, lasting: Lifetime(start: entry.time), in: nil)
-            noteMentions(in: body, of: message, except: [], under: MessageRules())
+            recordMentions(in: body, of: message, except: [], under: MessageRules())
         }
     }
 

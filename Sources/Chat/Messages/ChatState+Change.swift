@@ -19,7 +19,7 @@ extension ChatState {
             return .refused(.outOfOrder(expected: membersVersion + 1))
         }
         // A membership group that has lost the deletion in a recovery may decide further changes.
-        guard !isDeleted else { return noteChange() }
+        guard !isDeleted else { return recordChange() }
         // `entryTime` raises an import's time to that of the last entry.
         var position = position
         position.time = min(change.importTime ?? position.time, position.time)
@@ -35,7 +35,7 @@ extension ChatState {
         // The state machine turns it into other changes.
         case .repair: return .refused(.invalidField("action"))
         case .join(let members):
-            noteJoinAsActivity(by: change.actor, at: position.time, under: rules)
+            recordJoinAsActivity(by: change.actor, at: position.time, under: rules)
             return join(members, with: [], by: change.actor, at: position, into: &effects)
         case .leave(let user):
             return leave(user, with: [], by: change.actor, at: position, into: &effects)
@@ -48,7 +48,7 @@ extension ChatState {
             return append(entry, removed: nil, at: position, into: &effects)
         case .mayWrite(let user, let mayWrite):
             if let member = memberIndex(of: user) { members[member].mayWrite = mayWrite }
-            return noteChange()
+            return recordChange()
         case .title(let title):
             var entry = entry(.title, by: change.actor, users: [], at: position)
             entry.details = [.title(title)]
@@ -66,7 +66,7 @@ extension ChatState {
             entry.details = [.devices(devices)]
             return append(entry, removed: nil, at: position, into: &effects)
         case .silence(let user, let end):
-            guard let member = memberIndex(of: user) else { return noteChange() }
+            guard let member = memberIndex(of: user) else { return recordChange() }
             var entry = entry(
                 .role, by: change.actor, users: [user], role: members[member].role, at: position)
             entry.details = [.silencedUntil(end)]
@@ -74,13 +74,13 @@ extension ChatState {
         }
     }
 
-    private mutating func noteJoinAsActivity(
+    private mutating func recordJoinAsActivity(
         by actor: UserID, at now: WallTime, under rules: MessageRules
     ) {
         let isChannel = groupRules?.read { $0.settings.posting } == .admins
         if isChannel, rules.has(.quietChannelJoins) { return }
         let time = entryTime(at: now)
-        recent?.activity.note(at: time, by: actor)
+        recent?.activity.record(at: time, by: actor)
     }
 
     private mutating func join(
@@ -146,14 +146,14 @@ extension ChatState {
         into effects: inout [AppliedChange]
     ) -> MessageReply {
         append(entry)
-        noteComingsAndGoings(in: entry)
+        recordComingsAndGoings(in: entry)
         followGroupRules(in: entry)
         changedAt = position.index
         effects.append(.appended(chat: chat, seq: head, readers: readers, removed: removed))
-        return noteChange()
+        return recordChange()
     }
 
-    private mutating func noteChange() -> MessageReply {
+    private mutating func recordChange() -> MessageReply {
         changes.append(head)
         membersVersion += 1
         return .changed(seq: head, membersVersion: membersVersion)

@@ -4,7 +4,7 @@ internal import MessageWire
 
 extension ChatState {
     /// - Parameter blockers: those who have blocked the sender.
-    mutating func noteMentions(
+    mutating func recordMentions(
         in body: MessageBody, of message: RecentMessage, except blockers: [UserID],
         under rules: MessageRules
     ) {
@@ -15,10 +15,11 @@ extension ChatState {
             ? Array(members.indices) : body.mentions.compactMap { memberIndex(of: $0) }
         for member in mentioned where !spared.contains(members[member].user) {
             if message.thread == nil {
-                members[member].main.noteMention(in: message, among: recent == nil ? nil : authors)
+                members[member].main.recordMention(
+                    in: message, among: recent == nil ? nil : authors)
             } else {
                 let isByName = body.mentions.contains(members[member].user)
-                noteMention(of: member, in: message, isByName: isByName, under: rules)
+                recordMention(of: member, in: message, isByName: isByName, under: rules)
             }
         }
     }
@@ -38,13 +39,13 @@ extension ChatState {
         let users = openBody(at: state.mentionsEdit ?? target)?.mentions ?? flushed?.mentions
         let message = message(amendedBy: amending)
         if all != true {
-            if let message { noteEndOfMentions(in: message, except: users ?? [], under: rules) }
+            if let message { recordEndOfMentions(in: message, except: users ?? [], under: rules) }
             forgetMentions(at: target, except: users ?? [])
         }
         guard body.hasMentions, let message else { return }
-        noteMentions(in: body, of: message, except: blockers, under: rules)
+        recordMentions(in: body, of: message, except: blockers, under: rules)
         if message.thread != nil { limitThreads() }
-        authors.note(target, by: edit.from)
+        authors.record(target, by: edit.from)
     }
 
     /// Nil if the entry is sealed.

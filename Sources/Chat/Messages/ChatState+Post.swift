@@ -29,16 +29,16 @@ extension ChatState {
         } catch {
             return .refused(error)
         }
-        let seen = noteSender(member, of: post, at: position, rules, findings, into: &effects)
+        let seen = recordSender(member, of: post, at: position, rules, findings, into: &effects)
         let entry = post.entry(at: entryTime(at: position.time))
         let lifetime = append(message: entry, to: thread, rules.expiry)
         if post.isHandshake {
-            noteCommit(in: post, under: rules)
+            recordCommit(in: post, under: rules)
         } else {
-            noteMessage(by: post.sender)
+            recordMessage(by: post.sender)
         }
         changedAt = position.index
-        let followers = lifetime.map { noteRecipients(of: post, lasting: $0, in: thread, rules) }
+        let followers = lifetime.map { recordRecipients(of: post, lasting: $0, in: thread, rules) }
         let outcome = announceMessage(
             by: post.sender, as: member, seen: seen, at: position.index, rules, into: &effects)
         announce(
@@ -48,21 +48,21 @@ extension ChatState {
 
     /// Notes whom the newest message concerns. Returns these members and its sender, if it is a
     /// reply.
-    private mutating func noteRecipients(
+    private mutating func recordRecipients(
         of post: Post, lasting lifetime: Lifetime, in thread: OpenThread?, _ rules: MessageRules
     ) -> [Int] {
         let message = message(at: head, by: post.sender, lasting: lifetime, in: thread?.first)
         if post.body.hasMentions {
             let blockers = post.extras?.blockers ?? []
-            noteMentions(in: post.body, of: message, except: blockers, under: rules)
+            recordMentions(in: post.body, of: message, except: blockers, under: rules)
             if rules.has(.mentionAuthors) || !blockers.isEmpty {
-                authors.note(head, by: post.sender)
+                authors.record(head, by: post.sender)
             }
-            note(lifetime, of: head, rules.expiry)
+            recordLifetime(lifetime, of: head, rules.expiry)
         }
-        noteUnread(message, under: rules)
+        recordUnread(message, under: rules)
         guard let thread, message.thread != nil else { return [] }
-        return noteReply(message, in: thread, under: rules)
+        return recordReply(message, in: thread, under: rules)
     }
 
     /// Checks a message with a new id. Returns its thread, if it is a reply.
@@ -126,7 +126,7 @@ extension ChatState {
         {
             return nil
         }
-        noteID(key, of: member, rules, into: &effects)
+        recordClientID(key, of: member, rules, into: &effects)
         let seen = post.seen.flatMap {
             let mark = Mark(chat: chat, user: key.sender, read: $0)
             return raise(member, to: mark, at: position.index, under: rules, knowing: Findings())
@@ -134,8 +134,8 @@ extension ChatState {
         let time = entryTime(at: position.time)
         entries.append(post, at: time)
         aheadMilliseconds = max(aheadMilliseconds, key.id.time.milliseconds &- time.milliseconds)
-        index.noteLast(of: entries, key: key, hash: hash)
-        noteMessage(by: key.sender)
+        index.recordLast(of: entries, key: key, hash: hash)
+        recordMessage(by: key.sender)
         let message = RecentMessage(
             seq: head, author: key.sender, lifetime: Lifetime(start: time), thread: nil)
         recent?.append(message)
@@ -151,7 +151,7 @@ extension ChatState {
         into effects: inout [AppliedChange]
     ) -> MessageOutcome {
         effects.append(.appended(chat: chat, seq: head, readers: readers, removed: nil))
-        if let member, let mark = noteOwnMessage(of: member, at: index, rules) ?? seen {
+        if let member, let mark = recordOwnMessage(of: member, at: index, rules) ?? seen {
             announce(mark, of: member, under: rules, into: &effects)
         }
         return MessageOutcome(
@@ -191,15 +191,15 @@ extension ChatState {
     /// - Parameter member: nil for a key whose bot is no member.
     /// - Returns: how `seen` has moved the member's positions.
     @inline(__always)
-    mutating func noteSender(
+    mutating func recordSender(
         _ member: Int?, of post: Post, at position: AppliedPosition, _ rules: MessageRules,
         _ findings: Findings, into effects: inout [AppliedChange]
     ) -> Mark? {
         guard let member else {
-            noteOutsider(with: post)
+            recordOutsider(with: post)
             return nil
         }
-        noteID(
+        recordClientID(
             MessageKey(sender: post.sender, id: post.clientID), of: member, rules, into: &effects)
         guard let seen = post.seen else { return nil }
         let mark = Mark(chat: chat, user: post.sender, read: seen, in: post.seenColumns)
@@ -207,7 +207,7 @@ extension ChatState {
     }
 
     @inline(__always)
-    private mutating func noteID(
+    private mutating func recordClientID(
         _ key: MessageKey, of member: Int, _ rules: MessageRules,
         into effects: inout [AppliedChange]
     ) {

@@ -84,17 +84,17 @@ struct ChatState: Sendable {
     /// Adds an entry, and notes what later commands must know of it.
     mutating func append(_ entry: borrowing ChatEntry) {
         entries.append(entry)
-        if entry.kind != .message, let amendment = entry.amendment { notePins(in: amendment) }
+        if entry.kind != .message, let amendment = entry.amendment { recordPins(in: amendment) }
         var key: MessageKey?
         if let id = entry.clientID {
             key = MessageKey(sender: entry.sender, id: id)
             aheadMilliseconds = max(
                 aheadMilliseconds, id.time.milliseconds &- entry.time.milliseconds)
         }
-        index.noteLast(of: entries, key: key)
+        index.recordLast(of: entries, key: key)
     }
 
-    mutating func noteComingsAndGoings(in entry: ChatEntry) {
+    mutating func recordComingsAndGoings(in entry: ChatEntry) {
         guard entry.kind == .join || entry.kind == .leave else { return }
         if !formerMembers.isEmpty {
             let users = Set(entry.users)

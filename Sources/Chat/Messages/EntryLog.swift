@@ -77,7 +77,7 @@ struct EntryLog: Sendable {
         let piece = openPiece(for: entry.encodedBytesEstimate)
         let start = pieces[piece].content.count
         entry.encodeContent(into: &pieces[piece].content)
-        noteContent(from: start, in: piece)
+        recordContent(from: start, in: piece)
     }
 
     /// The same for the entry of a plain message.
@@ -90,11 +90,11 @@ struct EntryLog: Sendable {
         let piece = openPiece(for: post.contentBytes)
         let start = pieces[piece].content.count
         post.encodeContent(at: time, into: &pieces[piece].content)
-        noteContent(from: start, in: piece)
+        recordContent(from: start, in: piece)
     }
 
     /// The bytes of the piece from `start` on are the entry at `end`.
-    @inline(__always) private mutating func noteContent(from start: Int, in piece: Int) {
+    @inline(__always) private mutating func recordContent(from start: Int, in piece: Int) {
         let stop = pieces[piece].content.count
         count += 1
         bytesCount += stop - start

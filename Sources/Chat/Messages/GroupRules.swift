@@ -32,7 +32,7 @@ struct GroupRules: Sendable {
         if !isSlow { lastMessages = UserTimes() }
     }
 
-    mutating func noteMessage(by user: UserID, at time: WallTime) { lastMessages[user] = time }
+    mutating func recordMessage(by user: UserID, at time: WallTime) { lastMessages[user] = time }
 
     /// Why an ordinary member cannot add a message at log time `now`; nil if they can.
     func refusalOfMessage(by user: UserID, at now: WallTime) -> MessageRefusal? {
@@ -71,15 +71,15 @@ extension ChatState {
     }
 
     /// Slow mode counts from the newest entry, which is a message of `user`.
-    mutating func noteMessage(by user: UserID) {
+    mutating func recordMessage(by user: UserID) {
         guard groupRules?.read({ $0.isSlow }) == true else { return }
         let time: WallTime = entries.end.time
-        groupRules?.call { $0.noteMessage(by: user, at: time) }
+        groupRules?.call { $0.recordMessage(by: user, at: time) }
     }
 
     /// Changes the title and the rules as the newest entry says.
     mutating func followGroupRules(in entry: ChatEntry) {
-        guard entry.kind != .message else { return noteMessage(by: entry.from) }
+        guard entry.kind != .message else { return recordMessage(by: entry.from) }
         for case .title(let new) in entry.details { title = new }
         let isRule = [.settings, .role, .join].contains(entry.kind) && !entry.details.isEmpty
         if isRule, groupRules == nil { groupRules = Boxed(GroupRules()) }

@@ -66,7 +66,8 @@ struct MessageIndex: Sendable {
     }
 
     /// Call it after each entry. `key` is nil unless that has a client id.
-    mutating func noteLast(of entries: borrowing EntryLog, key: MessageKey?, hash: UInt32? = nil) {
+    mutating func recordLast(of entries: borrowing EntryLog, key: MessageKey?, hash: UInt32? = nil)
+    {
         guard entries.count > Self.searchedEntriesMaximum else { return }
         invariant(entries.count >> 31 == 0, "\(entries.count) entries do not fit their index")
         if entries.count == Self.searchedEntriesMaximum + 1 {

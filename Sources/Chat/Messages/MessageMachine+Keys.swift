@@ -68,8 +68,8 @@ extension ChatState {
     }
 
     /// Notes that a key adds an entry although its bot is no member.
-    mutating func noteOutsider(with post: Post) {
+    mutating func recordOutsider(with post: Post) {
         newestFormerID = max(newestFormerID, post.clientID.time)
-        if !post.isRemoval { noteFormerAuthor(post.sender) }
+        if !post.isRemoval { recordFormerAuthor(post.sender) }
     }
 }

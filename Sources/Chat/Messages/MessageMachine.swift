@@ -67,7 +67,7 @@ public struct MessageMachine: ReplicatedMachine {
         self.init(group: group)
         var members = UserChats.Builder()
         let snapshot = try MessageSnapshot(decoding: bytes) { chat in
-            note(chat)
+            record(chat)
             for user in chat.readers { members.add(chat.chat, of: user) }
         }
         userChats = members.take()
@@ -82,7 +82,7 @@ public struct MessageMachine: ReplicatedMachine {
     }
 
     /// Collects what follows from a restored chat.
-    private mutating func note(_ chat: ChatState) {
+    private mutating func record(_ chat: ChatState) {
         // A sealed chat is restored without entries, so it adds nothing to the open totals.
         totals.add(chat, isOpen: true)
         newestEntryTime = max(newestEntryTime, chat.entries.end.time)
@@ -107,7 +107,7 @@ public struct MessageMachine: ReplicatedMachine {
         let earlier = effects.count
         let outcome = outcome(of: command, into: &effects)
         for case .appended(let chat, let seq, _, _) in effects[earlier...] {
-            hooks.noteEntry(seq, of: chat)
+            hooks.recordEntry(seq, of: chat)
         }
         return outcome
     }
@@ -268,7 +268,7 @@ public struct MessageMachine: ReplicatedMachine {
         let before = chats.open[partition].chats[slot].entries.memoryBytes
         let outcome = chats.open[partition].chats[slot].post(
             post, at: applied, under: rules, into: &effects)
-        if noteGrowth(from: before, partition, slot) {
+        if recordGrowth(from: before, partition, slot) {
             totals.openMessages += 1
             recentIDs.insert(post.key.id, at: now)
         }
@@ -365,10 +365,10 @@ public struct MessageMachine: ReplicatedMachine {
         let before = chats.open[partition].chats[slot].entries.memoryBytes
         let outcome = chats.open[partition].chats[slot].post(
             post, at: applied, under: rules, knowing: findings, into: &effects)
-        if noteGrowth(from: before, partition, slot) {
+        if recordGrowth(from: before, partition, slot) {
             if post.extras?.amendment == nil { totals.openMessages += 1 }
             recentIDs.insert(post.clientID, at: applied.time)
-            noteContent(of: chats.open[partition].chats[slot].head, partition, slot)
+            recordContent(of: chats.open[partition].chats[slot].head, partition, slot)
             if post.isHandshake { releaseFilesOfCommits(partition, slot) }
             if post.isChanged { return outcome.markedAsChanged }
         }
@@ -397,14 +397,14 @@ public struct MessageMachine: ReplicatedMachine {
         if end.head > start.head { recentIDs.assumeAll(through: end.time) }
         newestEntryTime = max(newestEntryTime, end.time)
         for seq in start.head.rawValue..<end.head.rawValue {
-            noteContent(of: SequenceNumber(seq + 1), partition, slot)
+            recordContent(of: SequenceNumber(seq + 1), partition, slot)
         }
         return reply
     }
 
     /// Returns whether the chat has one more entry.
     @discardableResult
-    private mutating func noteGrowth(from bytes: Int, _ partition: Int, _ slot: Int) -> Bool {
+    private mutating func recordGrowth(from bytes: Int, _ partition: Int, _ slot: Int) -> Bool {
         let growth = chats.open[partition].chats[slot].entries.memoryBytes - bytes
         totals.openBytes += growth
         guard growth > 0 else { return false }
@@ -423,15 +423,15 @@ public struct MessageMachine: ReplicatedMachine {
         var change = change
         let before = chats.open[partition].chats[slot].entries.memoryBytes
         if rules.has(.endedMemberships) {
-            chats.open[partition].chats[slot].noteMembership(endedBy: change)
+            chats.open[partition].chats[slot].recordMembership(endedBy: change)
         }
         let avatar = chats.open[partition].chats[slot].groupRules?.read { $0.settings.avatar }
         let earlier = effects.count
         let reply = chats.open[partition].chats[slot].change(
             change, at: applied, under: rules, into: &effects)
-        noteGrowth(from: before, partition, slot)
+        recordGrowth(from: before, partition, slot)
         for case .deleted(let chat, _, let members) in effects[earlier...] {
-            noteDeletion(of: chat, avatar: avatar)
+            recordDeletion(of: chat, avatar: avatar)
             // After a loss, the members here may be others than those that the change names.
             change.action = .delete(members: members)
         }
@@ -450,7 +450,7 @@ public struct MessageMachine: ReplicatedMachine {
                 userChats.set(change.chat, of: user, isMember: true)
             }
             if isMember {
-                chats.lists.noteJoin(of: user, in: change.chat)
+                chats.lists.recordJoin(of: user, in: change.chat)
                 departures.remove(change.chat, of: user)
             } else {
                 departures.add(change.chat, of: user, at: applied.index)
@@ -471,7 +471,7 @@ public struct MessageMachine: ReplicatedMachine {
         let slot = chats.insert(chat, in: partition)
         list(change, in: partition, slot)
         totals.chats += 1
-        noteGrowth(from: 0, partition, slot)
+        recordGrowth(from: 0, partition, slot)
         return reply
     }
 

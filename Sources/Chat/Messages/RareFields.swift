@@ -38,7 +38,7 @@ extension ChatState {
     }
 
     /// The message at `seq` mentions somebody.
-    mutating func note(_ lifetime: Lifetime?, of seq: SequenceNumber, _ expiry: Expiry) {
+    mutating func recordLifetime(_ lifetime: Lifetime?, of seq: SequenceNumber, _ expiry: Expiry) {
         if let lifetime, expiry.end(of: lifetime) != nil { rare.lifetimes[seq] = lifetime }
     }
 

@@ -46,18 +46,18 @@ struct LogHistory {
             let place = RecordPlace(segment: segment, frame: frame.sequence)
             for record in records {
                 guard let objection = replay.apply(record, at: place) else { continue }
-                note(objection, frame, home)
+                recordObjection(objection, frame, home)
                 _ = replay.apply(record, at: place)
             }
             return records
         } catch {
-            note("\(error)", frame, home)
+            recordObjection("\(error)", frame, home)
             return []
         }
     }
 
     /// A frame that is whole and says what cannot be.
-    private mutating func note(_ objection: String, _ frame: Frame, _ home: UInt64) {
+    private mutating func recordObjection(_ objection: String, _ frame: Frame, _ home: UInt64) {
         damage.append(
             LogDamage(SegmentNames.segment(home), offset: frame.offset, objection))
         replay.meet(hole: damage.count - 1)

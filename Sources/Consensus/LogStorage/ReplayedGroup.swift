@@ -107,7 +107,7 @@ struct ReplayedGroup {
     private mutating func applyStrictly(_ record: StoredRecord, in segment: UInt64) -> String? {
         switch record {
         case .entries(_, let new): return append(new, in: segment)
-        case .hardState(_, let term, let vote): note(term, vote)
+        case .hardState(_, let term, let vote): recordHardState(term, vote)
         case .snapshot(_, let snapshot, let keepsSuffix):
             return install(snapshot, keepsSuffix: keepsSuffix)
         case .compacted(_, let through, let term): return compact(through: through, term: term)
@@ -124,7 +124,7 @@ struct ReplayedGroup {
         switch record {
         case .entries(_, let new):
             join(new)
-        case .hardState(_, let term, let vote): note(term, vote)
+        case .hardState(_, let term, let vote): recordHardState(term, vote)
         case .snapshot(_, let snapshot, let keepsSuffix):
             if snapshot.index >= ledger.snapshotIndex { ledger.summary.snapshot = snapshot }
             if !keepsSuffix { entries = [] }
@@ -133,7 +133,7 @@ struct ReplayedGroup {
         return nil
     }
 
-    private mutating func note(_ term: Term, _ vote: NodeID?) {
+    private mutating func recordHardState(_ term: Term, _ vote: NodeID?) {
         ledger.summary.term = term
         ledger.summary.vote = vote
         greatestTerm = max(greatestTerm, term)

@@ -104,14 +104,14 @@ struct PeerLink: Sendable {
         }
     }
 
-    mutating func note(_ found: PeerLinkStatus.Condition, at now: Instant) {
+    mutating func record(_ found: PeerLinkStatus.Condition, at now: Instant) {
         if (found == .works) != (condition == .works) { since = now }
         if found == .works { refusal = nil }
         condition = found
     }
 
-    mutating func note(_ refusal: PeerLinkStatus.Refusal, at now: Instant) {
-        note(.down, at: now)
+    mutating func record(_ refusal: PeerLinkStatus.Refusal, at now: Instant) {
+        record(.down, at: now)
         self.refusal = refusal
     }
 }

@@ -340,9 +340,9 @@ extension PeeringInstance {
         links[index].isConfirmed = false
         links[index].watch = PeerLink.Watch(checkAt: Self.nextCheck(after: now))
         if links[index].detour == nil {
-            links[index].note(.works, at: now)
+            links[index].record(.works, at: now)
         } else if links[index].condition == .works {
-            links[index].note(.down, at: now)
+            links[index].record(.down, at: now)
         }
         directives.append(.opened(links[index].peer, links[index].channel))
         directives.append(.observe(.opened(links[index].peer, links[index].channel)))

@@ -92,9 +92,9 @@ extension PeeringInstance {
             directives.append(.greetingFailed(links[trial.link].peer, links[trial.link].channel))
         }
         if let refusal, trial.failure != .losesLargeFrames {
-            links[trial.link].note(refusal, at: now)
+            links[trial.link].record(refusal, at: now)
         } else {
-            links[trial.link].note(trial.failure, at: now)
+            links[trial.link].record(trial.failure, at: now)
         }
         return true
     }

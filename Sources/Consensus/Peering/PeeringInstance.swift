@@ -211,7 +211,7 @@ public struct PeeringInstance: Sendable {
         }
         // A helper that refuses says nothing of the peer.
         if links[index].detour == nil {
-            links[index].note(.down, at: moment.monotonic)
+            links[index].record(.down, at: moment.monotonic)
             if wasRefused { find(index, goneInto: &directives) }
         }
         retreat(index, at: moment.monotonic, into: &directives)
@@ -358,7 +358,7 @@ public struct PeeringInstance: Sendable {
     ) {
         let link = links[index]
         guard link.isOpen else { return retreat(index, at: now, into: &directives) }
-        if link.detour == nil { links[index].note(condition, at: now) }
+        if link.detour == nil { links[index].record(condition, at: now) }
         pingAt = max(now, nextPingsAt ?? now)
         links[index].state = .idle(retryAt: now)
         links[index].decoder = PeerFrameDecoder()
@@ -395,12 +395,12 @@ public struct PeeringInstance: Sendable {
         guard links[index].detour == nil, case .greeting(_, let greeting) = links[index].state
         else { return }
         if greeting.proof != nil {
-            links[index].note(.losesLargeFrames, at: now)
+            links[index].record(.losesLargeFrames, at: now)
             directives.append(.observe(.lostLargeFrame(links[index].peer)))
         } else if let refusal {
-            links[index].note(refusal, at: now)
+            links[index].record(refusal, at: now)
         } else {
-            links[index].note(.stuck, at: now)
+            links[index].record(.stuck, at: now)
         }
     }
 
@@ -438,7 +438,9 @@ public struct PeeringInstance: Sendable {
         showFormats(after: reason, at: moment.monotonic, into: &directives)
         guard let index = links.index(with: connection) else { return }
         lose(index, at: moment.monotonic, into: &directives)
-        if links[index].detour == nil { links[index].note(.rejected(reason), at: moment.monotonic) }
+        if links[index].detour == nil {
+            links[index].record(.rejected(reason), at: moment.monotonic)
+        }
     }
 
     /// Turns away the connection that `hello` began. Anybody can send a hello, so the reason is
@@ -449,7 +451,7 @@ public struct PeeringInstance: Sendable {
     ) {
         reject(connection, reason, at: moment, into: &directives)
         for index in links.indices where links[index].peer == hello.dialer && !links[index].isOpen {
-            links[index].note(.rejected(reason), at: moment.monotonic)
+            links[index].record(.rejected(reason), at: moment.monotonic)
         }
     }
 }

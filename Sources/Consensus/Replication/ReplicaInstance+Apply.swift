@@ -36,7 +36,7 @@ extension ReplicaInstance {
         case .readRefused(let batches): refuse(batches, into: &directives)
         case .sendSnapshot(let member):
             prepareTransfer(to: member, at: now, into: &directives)
-        case .observe(let observation): note(observation, into: &directives)
+        case .observe(let observation): recordObservation(observation, into: &directives)
         }
     }
 
@@ -68,7 +68,7 @@ extension ReplicaInstance {
                     nil
                 }
             applied = index
-            if machine.lastFlush.number != lastFlush { noteFlush(of: entry, into: &directives) }
+            if machine.lastFlush.number != lastFlush { recordFlush(of: entry, into: &directives) }
             snapshots.bytesSince += entry.payload.count
             // A short entry can be much work after a crash: a new chat changes each member.
             snapshots.entriesSince += max(1, effects.count - effectsCount)
@@ -128,7 +128,7 @@ extension ReplicaInstance {
 
     /// Takes what the machine has noted while it served queries. `take` must not change replicated
     /// state.
-    public mutating func takeFromMachine<Notes>(_ take: (inout Machine) -> Notes) -> Notes {
+    public mutating func takeFromMachine<Taken>(_ take: (inout Machine) -> Taken) -> Taken {
         take(&machine)
     }
 
@@ -154,7 +154,7 @@ extension ReplicaInstance {
         }
     }
 
-    private mutating func note(
+    private mutating func recordObservation(
         _ observation: RaftObservation, into directives: inout [ReplicaDirective]
     ) {
         switch observation {

@@ -65,7 +65,7 @@ extension ReplicaInstance {
     }
 
     /// The entry that was just applied is a seal.
-    mutating func noteFlush(of entry: LogEntry, into directives: inout [ReplicaDirective]) {
+    mutating func recordFlush(of entry: LogEntry, into directives: inout [ReplicaDirective]) {
         flushes.unwritten.append(
             FlushState.Unwritten(
                 flush: machine.lastFlush,

@@ -102,7 +102,7 @@ public struct ControllerInstance: Sendable {
         if let error {
             directives.append(.observe(.refused(underWay.change.reason, error)))
         } else {
-            note(underWay.change, at: now)
+            record(underWay.change, at: now)
         }
         plan(at: now, into: &directives)
     }
@@ -115,7 +115,7 @@ public struct ControllerInstance: Sendable {
         plan(at: now, into: &directives)
     }
 
-    private mutating func note(_ change: ControllerChange, at now: Instant) {
+    private mutating func record(_ change: ControllerChange, at now: Instant) {
         switch change.reason {
         case .bootstrap, .format, .clusterID, .record, .gone, .partitions, .accounts, .retirement:
             break

@@ -61,7 +61,7 @@ struct NodeWatch: Sendable {
         var record = records[id] ?? Record(absentSince: now)
         let isNewLife = record.created != member.created
         let wasKnown = record.created != nil
-        if isNewLife, record.presentSince != nil { record.noteDeparture(at: now) }
+        if isNewLife, record.presentSince != nil { record.recordDeparture(at: now) }
         if isNewLife || record.presentSince == nil { record.presentSince = now }
         record.created = member.created
         record.isReadable = member.registration != nil
@@ -76,7 +76,7 @@ struct NodeWatch: Sendable {
         guard var record = records[id], record.presentSince != nil else { return }
         record.presentSince = nil
         record.absentSince = now
-        record.noteDeparture(at: now)
+        record.recordDeparture(at: now)
         records[id] = record
     }
 
@@ -190,7 +190,7 @@ struct NodeWatch: Sendable {
 }
 
 extension NodeWatch.Record {
-    fileprivate mutating func noteDeparture(at now: Instant) {
+    fileprivate mutating func recordDeparture(at now: Instant) {
         departures.append(now)
         if departures.count > NodeWatch.departuresKept { departures.removeFirst() }
     }

@@ -37,7 +37,7 @@ public struct OtherClusters: Sendable {
 
     private var sightings: [(sighting: Sighting, at: Instant)] = []
 
-    mutating func note(_ sighting: Sighting, at now: Instant) {
+    mutating func record(_ sighting: Sighting, at now: Instant) {
         // The same node also calls its seeds, and those calls claim nothing.
         let isClaimed = recent(at: now).contains {
             $0.address == sighting.address && $0.claim != nil

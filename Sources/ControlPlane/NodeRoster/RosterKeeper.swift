@@ -186,7 +186,7 @@ package struct RosterKeeper: Sendable {
     ) {
         let sighting = OtherClusters.Sighting(
             address: address, id: id, ownID: clusterID, claim: claim)
-        otherClusters.note(sighting, at: now)
+        otherClusters.record(sighting, at: now)
         directives.append(.observe(.otherCluster(sighting)))
     }
 
@@ -361,7 +361,7 @@ package struct RosterKeeper: Sendable {
             case .otherSecret: .otherSecret(seed: seed)
             case .reachedItself, .hungUp, .failed: nil
             }
-        seeds.note(result, refusal, from: seed, index)
+        seeds.record(result, refusal, from: seed, index)
         endIfSeedsAreStrangers()
         // Anybody can cause the other refusals, so they never end a node of the cluster.
         guard isJoining, !isRefused else { return }

@@ -48,7 +48,7 @@ struct SeedList: Sendable {
     }
 
     /// - Parameter refusal: what the result means for this node, if that is its end.
-    mutating func note(
+    mutating func record(
         _ result: PeerCallResult, _ refusal: NodeRefusal?, from name: String, _ index: Int
     ) {
         for place in seeds.indices

@@ -17,7 +17,7 @@ public enum GatewayDirective: Hashable, Sendable {
     /// Do this on another thread, and answer with one call of `workDone`.
     case work(RequestID, GatewayWork)
     /// A device with a recent sign of the user has answered a `probe`.
-    case notePresent(UserID)
+    case recordPresence(UserID)
     /// Add an entry to the audit log.
     case audit(AuditEntry)
     case observe(GatewayObservation)

@@ -35,7 +35,7 @@ struct BadgeReader: HookReader {
 
     var backlog: HookBacklog? { nil }
 
-    func note(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant? { nil }
+    func record(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant? { nil }
 
     mutating func add(_ news: AccountNews, at now: Instant) {
         if isPlanted(.ownChoiceKeepsBadge) { return }

@@ -32,8 +32,8 @@ struct EntryReader: HookReader {
 
     var backlog: HookBacklog? { chats }
 
-    mutating func note(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant? {
-        chats.noteChange()
+    mutating func record(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant? {
+        chats.recordChange()
     }
 
     mutating func advance(

@@ -43,7 +43,7 @@ struct FriendRequestReader: HookReader {
 
     var backlog: HookBacklog? { nil }
 
-    func note(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant? { nil }
+    func record(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant? { nil }
 
     mutating func add(_ news: AccountNews, at now: Instant) {
         guard case .friendRequest(let request) = news else { return }

@@ -44,7 +44,7 @@ struct HookBacklog: Sendable {
     private var needsMove: Bool { isUnknown || !finished.isEmpty || !postponed.isEmpty }
 
     /// Returns when the next query is due, unless the reader waits for one already.
-    mutating func noteChange() -> Instant? {
+    mutating func recordChange() -> Instant? {
         defer { hasNews = true }
         return hasNews ? nil : asksAt
     }

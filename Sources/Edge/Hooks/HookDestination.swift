@@ -90,7 +90,7 @@ public struct HookDestination: Sendable {
         }
     }
 
-    mutating func noteSent(_ items: [HookQueue.Item], from queue: Int, at now: Instant) -> Sent {
+    mutating func recordSent(_ items: [HookQueue.Item], from queue: Int, at now: Instant) -> Sent {
         lastGroup = items.first?.group ?? lastGroup
         return Sent(queue: queue, items: items, time: now, group: lastGroup)
     }
@@ -121,13 +121,13 @@ public struct HookDestination: Sendable {
         case .status(200..<300, _):
             end(sent, at: now, into: &seen)
             lastFailure?.isFollowedBySuccess = true
-            hookTokens.noteSuccess(for: sent.receivers.map(\.device), sent: sent.time, at: now)
+            hookTokens.recordSuccess(for: sent.receivers.map(\.device), sent: sent.time, at: now)
             return []
         case .status(410, let pause) where sent.items.isEmpty:
             hookTokens.forgetAll()
             (failure.cause, failure.pause) = (.service, pause)
         case .status(410, let pause) where sent.items.count == 1 && !sent.receivers.isEmpty:
-            if hookTokens.noteRefusal(of: sent.receivers[0].device, sent: sent.time, at: now) {
+            if hookTokens.recordRefusal(of: sent.receivers[0].device, sent: sent.time, at: now) {
                 end(sent, at: now, into: &seen)
                 return sent.receivers
             }
@@ -161,7 +161,7 @@ public struct HookDestination: Sendable {
         case .delivered:
             counts?.delivered += 1
             end(sent, at: now, into: &seen)
-            return serviceTokens[sent.queue].noteDelivery(to: receiver.device).map { [$0] } ?? []
+            return serviceTokens[sent.queue].recordDelivery(to: receiver.device).map { [$0] } ?? []
         case .dead:
             counts?.dead += 1
             end(sent, at: now, into: &seen)
@@ -174,7 +174,7 @@ public struct HookDestination: Sendable {
                 rejection = (answer.reason, now)
                 return []
             }
-            let isDead = serviceTokens[sent.queue].noteRefusal(
+            let isDead = serviceTokens[sent.queue].recordRefusal(
                 of: receiver, reason: answer.reason, at: now)
             return isDead ? [receiver] : []
         case .noticeFailed(let wait): failure.delay = wait

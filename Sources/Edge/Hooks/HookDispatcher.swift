@@ -17,7 +17,7 @@ public struct HookDispatcher: Sendable {
         case work(RequestID, HookWork)
         /// `probe` takes those of the users who have a session.
         case findConnected([UserID])
-        /// `notePresent` follows for each user who answers.
+        /// `recordPresence` follows for each user who answers.
         case ping([UserID])
         /// The node submits this `dropPush`, and does not wait for its answer.
         case removeToken(AccountCommand)
@@ -129,12 +129,12 @@ public struct HookDispatcher: Sendable {
         for index in destinations.indices { advance(index, to: now) }
     }
 
-    public mutating func note(
+    public mutating func record(
         _ changes: [AppliedEffect<AppliedChange>], in group: ReplicaGroupID, at now: Instant
     ) {
         for index in running.indices where running[index].group == group {
             running[index].isActive = true
-            guard let due = running[index].reader.note(changes, at: now) else { continue }
+            guard let due = running[index].reader.record(changes, at: now) else { continue }
             let time = max(now, due)
             running[index].deadline = min(time, running[index].deadline ?? time)
             nextDeadline = min(time, nextDeadline ?? time)
@@ -142,15 +142,15 @@ public struct HookDispatcher: Sendable {
     }
 
     /// Call it before the changes that the group has applied since it counted these badges.
-    public mutating func note(_ badges: [BadgeShare], in group: ReplicaGroupID) {
+    public mutating func record(_ badges: [BadgeShare], in group: ReplicaGroupID) {
         guard !badges.isEmpty else { return }
         for index in running.indices where running[index].group == group {
-            running[index].reader.note(badges)
+            running[index].reader.record(badges)
         }
     }
 
     /// Call it on each replica of the group.
-    public mutating func note(_ news: AccountNews, in group: ReplicaGroupID, at now: Moment) {
+    public mutating func record(_ news: AccountNews, in group: ReplicaGroupID, at now: Moment) {
         guard !isEmpty, !RecentAccountNews.isReplay(news, at: now.wall) else { return }
         guard groups.contains(group) else {
             return recentNews.add(news, of: group, at: now.wall)
@@ -201,8 +201,8 @@ public struct HookDispatcher: Sendable {
         while let lookup = presence.nextLookup(at: now.wall) { ask(lookup, for: .presence) }
     }
 
-    public mutating func notePresent(_ user: UserID, at now: Instant) {
-        presence.notePresent(user, at: now)
+    public mutating func recordPresence(_ user: UserID, at now: Instant) {
+        presence.recordPresence(user, at: now)
     }
 
     // MARK: Readers
@@ -243,7 +243,7 @@ public struct HookDispatcher: Sendable {
             // Only the readers of `AccountNews` need no leadership.
             if running.allSatisfy(\.needsLeadership) { startAccountReaders(in: group) }
             for news in recentNews.take(of: group, at: now.wall) {
-                note(news, in: group, at: now)
+                record(news, in: group, at: now)
             }
         }
     }
@@ -375,7 +375,7 @@ public struct HookDispatcher: Sendable {
                 lastNumber += 1
                 let request = RequestID(lastNumber)
                 requests[request] = (
-                    index, destinations[index].noteSent(items, from: queue, at: now)
+                    index, destinations[index].recordSent(items, from: queue, at: now)
                 )
                 directives.append(.work(request, destinations[index].work(for: items)))
             }

@@ -169,7 +169,7 @@ package struct HookQueue: Sendable {
 
     /// Ends a request that the route has taken, or whose event would never be taken.
     package mutating func succeeded(_ items: [Item], sent: Instant, at now: Instant) {
-        retries.noteSuccess(of: items.map(\.event.lane), sent: sent, at: now)
+        retries.recordSuccess(of: items.map(\.event.lane), sent: sent, at: now)
         end(items) { _ in .done }
     }
 
@@ -177,7 +177,7 @@ package struct HookQueue: Sendable {
     package mutating func failed(
         _ items: [Item], by failure: HookRetries.Failure, sent: Instant, at now: Instant
     ) -> Bool {
-        let isSkipped = retries.note(failure, of: items.map(\.event.lane), sent: sent, at: now)
+        let isSkipped = retries.record(failure, of: items.map(\.event.lane), sent: sent, at: now)
         let retries = retries
         end(items) { isSkipped ? .done : .again(max(now, retries.retryTime(of: $0.event.lane))) }
         // Later entries of a chat must not overtake.

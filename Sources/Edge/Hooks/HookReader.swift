@@ -28,17 +28,17 @@ protocol HookReader: Sendable {
     /// Notices what the group has applied.
     ///
     /// - Returns: when the reader wants to go on because of that.
-    mutating func note(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant?
+    mutating func record(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant?
 
     /// Notices which chats of the group are part of some users' badges.
-    mutating func note(_ badges: [BadgeShare])
+    mutating func record(_ badges: [BadgeShare])
 
     /// Takes the news, if this is the reader for its kind.
     mutating func add(_ news: AccountNews, at now: Instant)
 }
 
 extension HookReader {
-    mutating func note(_ badges: [BadgeShare]) {}
+    mutating func record(_ badges: [BadgeShare]) {}
     mutating func add(_ news: AccountNews, at now: Instant) {}
 }
 

@@ -151,7 +151,8 @@ package struct HookRetries: Sendable {
         (pausesCount > 0 || isParked) && now < max(pausedUntil, failedAt) + Self.parkingDelay
     }
 
-    package mutating func noteSuccess(of lanes: [HookEvent.Lane], sent: Instant, at now: Instant) {
+    package mutating func recordSuccess(of lanes: [HookEvent.Lane], sent: Instant, at now: Instant)
+    {
         for lane in lanes where !holds.isEmpty {
             (holds[Subject(lane)], holds[Subject(ownerOf: lane)]) = (nil, nil)
         }
@@ -167,7 +168,7 @@ package struct HookRetries: Sendable {
 
     /// - Parameter lanes: of each event in the request.
     /// - Returns: whether the event has been refused for so long that it should be left out.
-    package mutating func note(
+    package mutating func record(
         _ failure: Failure, of lanes: [HookEvent.Lane], sent: Instant, at now: Instant
     ) -> Bool {
         let since = failingSince ?? now

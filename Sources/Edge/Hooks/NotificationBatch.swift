@@ -88,7 +88,7 @@ struct NotificationBatch: Sendable {
             choose(among: recipients)
             return askForMessages()
         case (.messages, .page(.notices(let messages))) where !messages.isEmpty:
-            note(messages)
+            record(messages)
             return askForMessages()
         case (.names, .found(.profiles(let profiles))):
             senders = profiles
@@ -147,7 +147,7 @@ struct NotificationBatch: Sendable {
     }
 
     /// Takes the messages for the first notices that lack one, and drops those that must not ring.
-    private mutating func note(_ messages: [NoticeMessage?]) {
+    private mutating func record(_ messages: [NoticeMessage?]) {
         var messages = messages[...]
         notices = notices.compactMap { notice in
             guard notice.lacksMessage, let answered = messages.popFirst() else { return notice }

@@ -41,31 +41,31 @@ struct NotificationReader: HookReader {
 
     var backlog: HookBacklog? { target.rings ? chats.backlog : nil }
 
-    mutating func note(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant? {
-        let (due, hadReads) = (chats.backlog.noteChange(), reads.nextDue != nil)
+    mutating func record(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant? {
+        let (due, hadReads) = (chats.backlog.recordChange(), reads.nextDue != nil)
         for change in changes {
             switch change.effect {
             case .appended(let chat, let seq, _, let removed):
-                chats.noteEntry(seq, in: chat, at: now)
-                if let removed { reads.noteLeave(of: removed, from: chat, seq: seq, at: now) }
+                chats.recordEntry(seq, in: chat, at: now)
+                if let removed { reads.recordLeave(of: removed, from: chat, seq: seq, at: now) }
             case .deleted(let chat, let seq, let members):
-                for user in members { reads.noteLeave(of: user, from: chat, seq: seq, at: now) }
+                for user in members { reads.recordLeave(of: user, from: chat, seq: seq, at: now) }
             case .marked(let mark, let left, _):
                 if mark.read != nil || mark.threadRead != nil, left.total == 0 {
-                    chats.noteAllRead(by: mark.user, in: mark.chat)
+                    chats.recordAllRead(by: mark.user, in: mark.chat)
                 } else if let read = mark.read, left.replies == 0, !left.hasMore {
-                    chats.noteRead(through: read, by: mark.user, in: mark.chat, at: now)
+                    chats.recordRead(through: read, by: mark.user, in: mark.chat, at: now)
                 }
-                if target.wantsSilentEvents { reads.note(mark, left: left, at: now) }
+                if target.wantsSilentEvents { reads.record(mark, left: left, at: now) }
             case .threadChanged(let update):
                 guard target.wantsSilentEvents, update.isAfterReading else { continue }
                 for member in update.members {
                     let mark = Mark(chat: update.chat, user: member.user, read: member.read)
-                    reads.note(mark, left: member.left, isThread: true, at: now)
+                    reads.record(mark, left: member.left, isThread: true, at: now)
                 }
             case .retracted(let positions, let author):
                 for position in positions {
-                    reads.noteRetraction(for: position, author: author, at: now)
+                    reads.recordRetraction(for: position, author: author, at: now)
                 }
             case .answered, .receipts: break
             }
@@ -73,9 +73,9 @@ struct NotificationReader: HookReader {
         return hadReads ? due : .earliest(due, reads.nextDue)
     }
 
-    mutating func note(_ badges: [BadgeShare]) {
+    mutating func record(_ badges: [BadgeShare]) {
         guard target.wantsSilentEvents, target.hasBadges else { return }
-        for badge in badges { reads.note(badge) }
+        for badge in badges { reads.record(badge) }
     }
 
     mutating func advance(
@@ -146,7 +146,7 @@ struct NotificationReader: HookReader {
             return
         }
         if fate == .done, target.wantsSilentEvents {
-            reads.noteNotified(receiver.user, in: event.chat)
+            reads.recordNotified(receiver.user, in: event.chat)
         }
         chats.settle(event, for: receiver, as: fate, at: now)
     }
@@ -162,7 +162,7 @@ struct NotificationReader: HookReader {
         let step = batch.next(answer)
         // Before the message is read from its chat, so that no later mark is missed.
         for member in batch.chosen where target.wantsSilentEvents && !member.isSilent {
-            reads.noteRinging(for: member.user, in: member.chat)
+            reads.recordRinging(for: member.user, in: member.chat)
         }
         follow(step, of: batch, at: now, into: &output)
     }

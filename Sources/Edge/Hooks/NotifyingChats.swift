@@ -141,22 +141,22 @@ struct NotifyingChats: Sendable {
     }
 
     /// The user has nothing unread in the chat, and so need not be checked again.
-    mutating func noteAllRead(by user: UserID, in chat: ChatID) {
+    mutating func recordAllRead(by user: UserID, in chat: ChatID) {
         jobs[chat]?.unread?[user] = nil
         if postponed.remove(user, from: chat), parked.remove(chat) { backlog.release(chat) }
     }
 
     /// The user has nothing unread up to `seq`, so their wait begins anew. In a busy chat, a member
     /// who reads along may never have read all.
-    mutating func noteRead(
+    mutating func recordRead(
         through seq: SequenceNumber, by user: UserID, in chat: ChatID, at now: Instant
     ) {
-        jobs[chat]?.unread?[user]?.noteRead(through: seq, at: now)
-        postponed.noteRead(through: seq, by: user, in: chat, at: now)
+        jobs[chat]?.unread?[user]?.recordRead(through: seq, at: now)
+        postponed.recordRead(through: seq, by: user, in: chat, at: now)
     }
 
-    mutating func noteEntry(_ seq: SequenceNumber, in chat: ChatID, at now: Instant) {
-        postponed.noteEntry(seq, in: chat)
+    mutating func recordEntry(_ seq: SequenceNumber, in chat: ChatID, at now: Instant) {
+        postponed.recordEntry(seq, in: chat)
         if parked.remove(chat) { backlog.release(chat) }
         guard let index = jobs.index(forKey: chat) else { return }
         if jobs.values[index].newsAt == nil { jobs.values[index].newsAt = now }

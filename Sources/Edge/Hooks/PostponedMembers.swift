@@ -18,7 +18,7 @@ struct PostponedMembers: Sendable {
             (self.after, endsAt) = (after, now + PostponedMembers.waitMaximum)
         }
 
-        mutating func noteRead(through seq: SequenceNumber, at now: Instant) {
+        mutating func recordRead(through seq: SequenceNumber, at now: Instant) {
             if seq > after { self = Wait(after: seq, at: now) }
         }
     }
@@ -64,7 +64,7 @@ struct PostponedMembers: Sendable {
 
     func hasEntry(after span: ChatSpan) -> Bool { chats[span.chat]?.newest ?? .zero > span.through }
 
-    mutating func noteEntry(_ seq: SequenceNumber, in chat: ChatID) { chats[chat]?.newest = seq }
+    mutating func recordEntry(_ seq: SequenceNumber, in chat: ChatID) { chats[chat]?.newest = seq }
 
     /// Returns the users for whom there is no room. A member who waits already keeps that wait.
     ///
@@ -84,10 +84,10 @@ struct PostponedMembers: Sendable {
         return []
     }
 
-    mutating func noteRead(
+    mutating func recordRead(
         through seq: SequenceNumber, by user: UserID, in chat: ChatID, at now: Instant
     ) {
-        chats[chat]?.waits[user]?.noteRead(through: seq, at: now)
+        chats[chat]?.waits[user]?.recordRead(through: seq, at: now)
     }
 
     /// Returns whether the user was the last one who waited in the chat.

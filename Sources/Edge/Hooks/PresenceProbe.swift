@@ -26,7 +26,7 @@ struct PresenceProbe: Sendable {
         answeredAt[user].map { now - $0 <= Self.validity } ?? false
     }
 
-    mutating func notePresent(_ user: UserID, at now: Instant) { answeredAt[user] = now }
+    mutating func recordPresence(_ user: UserID, at now: Instant) { answeredAt[user] = now }
 
     /// - Parameter users: those who have a session.
     mutating func ask(_ users: [UserID], at now: Instant) {

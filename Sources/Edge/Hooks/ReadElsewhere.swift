@@ -33,7 +33,8 @@ package struct ReadElsewhere: Sendable {
     package var nextDue: Instant? { updates.nextDue }
 
     /// - Parameter isThread: whether she has read a thread, and `mark` only says where she is.
-    mutating func note(_ mark: Mark, left: UnreadCounts, isThread: Bool = false, at now: Instant) {
+    mutating func record(_ mark: Mark, left: UnreadCounts, isThread: Bool = false, at now: Instant)
+    {
         guard let read = mark.read else { return }
         let key = Key(chat: mark.chat, user: mark.user)
         let wasQuiet = quiet.contains(key)
@@ -44,7 +45,7 @@ package struct ReadElsewhere: Sendable {
     }
 
     /// A total for the user's devices includes these chats, whichever chat has rung.
-    mutating func note(_ badge: BadgeShare) {
+    mutating func record(_ badge: BadgeShare) {
         for chat in badge.chats {
             let key = Key(chat: chat, user: badge.user)
             counted.insert(key)
@@ -61,7 +62,7 @@ package struct ReadElsewhere: Sendable {
     /// - Parameters:
     ///   - position: of a member who has lost an unread message without reading it.
     ///   - author: of that message; nil after an erasure.
-    mutating func noteRetraction(for position: Mark, author: UserID?, at now: Instant) {
+    mutating func recordRetraction(for position: Mark, author: UserID?, at now: Instant) {
         let key = Key(chat: position.chat, user: position.user)
         guard let read = position.read, counted.contains(key) else { return }
         if let (chats, authors) = exceptions[key.user],
@@ -75,15 +76,15 @@ package struct ReadElsewhere: Sendable {
         updates.add(member, at: now)
     }
 
-    mutating func noteRinging(for user: UserID, in chat: ChatID) {
+    mutating func recordRinging(for user: UserID, in chat: ChatID) {
         quiet.remove(Key(chat: chat, user: user))
     }
 
-    package mutating func noteNotified(_ user: UserID, in chat: ChatID) {
+    package mutating func recordNotified(_ user: UserID, in chat: ChatID) {
         notified.insert(Key(chat: chat, user: user))
     }
 
-    package mutating func noteLeave(
+    package mutating func recordLeave(
         of user: UserID, from chat: ChatID, seq: SequenceNumber, at now: Instant
     ) {
         let key = Key(chat: chat, user: user)

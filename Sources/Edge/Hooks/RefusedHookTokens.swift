@@ -28,7 +28,8 @@ package struct RefusedHookTokens: Sendable {
     package init() {}
 
     /// Returns whether the token is dead.
-    package mutating func noteRefusal(of device: PushDevice, sent: Instant, at now: Instant) -> Bool
+    package mutating func recordRefusal(of device: PushDevice, sent: Instant, at now: Instant)
+        -> Bool
     {
         if isPlanted(.goneHookRemovesTokens) { return true }
         if let earlier = refusals.removeValue(forKey: device.device),
@@ -50,7 +51,7 @@ package struct RefusedHookTokens: Sendable {
     }
 
     /// - Parameter devices: of the notifications in the request.
-    package mutating func noteSuccess(for devices: [PushDevice], sent: Instant, at now: Instant) {
+    package mutating func recordSuccess(for devices: [PushDevice], sent: Instant, at now: Instant) {
         if !refusals.isEmpty { for one in devices { refusals[one.device] = nil } }
         guard awaitsAcceptance else { return }
         awaitsAcceptance = false

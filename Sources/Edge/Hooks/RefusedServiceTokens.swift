@@ -14,7 +14,7 @@ package struct RefusedServiceTokens: Sendable {
     package init() {}
 
     /// Returns whether the token is dead.
-    package mutating func noteRefusal(
+    package mutating func recordRefusal(
         of receiver: HookEvent.Receiver, reason: String, at now: Instant
     ) -> Bool {
         guard deliveriesCount > 0 else {
@@ -26,7 +26,7 @@ package struct RefusedServiceTokens: Sendable {
     }
 
     /// Returns the receiver whose token this delivery proves to be dead.
-    package mutating func noteDelivery(to device: PushDevice) -> HookEvent.Receiver? {
+    package mutating func recordDelivery(to device: PushDevice) -> HookEvent.Receiver? {
         let refused = doubted?.receiver
         doubted = nil
         if let refused, refused.device != device { return refused }

@@ -24,7 +24,7 @@ struct ReportReader: HookReader {
 
     var backlog: HookBacklog? { nil }
 
-    func note(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant? { nil }
+    func record(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant? { nil }
 
     mutating func advance(
         to now: Moment, hasRoom: Bool, present: PresenceProbe, into output: inout HookOutput

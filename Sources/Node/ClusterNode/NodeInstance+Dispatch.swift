@@ -35,8 +35,8 @@ extension NodeInstance {
                 carryOutRouter(at: moment)
             } else if outboxes.hasDirectives {
                 carryOutOutboxes(at: moment)
-            } else if notes.hasWork, !backup.isHoldingNotes {
-                sendNotes(at: moment)
+            } else if crossPartitionDispatcher.hasWork, !backup.isHoldingCrossPartitionCommands {
+                sendCrossPartitionCommands(at: moment)
             } else if revocations.hasDirectives {
                 carryOutRevocations(at: moment)
             } else if chatRequests.hasDirectives {

@@ -103,7 +103,7 @@ extension NodeInstance {
         case .ask(let request, let wanted): ask(wanted, for: request, at: moment)
         case .work(let request, let work):
             startWork(WorkRequest(work), for: .gateway(request), into: &directives)
-        case .notePresent(let user): hooks.notePresent(user, at: moment.monotonic)
+        case .recordPresence(let user): hooks.recordPresence(user, at: moment.monotonic)
         case .audit(let entry): audit.call { $0.add(entry) }
         case .observe(let observation): observations.append(.gateway(observation))
         }

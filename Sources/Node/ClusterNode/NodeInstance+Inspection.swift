@@ -27,8 +27,8 @@ extension NodeInstance {
     /// The same for membership groups.
     public var accounts: PartitionMap { tables.accounts }
     /// The notes that wait in this node's replica of a membership group.
-    public func notesCount(of group: ReplicaGroupID) -> Int {
-        replicas.withMembership(of: group) { $0.notesCount } ?? 0
+    public func queuedCommandsCount(of group: ReplicaGroupID) -> Int {
+        replicas.withMembership(of: group) { $0.queuedCommandsCount } ?? 0
     }
     /// The groups with a replica here.
     public var groups: [ReplicaGroupID] { replicas.groups }

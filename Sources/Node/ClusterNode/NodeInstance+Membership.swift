@@ -34,9 +34,11 @@ extension NodeInstance {
         }
     }
 
-    mutating func sendNotes(at moment: Moment) {
-        for (id, request) in notes.takeRequests(tables.accounts, notes: replicas.notes) {
-            submit(request, for: .notes(id), at: moment)
+    mutating func sendCrossPartitionCommands(at moment: Moment) {
+        for (id, request) in crossPartitionDispatcher.takeRequests(
+            tables.accounts, readBatch: replicas.crossPartitionBatch)
+        {
+            submit(request, for: .crossPartition(id), at: moment)
         }
     }
 
@@ -80,7 +82,7 @@ extension NodeInstance {
 
     mutating func stopSending(for group: ReplicaGroupID) {
         outboxes.leadershipEnded(of: group, in: replicas)
-        notes.stop(group)
+        crossPartitionDispatcher.stop(group)
         // A recovery may replace the group's state before this node leads it again.
         hooks.preparedGroups[group] = nil
     }

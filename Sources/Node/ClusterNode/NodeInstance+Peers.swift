@@ -180,7 +180,7 @@ extension NodeInstance {
                 $0.leaders.grants(facts, to: node, at: moment.monotonic)
             }
             if isGranted { _ = transfer(group, to: node, at: moment) }
-        case .noSpace: noteFullPeer(node, in: group, at: moment.monotonic)
+        case .noSpace: recordFullPeer(node, in: group, at: moment.monotonic)
         case .offer:
             let claims = reconciler.read { [facts = facts(of: group)] in
                 $0.leaders.claim(facts, at: moment.monotonic)

@@ -23,7 +23,7 @@ extension NodeInstance {
         if isPlanted(.takesPartBeforeReady) { isAllowed = true }
         guard isAllowed else { return }
         replicas.handle(event, in: group, at: moment.monotonic)
-        noteLeader(of: group)
+        recordLeader(of: group)
     }
 
     /// Changes the configuration of a group that this node leads. Every change comes through here,
@@ -37,7 +37,7 @@ extension NodeInstance {
         {
             return .refused(.tooManyLearners)
         }
-        defer { noteLeader(of: group) }
+        defer { recordLeader(of: group) }
         let unable = nodesUnableToStore(in: group)
         return replicas.change(group, change, unableToStore: unable, at: moment.monotonic)
     }
@@ -50,11 +50,11 @@ extension NodeInstance {
         if outcome == .begun {
             reconciler.call { $0.leaders.leadershipMoved(of: group, at: moment.monotonic) }
         }
-        noteLeader(of: group)
+        recordLeader(of: group)
         return outcome
     }
 
-    private mutating func noteLeader(of group: ReplicaGroupID) {
+    private mutating func recordLeader(of group: ReplicaGroupID) {
         router.replicaFollows(replicas.leader(of: group), in: group)
     }
 
@@ -224,10 +224,10 @@ extension NodeInstance {
     private mutating func takeEffects(of group: ReplicaGroupID, at moment: Moment) {
         if group == GroupNumbers.coordination { return followCoordination(at: moment) }
         delivery.replicaWorked(in: group)
-        if !hooks.isEmpty { hooks.note(replicas.takeBadges(of: group), in: group) }
+        if !hooks.isEmpty { hooks.record(replicas.takeBadges(of: group), in: group) }
         replicas.takeMessageEffects(of: group, into: &buffers.changes)
         if !buffers.changes.isEmpty {
-            hooks.note(buffers.changes, in: group, at: moment.monotonic)
+            hooks.record(buffers.changes, in: group, at: moment.monotonic)
             let acceptances = replicas.acceptances(in: buffers.changes, of: group)
             delivery.applied(taking: &buffers.changes, in: group)
             for command in acceptances {
@@ -239,11 +239,12 @@ extension NodeInstance {
         for applied in replicas.takeMembershipEffects(of: group) {
             switch applied.effect {
             case .outbox(let record): outboxes.call(group) { $0.recordAdded(record) }
-            case .noted(let partition): notes.noted(partition, in: group, tables.accounts)
+            case .commandQueued(let partition):
+                crossPartitionDispatcher.commandQueued(partition, in: group, tables.accounts)
             case .friendRequested(let request):
-                hooks.note(.friendRequest(request), in: group, at: agreed(moment))
+                hooks.record(.friendRequest(request), in: group, at: agreed(moment))
             case .countingChanged(let change):
-                hooks.note(.counting(change), in: group, at: agreed(moment))
+                hooks.record(.counting(change), in: group, at: agreed(moment))
             case .listChanged: break
             case .updated, .revoked, .tokensVoided, .audienceChanged, .accountChanged:
                 streamed.append(applied)
@@ -251,7 +252,7 @@ extension NodeInstance {
         }
         if !streamed.isEmpty { delivery.applied(taking: &streamed, in: group) }
         outboxes.follow(group, in: replicas, tables.partitions)
-        notes.follow(group, in: replicas, tables.accounts)
+        crossPartitionDispatcher.follow(group, in: replicas, tables.accounts)
     }
 
     /// Sends a replica's result to the node that asked. The outbox may hold a decision back, and

@@ -100,7 +100,8 @@ extension NodeInstance {
         case .hook(let request): hooks.isDeferrable(request)
         case .list(let list): chatRequests.mayDeferLookUp(for: list)
         case .heads(let list, _): chatRequests.mayDeferQuery(for: list)
-        case .gateway, .post, .subrequest, .step, .notes, .blocks, .applyChange, .removeRecord,
+        case .gateway, .post, .subrequest, .step, .crossPartition, .blocks, .applyChange,
+            .removeRecord,
             .revocations, .audit, .registrations, .admin, .treeRead, .backup, .barrier, .renewal,
             .sweep, .upkeep, .reconciliation, .attachmentHold, .unawaited:
             false
@@ -114,7 +115,8 @@ extension NodeInstance {
         case .gateway, .deferrable, .post, .attachmentHold, .subrequest, .step: .user
         case .list(let list), .heads(let list, _):
             admin.read { $0.awaitsList(list) } ? .node : .user
-        case .hook, .notes, .blocks, .marks, .applyChange, .removeRecord, .revocations, .audit,
+        case .hook, .crossPartition, .blocks, .marks, .applyChange, .removeRecord, .revocations,
+            .audit,
             .registrations, .admin, .treeRead, .backup, .barrier, .renewal, .sweep, .upkeep,
             .reconciliation, .unawaited:
             .node
@@ -283,7 +285,8 @@ extension NodeInstance {
             }
         case .step(let step):
             accountRequests.received(response, for: step, tables.accounts, at: now)
-        case .notes(let request): notes.answered(response, to: request, tables.accounts, at: now)
+        case .crossPartition(let request):
+            crossPartitionDispatcher.answered(response, to: request, tables.accounts, at: now)
         case .blocks(let group):
             release(blockChecks.takeChecked(by: response, of: group), at: moment)
         case .list(let request):

@@ -45,7 +45,7 @@ public struct NodeInstance: Sendable {
     var delivery: DeliveryStreams
     var accountRequests: AccountRequests<RequestPurpose>
     var outboxes = Outboxes()
-    var notes = NoteDispatcher()
+    var crossPartitionDispatcher = CrossPartitionDispatcher()
     var revocations: RevocationGuard
     var chatRequests: ChatRequests
     var mergedQueries = MergedQueries<RequestPurpose>()
@@ -184,7 +184,7 @@ public struct NodeInstance: Sendable {
         advanceHooks(to: moment)
         accountRequests.timeDidAdvance(to: now, tables.accounts)
         outboxes.timeDidAdvance(to: now)
-        notes.timeDidAdvance(to: now)
+        crossPartitionDispatcher.timeDidAdvance(to: now)
         revocationsTimeDidAdvance(at: moment)
         if let milliseconds = peers.clockDeviation(at: moment) {
             observations.append(.clockOff(milliseconds: milliseconds))
@@ -324,7 +324,7 @@ public struct NodeInstance: Sendable {
         }
         consider("account requests", accountRequests.nextDeadline)
         consider("outbox", outboxes.nextDeadline)
-        consider("notes", notes.nextDeadline)
+        consider("notes", crossPartitionDispatcher.nextDeadline)
         // `plan.membershipGroup` would copy the whole plan in each turn.
         if isReady, !isFenced, plan.groups.contains(where: { $0.kind == .membership }) {
             consider("revocations", revocations.nextDeadline)

@@ -18,8 +18,8 @@ enum RequestPurpose: Sendable {
     case subrequest(of: RequestID, ReplicaGroupID)
     /// A step of one of the `AccountRequests`.
     case step(AccountStepID)
-    /// A batch or a removal of the `NoteDispatcher`.
-    case notes(RequestID)
+    /// A batch or a removal of the `CrossPartitionDispatcher`.
+    case crossPartition(RequestID)
     /// The query of `BlockChecks` about the users of this group.
     case blocks(ReplicaGroupID)
     /// Where the chats of a chat list are.

@@ -64,11 +64,11 @@ public struct NodeMonitor: Sendable {
         }
         for line in logged { lines.append(line) }
         refusals.append(readings.traffic.refusals.map(\.count))
-        overload.note(
+        overload.record(
             shedByGateway: readings.traffic.shedByGatewayCount,
             byRouter: readings.traffic.shedByRouterCount, isBehind: readings.traffic.isOverloaded)
         history.add(readings.totals, at: readings.moment.monotonic)
-        _ = noteSymptoms(readings)
+        _ = recordSymptoms(readings)
     }
 
     /// Registrations have no commit: `Diagnosis` compares those in the nodes' reports.
@@ -101,7 +101,7 @@ public struct NodeMonitor: Sendable {
         }
     }
 
-    private mutating func noteSymptoms(_ readings: NodeReadings) -> [Symptom] {
+    private mutating func recordSymptoms(_ readings: NodeReadings) -> [Symptom] {
         let finder = SymptomFinder(
             readings: readings, recent: recentFigures,
             failureCodes: recentRefusals(in: readings.traffic).filter(\.isFailure).map(\.code),
@@ -111,8 +111,8 @@ public struct NodeMonitor: Sendable {
         var (seen, lags) = finder.find()
         if let symptom = overload.symptom(on: finder.node) { seen.append(symptom) }
         let now = readings.moment.monotonic
-        return ages.note(seen + differingFiles, lags: lags, at: now)
-            + changes.note(readings.changes, at: now)
+        return ages.record(seen + differingFiles, lags: lags, at: now)
+            + changes.record(readings.changes, at: now)
     }
 
     private var recentFigures: Figures {
@@ -141,7 +141,7 @@ public struct NodeMonitor: Sendable {
         guard isOn else { return nil }
         var health = NodeHealth()
         health.commit = readings.commit
-        health.symptoms = noteSymptoms(readings)
+        health.symptoms = recordSymptoms(readings)
         health.groupsLackingHistory = readings.shortfalls.map(\.group)
         health.secrets = readings.vitals.secrets.map {
             SecretPrints(

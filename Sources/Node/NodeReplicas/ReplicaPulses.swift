@@ -41,7 +41,7 @@ struct ReplicaPulses: Sendable {
     }
 
     /// - Precondition: the group has a replica here.
-    mutating func noteRequest(to group: ReplicaGroupID) { queued.list(group, true) }
+    mutating func recordRequest(to group: ReplicaGroupID) { queued.list(group, true) }
 
     /// The groups whose replicas must learn the time, ascending. The coordination group is always
     /// among them, because the node's services follow that replica after each of its events.

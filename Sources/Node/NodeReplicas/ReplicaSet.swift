@@ -309,7 +309,7 @@ public struct ReplicaSet: Sendable {
         case .messages(let index): messages[index].propose(command, for: requester)
         case nil: return
         }
-        pulses.noteRequest(to: group)
+        pulses.recordRequest(to: group)
     }
 
     public mutating func ask(_ query: Bytes, for requester: Requester, in group: ReplicaGroupID) {
@@ -320,7 +320,7 @@ public struct ReplicaSet: Sendable {
         case .messages(let index): messages[index].ask(query, for: requester)
         case nil: return
         }
-        pulses.noteRequest(to: group)
+        pulses.recordRequest(to: group)
     }
 
     public mutating func change(

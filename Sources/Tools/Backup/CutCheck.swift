@@ -18,7 +18,7 @@ public struct CutCheck: Sendable {
     }
 
     /// The receiver lacks a note that the sender has removed, or has one from after its capture.
-    public struct NoteMismatch: Hashable, Sendable {
+    public struct CrossPartitionMismatch: Hashable, Sendable {
         public let sender: ReplicaGroupID
         public let receiver: ReplicaGroupID
     }
@@ -26,11 +26,11 @@ public struct CutCheck: Sendable {
     private let groups: BackupGroups
     private let previous: BackupManifest?
     private var expected: SortedMap<ReplicaGroupID, [(ChatID, ClosedRange<UInt64>)]> = SortedMap()
-    private var cuts: [(group: ReplicaGroupID, notes: NoteCut)] = []
+    private var cuts: [(group: ReplicaGroupID, cut: CrossPartitionCut)] = []
     private var histories: [(group: BackupManifest.Group, timelines: Timelines)] = []
     private var stamps: SortedMap<ReplicaGroupID, FlushStamps> = SortedMap()
     public private(set) var mismatches: [Mismatch] = []
-    public private(set) var noteMismatches: [NoteMismatch] = []
+    public private(set) var crossPartitionMismatches: [CrossPartitionMismatch] = []
     public private(set) var attachments = AttachmentCut()
     /// The parts that the backup's cluster had in a bucket.
     public private(set) var coldParts: [AttachmentPart] = []
@@ -124,16 +124,18 @@ public struct CutCheck: Sendable {
         throw .prefix(address, reason: "it is inside \(outer), which the backup's cluster uses")
     }
 
-    private mutating func compare(_ notes: NoteCut, of group: ReplicaGroupID) {
+    private mutating func compare(_ cut: CrossPartitionCut, of group: ReplicaGroupID) {
         for other in cuts {
-            if !other.notes.agrees(with: notes) {
-                noteMismatches.append(NoteMismatch(sender: other.group, receiver: group))
+            if !other.cut.agrees(with: cut) {
+                crossPartitionMismatches.append(
+                    CrossPartitionMismatch(sender: other.group, receiver: group))
             }
-            if !notes.agrees(with: other.notes) {
-                noteMismatches.append(NoteMismatch(sender: group, receiver: other.group))
+            if !cut.agrees(with: other.cut) {
+                crossPartitionMismatches.append(
+                    CrossPartitionMismatch(sender: group, receiver: other.group))
             }
         }
-        cuts.append((group, notes))
+        cuts.append((group, cut))
     }
 
     /// Nil for a membership group.
@@ -146,7 +148,7 @@ public struct CutCheck: Sendable {
             accounts.forEachChat { chat, versions in
                 expected[groups.messages.group(of: chat), default: []].append((chat, versions))
             }
-            compare(accounts.noteCut, of: group.id)
+            compare(accounts.crossPartitionCut, of: group.id)
             attachments.add(accounts)
             return nil
         }

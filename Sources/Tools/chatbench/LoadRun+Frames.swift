@@ -62,9 +62,9 @@ extension LoadRun {
             switch found {
             case .acknowledged(let id, let seq):
                 acknowledged(id &- SendTemplate.idBase, seq: seq, on: connection, at: now)
-                note(.acknowledgement, on: connection, at: now)
+                record(.acknowledgement, on: connection, at: now)
             case .entry(let push, let id, let seq):
-                note(.pushed(id, seq: seq ?? 0), on: connection, at: now)
+                record(.pushed(id, seq: seq ?? 0), on: connection, at: now)
                 connection.lastPush = push
                 delivered(id, at: now)
             case .message(.text(let frame)): try receiveWhole(frame, on: connection, at: now)
@@ -77,7 +77,7 @@ extension LoadRun {
         }
     }
 
-    private mutating func note(
+    private mutating func record(
         _ found: Arrival.Found, on connection: LoadConnection, at now: Instant
     ) {
         arrivals?.append(Arrival(connection: connection.index, time: now, found: found))
@@ -104,7 +104,7 @@ extension LoadRun {
         } catch {
             throw .answer("cannot decode a server's frame: \(error)")
         }
-        note(.frame(frame), on: connection, at: now)
+        record(.frame(frame), on: connection, at: now)
         if let push = frame.push { connection.lastPush = push }
         switch frame {
         case .welcome:

@@ -29,7 +29,7 @@ struct TheftLedger: Sendable {
     }
 
     /// A request counts whatever the hook answers, because it has left the node.
-    mutating func note(_ events: [JSONValue], at now: WorldTime) {
+    mutating func record(_ events: [JSONValue], at now: WorldTime) {
         for event in events {
             guard let user = event["user"]?.string.flatMap(UserID.init(digits:)) else { continue }
             if let code = event["code"]?.string, let address = event["email"]?.string {

@@ -80,7 +80,7 @@ struct Thefts: Caller {
         defer { world.isHeld = false }
         world.awaitUsers()
         while world.phase == .faults, step() {
-            aimAtNotes()
+            aimAtCrossPartitionCommands()
             try play(random.choice(of: Episode.allCases))
         }
         cluster.thefts.history.faultsEnded = world.now
@@ -100,7 +100,7 @@ struct Thefts: Caller {
     mutating func chooseNode() -> Int { chooseServingNode() }
 
     private mutating func play(_ episode: Episode) throws(Violation) {
-        world.note("episode \(episode)")
+        world.recordLine("episode \(episode)")
         switch episode {
         case .endWithSockets: try endLogIns(listeningOn: .sockets)
         case .endWithPush: try endLogIns(listeningOn: .push)
@@ -141,7 +141,7 @@ struct Thefts: Caller {
             } else {
                 answers.append(nil)
             }
-            world.note(call.description)
+            world.recordLine(call.description)
             cluster.thefts.history.calls.append(call)
         }
         return answers

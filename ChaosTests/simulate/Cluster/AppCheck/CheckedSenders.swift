@@ -170,7 +170,7 @@ struct CheckedSenders: Caller {
 
     private mutating func take(_ answer: JSONValue?, for index: Int) throws(Violation) {
         let (text, receipt) = (sent[index].text, answer?["body"] ?? answer)
-        world.note("\(text) gets \(answer?.json ?? "no answer")")
+        world.recordLine("\(text) gets \(answer?.json ?? "no answer")")
         let wish = SimulatedApp.Answer(to: text)
         if let seq = receipt?["seq"]?.integer {
             sent[index].fate = .stored(

@@ -74,7 +74,7 @@ extension SimulatedCluster {
             violations.append(Violation("AnswersAreWellFormed", "to the check: \(error)"))
         }
         let (response, delay) = app.respond(to: text ?? "", isReliable: receivers.isReliable)
-        transcript.note(now, "n\(node + 1) checks \(text?.prefix(40) ?? ""): \(response)")
+        transcript.record(now, "n\(node + 1) checks \(text?.prefix(40) ?? ""): \(response)")
         return (.messageChecked(response), now.advanced(by: delay))
     }
 }

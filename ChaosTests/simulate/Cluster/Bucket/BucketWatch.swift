@@ -144,7 +144,7 @@ extension SimulatedCluster {
         for part in removed {
             count(.removalsWatched)
             let text = "n\(node + 1) removes \(part.file)"
-            transcript.note(now, text)
+            transcript.record(now, text)
             tally.count("SnapshotKeepsParts")
             if needed.contains(part) { violations.append(Violation("SnapshotKeepsParts", text)) }
             guard let parts = groups.first(where: { $0.has(part) }) else { continue }

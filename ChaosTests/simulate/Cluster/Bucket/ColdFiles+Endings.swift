@@ -21,7 +21,7 @@ extension ColdFiles {
             try goBack(deleting: unread)
         } else {
             let ending = random.choice(of: Ending.allCases)
-            cluster.note("ending: \(ending)")
+            cluster.recordLine("ending: \(ending)")
             switch ending {
             case .outage: try outlastOutage(asking: files[unread])
             case .otherOwner: try losePrefix(deleting: unread)
@@ -115,7 +115,7 @@ extension ColdFiles {
         }
         guard let part = found else { unreachable("the wait has ended without a part") }
         let holders = random.shuffled(cluster.holders(of: part))
-        cluster.note("n\(holders[0] + 1) has the last \(part.file)")
+        cluster.recordLine("n\(holders[0] + 1) has the last \(part.file)")
         stop([holders[0]])
         cluster.runs.rareFiles[part.file] = part.hash
         for node in holders.dropFirst() { cluster.nodes[node].disk.perform(.remove(part.file)) }

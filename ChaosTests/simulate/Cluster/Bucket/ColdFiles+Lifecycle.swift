@@ -10,7 +10,7 @@ extension ColdFiles {
     /// *DoubtKeepsFiles*. The operator then removes the rule, and puts back what it has taken.
     mutating func outlastLifecycleRule() throws(Violation) {
         let (rule, before) = (random.choice(of: Rule.allCases), prefix)
-        cluster.note("bucket: a rule \(rule)")
+        cluster.recordLine("bucket: a rule \(rule)")
         apply(rule)
         try expectProblem(rule == .archives ? nil : .critical)
         if random.chance(0.5) {

@@ -17,7 +17,7 @@ extension ColdFiles {
     mutating func goBack(deleting file: Int) throws(Violation) {
         let loss = random.choice(of: Loss.allCases)
         let group = cluster.growth.messageGroup(of: files[file].id.route)
-        cluster.note("ending: \(loss)")
+        cluster.recordLine("ending: \(loss)")
         cluster.isRestored = true
         setBucketFaults(SimulatedBucket.Fault.allCases, probability: 0.1)
         // So the saved state has a file that is still on its way into the bucket.
@@ -94,7 +94,7 @@ extension ColdFiles {
         var original = self
         files = saved
         try runCopy(of: backup, into: target)
-        cluster.note("the original cluster goes on")
+        cluster.recordLine("the original cluster goes on")
         original.cluster.bucket = cluster.bucket
         original.cluster.transcript = cluster.transcript
         original.cluster.violations = cluster.violations
@@ -105,7 +105,7 @@ extension ColdFiles {
     private mutating func runCopy(of backup: SimulatedBackup, into target: String?)
         throws(Violation)
     {
-        cluster.note("the restored cluster starts")
+        cluster.recordLine("the restored cluster starts")
         stop(Array(cluster.nodes.indices))
         cluster.bucketWatch = BucketWatch(life: .restored)
         address = target ?? address

@@ -29,7 +29,7 @@ extension ColdFiles {
             let target = cluster.plans.map(\.node).first(where: { !voters.contains($0) })
         else { return }
         let move = ReplicaMove(from: random.choice(of: voters), to: target)
-        cluster.note("operator orders \(move) of \(group)")
+        cluster.recordLine("operator orders \(move) of \(group)")
         send(Request(AdminRoutes.moveReplica(group, move)))
     }
 
@@ -45,7 +45,7 @@ extension ColdFiles {
             let node = caller.chooseNode()
             let response = caller.world.attempt([(order, node)], within: Self.longTimeout)[0]
             let text = "n\(node + 1) answers \(order) -> \(response?.body.text ?? "nothing")"
-            caller.cluster.note(text)
+            caller.cluster.recordLine(text)
             guard let response, response.status == 200 else {
                 return Violation("WorkCompletes", text)
             }
@@ -84,7 +84,7 @@ extension ColdFiles {
         case 1:
             // A batch of deletions that has read `owner` may still be waiting for answers.
             pass(seconds: 1)
-            cluster.note("operator empties the prefix")
+            cluster.recordLine("operator empties the prefix")
             prefix = SimulatedBucket.Prefix()
             cluster.count(.prefixesEmptied)
         default: address += "-next"
@@ -98,7 +98,7 @@ extension ColdFiles {
         case 0: moveReplica()
         case 1:
             let group = random.choice(of: cluster.growth.messageGroups)
-            cluster.note("operator orders split \(group)")
+            cluster.recordLine("operator orders split \(group)")
             send(Request(AdminRoutes.splitGroup(group)))
         case 2:
             let node = chooseNode()
@@ -191,12 +191,12 @@ extension ColdFiles {
     private mutating func acceptLoss(in groups: [GroupParts]) {
         for part in groups.flatMap(cluster.missingObjects)
         where cluster.isRestored && cluster.bucketWatch.doomed.contains(part) {
-            cluster.note("operator accepts the loss of \(part.file)")
+            cluster.recordLine("operator accepts the loss of \(part.file)")
             send(Request(AdminRoutes.repairPart(PartRepair(part, bytes: nil))))
             cluster.count(.revivedPartsGivenUp)
         }
         for part in prefix.parts where standing(of: part) == .stray {
-            cluster.note("operator deletes the stray \(part.file)")
+            cluster.recordLine("operator deletes the stray \(part.file)")
             send(Request(AdminRoutes.partStandings(StandingsQuery([part], deletesStrays: true))))
             cluster.count(.straysDeleted)
         }

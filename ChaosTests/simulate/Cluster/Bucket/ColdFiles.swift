@@ -109,7 +109,7 @@ struct ColdFiles: Caller {
     /// The orders race with each other, and faults may leave them half done.
     private mutating func toggleBucket() {
         let isOn = hasOrderedOff && random.chance(0.8)
-        cluster.note("operator orders bucket \(isOn ? "on" : "off")")
+        cluster.recordLine("operator orders bucket \(isOn ? "on" : "off")")
         send(isOn ? orderOn : Request(AdminRoutes.bucketOff()))
         hasOrderedOff = true
     }
@@ -122,7 +122,8 @@ struct ColdFiles: Caller {
     }
 
     mutating func setBucketFaults(_ kinds: [SimulatedBucket.Fault], probability: Double = 1) {
-        cluster.note("bucket: faults \(kinds.map { "\($0)" }) with probability \(probability)")
+        cluster.recordLine(
+            "bucket: faults \(kinds.map { "\($0)" }) with probability \(probability)")
         cluster.bucket.faults = (kinds, probability)
     }
 
@@ -214,7 +215,7 @@ struct ColdFiles: Caller {
     ///
     /// - Parameter response: nil if it has not come, or has ended early.
     mutating func judge(_ response: HTTPResponse?, for file: File) throws(Violation) {
-        cluster.note("download of \(file.id.text) -> \(response?.status ?? 0)")
+        cluster.recordLine("download of \(file.id.text) -> \(response?.status ?? 0)")
         let isCold = hasBeenCold(file)
         guard let response, response.isDefinite else {
             if isCold { cluster.count(.coldDownloadsFailed) }

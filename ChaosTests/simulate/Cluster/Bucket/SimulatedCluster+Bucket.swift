@@ -41,7 +41,7 @@ extension SimulatedCluster {
         count(.bucketRequests)
         if let fault { count(fault.counted) }
         transcript.mix(XXH64.hash(Bytes(request.text)), UInt64(node))
-        transcript.note(
+        transcript.record(
             now,
             "bucket: n\(node + 1) \(request.text) -> \(result.text) at \(end)"
                 + (fault.map { " (\($0))" } ?? ""))
@@ -79,7 +79,7 @@ extension SimulatedCluster {
                 continue
             }
             let result = land(change.request)
-            transcript.note(now, "bucket: late \(change.request.text) -> \(result.text)")
+            transcript.record(now, "bucket: late \(change.request.text) -> \(result.text)")
             if case .delete = change.request.action { count(.lateDeletions) }
         }
     }

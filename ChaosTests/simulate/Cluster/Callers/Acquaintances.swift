@@ -54,7 +54,7 @@ struct Acquaintances: Caller {
                 try welcome()
                 continue
             }
-            aimAtNotes()
+            aimAtCrossPartitionCommands()
             people = random.shuffled(people)
             try act()
             pass(nanoseconds: random.delay(around: 30 * Nanoseconds.millisecond))

@@ -25,7 +25,7 @@ extension Caller where World == Simulation {
     // MARK: Processes
 
     /// At times, makes the next leader crash that has notes on their way.
-    mutating func aimAtNotes() {
+    mutating func aimAtCrossPartitionCommands() {
         guard cluster.plan.nemeses != [], cluster.growth.membershipGroups.count > 1,
             !cluster.aim.armed.contains(.notesInFlight), random.chance(0.06)
         else { return }

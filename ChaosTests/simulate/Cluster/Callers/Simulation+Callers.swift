@@ -51,7 +51,9 @@ extension Simulation: CallerWorld {
     /// Returns false if the run is stuck or has failed. After a loss of data its checkers are void.
     public mutating func proceed() -> Bool { (cluster.isRestored || !hasViolations) && step() }
 
-    public mutating func note(_ text: @autoclosure () -> String) { cluster.note(text()) }
+    public mutating func recordLine(_ text: @autoclosure () -> String) {
+        cluster.recordLine(text())
+    }
 
     /// Call it before callers register: the workload's users get the first ids, if one group gives
     /// them.

@@ -73,8 +73,8 @@ struct CoordinationChecker: Sendable {
                 let command = try CoordinationCommand(
                     decoding: CommandEnvelope.unwrap(entry.payload).command)
                 model.apply(command, at: entry.index)
-                streams.note(command, into: &violations)
-                wrongPasswords.note(command, into: &violations)
+                streams.record(command, into: &violations)
+                wrongPasswords.record(command, into: &violations)
                 if let session = model.attached { expiries.attached(session, now) }
             } catch {
                 violations.append(Violation("CommandsAreWellFormed", "\(entry.index): \(error)"))

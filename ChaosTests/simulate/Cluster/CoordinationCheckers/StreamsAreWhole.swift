@@ -12,7 +12,8 @@ public struct StreamsAreWhole: Sendable {
     public init() {}
 
     /// Checks the next command in the log.
-    public mutating func note(_ command: CoordinationCommand, into violations: inout [Violation]) {
+    public mutating func record(_ command: CoordinationCommand, into violations: inout [Violation])
+    {
         let requester: CoordinationRequester
         switch command {
         case .write(let write): requester = write.requester

@@ -89,7 +89,8 @@ public struct WatchBeforeData: Sendable {
     }
 
     /// Records the watch of a read that was answered.
-    public mutating func note(_ received: AnsweredCoordinationRequest, _ model: CoordinationModel) {
+    public mutating func record(_ received: AnsweredCoordinationRequest, _ model: CoordinationModel)
+    {
         let zxid = received.zxid
         switch received.sent.request {
         case .getData(let read) where read.setsWatch && received.answer.error == nil,

@@ -9,7 +9,7 @@ struct WrongPasswordsAreRejected: Sendable {
     /// A client is about to send a wrong password over this connection.
     mutating func expect(_ owner: CoordinationOwner) { wrongPasswords.insert(owner) }
 
-    func note(_ command: CoordinationCommand, into violations: inout [Violation]) {
+    func record(_ command: CoordinationCommand, into violations: inout [Violation]) {
         guard case .attachSession(let session, _, let owner) = command,
             wrongPasswords.contains(owner)
         else { return }

@@ -10,7 +10,7 @@ struct DeletionEvents: Sendable {
 
     /// The entries of one chat in one request were read together. So if its deletion is among them,
     /// all were read after it.
-    mutating func note(
+    mutating func record(
         _ events: [JSONValue], outcome: ReceiverCall.Outcome, into violations: inout [Violation]
     ) {
         let entries = events.filter { $0["device"] == nil }.compactMap { $0["entry"] }

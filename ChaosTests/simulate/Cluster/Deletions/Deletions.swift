@@ -70,7 +70,7 @@ struct Deletions: Caller {
         world.awaitUsers()
         try prepare()
         while world.phase == .faults, step() {
-            aimAtNotes()
+            aimAtCrossPartitionCommands()
             try act()
             pass(nanoseconds: random.delay(around: 20 * Nanoseconds.millisecond))
         }

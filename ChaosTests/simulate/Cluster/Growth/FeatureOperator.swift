@@ -43,7 +43,7 @@ struct FeatureOperator: Sendable {
     mutating func install(_ cluster: inout SimulatedCluster, isLastChance: Bool = false) {
         for (node, time) in installations
         where isLastChance || cluster.planHasReached(time) && !cluster.forbidsFaults {
-            cluster.note("n\(node + 1) gets the new program")
+            cluster.recordLine("n\(node + 1) gets the new program")
             cluster.install(ClusterFormat.supported, on: node)
             installations.removeAll { $0.node == node }
         }

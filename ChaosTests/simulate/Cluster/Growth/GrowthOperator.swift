@@ -137,7 +137,7 @@ struct GrowthOperator: Sendable {
         case 3:
             guard mayShrink, !cluster.forbidsFaults, cluster.canLoseDisk(node) else { return }
             arm([.controller], &cluster)
-            cluster.transcript.note(cluster.now, "n\(node + 1) is lost")
+            cluster.transcript.record(cluster.now, "n\(node + 1) is lost")
             cluster.lose(node)
         default:
             let group = random.choice(of: Array(cluster.growth.groups.dropFirst()))
@@ -176,7 +176,7 @@ struct GrowthOperator: Sendable {
         let running = cluster.nodes.indices.filter { cluster.nodes[$0].status == .running }
         guard !running.isEmpty else { return }
         let asked = random.choice(of: running)
-        cluster.transcript.note(
+        cluster.transcript.record(
             cluster.now, "n\(asked + 1): operator orders \(Self.text(of: order))")
         switch order {
         case .split(let group): cluster.sendAdminRequest(AdminRoutes.splitGroup(group), to: asked)

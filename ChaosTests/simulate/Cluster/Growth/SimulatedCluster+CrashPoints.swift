@@ -71,7 +71,7 @@ extension SimulatedCluster {
         case .inTrim: return nil
         case .notesInFlight:
             // A note waits for several turns, so this meets each step of its way.
-            let isDue = groupsWithNotes(on: node).contains { leads(node, $0) }
+            let isDue = groupsWithQueuedCommands(on: node).contains { leads(node, $0) }
             return isDue && aim.random.chance(0.15) ? node : nil
         }
     }
@@ -99,7 +99,7 @@ extension SimulatedCluster {
     private mutating func strike(_ point: CrashPoint, _ victim: Int) {
         aim.armed.removeAll { $0 == point }
         count(point.counted)
-        transcript.note(now, "n\(victim + 1) is hit at \(point)")
+        transcript.record(now, "n\(victim + 1) is hit at \(point)")
         if point == .newNodeForGood { return lose(victim) }
         if point == .noSpaceForSuccessors {
             let voters = proposedEnd(on: victim)?.voters.map(\.node.index) ?? []

@@ -42,10 +42,10 @@ extension SimulatedCluster {
     }
 
     /// The node's membership groups whose notes wait for their receivers.
-    func groupsWithNotes(on node: Int) -> [ReplicaGroupID] {
+    func groupsWithQueuedCommands(on node: Int) -> [ReplicaGroupID] {
         guard nodes[node].isUp else { return [] }
         return nodes[node].process.read(at: 0) { process in
-            process.groups.filter { process.notesCount(of: $0) > 0 }
+            process.groups.filter { process.queuedCommandsCount(of: $0) > 0 }
         }
     }
 
@@ -63,7 +63,8 @@ extension SimulatedCluster {
         comparisons.tables += 1
         for (id, state) in growth.roster where state != before[id] {
             switch state {
-            case .active: if before[id] == nil, !plans[id.index].seeds.isEmpty { noteJoin(of: id) }
+            case .active:
+                if before[id] == nil, !plans[id.index].seeds.isEmpty { recordJoin(of: id) }
             case .draining: count(.nodesDrained)
             case .leaving: break
             case .gone:
@@ -90,7 +91,7 @@ extension SimulatedCluster {
         }
     }
 
-    private mutating func noteJoin(of id: NodeID) {
+    private mutating func recordJoin(of id: NodeID) {
         tally.count("NodesJoinOrEnd")
         count(.nodesJoined)
         aim.joiner = id.index
@@ -154,13 +155,13 @@ extension SimulatedCluster {
 
     /// Starts a node that is new, was lost or was removed, on the disk that it has.
     mutating func admit(_ node: Int) {
-        transcript.note(now, "n\(node + 1) is switched on")
+        transcript.record(now, "n\(node + 1) is switched on")
         nodes[node].status = .down
         scheduleStart(node, after: 1)
     }
 
     mutating func turnedAway(_ node: Int, _ refusal: NodeRefusal) {
-        transcript.note(now, "n\(node + 1) is turned away: \(refusal)")
+        transcript.record(now, "n\(node + 1) is turned away: \(refusal)")
         tally.count("GoneStaysOut")
         if growth.state(of: node) != .gone {
             violations.append(Violation("GoneStaysOut", "n\(node + 1) is not gone: \(refusal)"))
@@ -210,7 +211,9 @@ extension SimulatedCluster {
                 && !needed.contains(file)
         }
         return stray.map { "n\(node + 1) keeps \($0)" }
-            ?? groupsWithNotes(on: node).first.map { "notes of \($0) wait on n\(node + 1)" }
+            ?? groupsWithQueuedCommands(on: node).first.map {
+                "notes of \($0) wait on n\(node + 1)"
+            }
     }
 }
 

@@ -75,7 +75,7 @@ extension SimulatedCluster {
     mutating func relocate(_ moved: NodeDescription) {
         let (node, old) = (moved.id.index, plans[moved.id.index].own.peerAddress)
         end(node, by: .kill)
-        transcript.note(
+        transcript.record(
             now, "\(moved.id) moves to \(moved.peerAddress) on \(moved.host) \(moved.zone)")
         if addresses.owners[old] == node { addresses.owners[old] = nil }
         addresses.owners[moved.peerAddress] = node

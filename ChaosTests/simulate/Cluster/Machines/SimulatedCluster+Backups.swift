@@ -18,7 +18,7 @@ extension SimulatedCluster {
         for node in nodes.indices {
             guard let backup = nodes[node].backup else { continue }
             end(node, by: .kill)
-            transcript.note(now, "n\(node + 1) gets its backup")
+            transcript.record(now, "n\(node + 1) gets its backup")
             nodes[node].disk = backup
             nodes[node].awayUntil = now.advanced(by: (node == late ? 9 : 3) * Nanoseconds.second)
         }

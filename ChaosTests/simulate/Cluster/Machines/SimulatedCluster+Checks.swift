@@ -27,7 +27,7 @@ extension SimulatedCluster {
         let isFirst = raft.observe(&nodes[node].process[0], on: node, at: now, into: &violations)
         guard isFirst else { return }
         hasNewCommits = true
-        noteConfigurations(node)
+        recordConfigurations(node)
     }
 
     /// Runs the checks that are too expensive after each turn.
@@ -40,7 +40,7 @@ extension SimulatedCluster {
             instance.forEachReplica { $0.checkInvariants() }
             coordination.sweep(instance, on: node, into: &violations)
             for group in instance.groups {
-                raft.note(
+                raft.record(
                     digest: instance.digest(of: group), of: group, at: instance.applied(of: group),
                     on: node, into: &violations)
             }
@@ -138,7 +138,7 @@ extension SimulatedCluster {
     }
 
     /// Called when this node is the first to report a commit: its configuration decided.
-    private mutating func noteConfigurations(_ node: Int) {
+    private mutating func recordConfigurations(_ node: Int) {
         var seen: [(ReplicaGroupID, CommittedConfiguration)] = []
         nodes[node].forEachReplica { replica in
             guard !replica.configuration.isEmpty else { return }

@@ -16,7 +16,9 @@ extension SimulatedCluster: ClientWorld {
 
     public func address(ofNode node: Int) -> ServerAddress { Self.address(ofNode: node) }
 
-    public mutating func note(_ text: @autoclosure () -> String) { transcript.note(now, text()) }
+    public mutating func recordLine(_ text: @autoclosure () -> String) {
+        transcript.record(now, text())
+    }
 
     public mutating func mix(_ first: UInt64, _ second: UInt64) { transcript.mix(first, second) }
 
@@ -72,7 +74,7 @@ extension SimulatedCluster: ClientWorld {
                 }
             }
         }
-        while let body = hook.unseenBodies.popLast() { stage.note(body) }
+        while let body = hook.unseenBodies.popLast() { stage.record(body) }
     }
 }
 

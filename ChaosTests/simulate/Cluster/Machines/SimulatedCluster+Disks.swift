@@ -22,7 +22,7 @@ extension SimulatedCluster {
             if crashesInTrim(node, before: directive) { return }
             if let left = nodes[node].killAfterDirectives {
                 guard left > 0 else {
-                    transcript.note(now, "n\(node + 1) is killed before \(directive)")
+                    transcript.record(now, "n\(node + 1) is killed before \(directive)")
                     return end(node, by: processRandom.chance(0.5) ? .kill : .powerLoss)
                 }
                 nodes[node].killAfterDirectives = left - 1
@@ -74,7 +74,7 @@ extension SimulatedCluster {
     private mutating func refuseSpace(
         _ list: [StorageDirective], _ lane: StorageLane, _ node: Int
     ) {
-        transcript.note(now, "n\(node + 1): disk is full")
+        transcript.record(now, "n\(node + 1): disk is full")
         if lane == .bulk {
             if case .complete(let token)? = list.last { notify(node, .storageOutOfSpace(token)) }
             return
@@ -112,7 +112,7 @@ extension SimulatedCluster {
     }
 
     private mutating func failSync(_ node: Int, _ lane: Int) {
-        transcript.note(now, "n\(node + 1): a sync fails")
+        transcript.record(now, "n\(node + 1): a sync fails")
         nodes[node].failsNextSync = false
         nodes[node].isDiskBroken = true
         nodes[node].failSync(lane, random: &diskRandom)

@@ -15,11 +15,11 @@ public struct HarmLedger: Sendable {
 
     public init(nodes: Int) { harmedUntil = Array(repeating: .start, count: nodes) }
 
-    public mutating func noteHarm(to node: Int, at time: WorldTime) {
+    public mutating func recordHarm(to node: Int, at time: WorldTime) {
         harmedUntil[node] = max(harmedUntil[node], time.advanced(by: Self.recovery))
     }
 
-    public mutating func noteNemesis(at now: WorldTime) {
+    public mutating func recordNemesis(at now: WorldTime) {
         disturbedUntil = now.advanced(by: Self.recovery)
     }
 
@@ -44,7 +44,7 @@ extension SimulatedCluster {
     }
 
     /// Call it at short intervals.
-    mutating func noteHarms() {
+    mutating func recordHarms() {
         let voters: [Int] = coordinators
         // A slow or lossy link delays all that passes it, also if a majority does not need it.
         var isSlow: Bool =
@@ -67,9 +67,9 @@ extension SimulatedCluster {
             let stalls: [WorldTime] = nodes[node].lanes.map(\.stalledUntil)
             let last: WorldTime =
                 isHarmed ? now : min(now, stalls.reduce(nodes[node].runsSince, max))
-            coordination.harms.noteHarm(to: node, at: last)
+            coordination.harms.recordHarm(to: node, at: last)
             if nodes[node].capacityBytes != nil || nodes[node].capacityFiles != nil {
-                coordination.harms.noteHarm(to: node, at: now.advanced(by: Self.fullDiskMemory))
+                coordination.harms.recordHarm(to: node, at: now.advanced(by: Self.fullDiskMemory))
             }
         }
     }

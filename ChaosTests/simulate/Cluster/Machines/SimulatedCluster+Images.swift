@@ -38,12 +38,12 @@ extension SimulatedCluster {
         guard let image = nodes[node].image else { return }
         nodes[node].image = nil
         end(node, by: .kill)
-        transcript.note(now, "n\(node + 1) gets an older image of its disk")
+        transcript.record(now, "n\(node + 1) gets an older image of its disk")
         transcript.mix(0x1A6E, UInt64(node))
         nodes[node].disk = image.disk
         nodes[node].disk.losePower(random: &diskRandom)
         nodes[node].isRolledBack = true
-        noteLostData(node)
+        recordLostData(node)
         // Until the node has started and asked the others.
         quietUntil = now.advanced(by: 6 * Nanoseconds.second)
         noChangesBefore = max(noChangesBefore, now.advanced(by: 10 * Nanoseconds.second))
@@ -61,7 +61,7 @@ extension SimulatedCluster {
                 Violation("LogIsLeftForAReason", "n\(node + 1) leaves a log that is whole"))
         }
         nodes[node].isRolledBack = false
-        noteLostData(node)
+        recordLostData(node)
         end(node, by: .exit)
     }
 }

@@ -58,7 +58,7 @@ extension SimulatedCluster {
             ring.processStarted(node: node)
             nodes[node].process = [instance]
             nodes[node].status = .running
-            transcript.note(now, "n\(node + 1) starts process \(nodes[node].processNumber)")
+            transcript.record(now, "n\(node + 1) starts process \(nodes[node].processNumber)")
             transcript.mix(0x57A7, UInt64(node))
             network.setListening(node: node, processNumber: nodes[node].processNumber)
             observe(node)
@@ -71,7 +71,7 @@ extension SimulatedCluster {
     }
 
     private mutating func refused(_ node: Int, _ failure: NodeStartFailure) {
-        transcript.note(now, "n\(node + 1) does not start: \(failure)")
+        transcript.record(now, "n\(node + 1) does not start: \(failure)")
         if case .noSpace = failure, nodes[node].capacityBytes ?? nodes[node].capacityFiles != nil {
             return scheduleStart(node, after: 100 * Nanoseconds.millisecond)
         }
@@ -122,7 +122,7 @@ extension SimulatedCluster {
         tally.count("DamageIsNoticed")
         guard !isReported else {
             nodes[node].damage = nil
-            return noteLostData(node)
+            return recordLostData(node)
         }
         violations.append(
             Violation(
@@ -132,7 +132,7 @@ extension SimulatedCluster {
 
     mutating func end(_ node: Int, by end: ProcessEnd) {
         guard nodes[node].isUp else { return }
-        transcript.note(now, "n\(node + 1) ends by \(end)")
+        transcript.record(now, "n\(node + 1) ends by \(end)")
         transcript.mix(0xE4D, UInt64(node))
         nodes[node].process = []
         (nodes[node].status, nodes[node].stoppedAt) = (.down, now)
@@ -155,7 +155,7 @@ extension SimulatedCluster {
 
     mutating func pause(_ node: Int) {
         guard nodes[node].status == .running else { return }
-        transcript.note(now, "n\(node + 1) is paused")
+        transcript.record(now, "n\(node + 1) is paused")
         (nodes[node].status, nodes[node].stoppedAt) = (.paused, now)
         nodes[node].stoppedClock = nil
         nodes[node].turnAt = nil
@@ -163,7 +163,7 @@ extension SimulatedCluster {
 
     mutating func resume(_ node: Int) {
         guard nodes[node].status == .paused else { return }
-        transcript.note(now, "n\(node + 1) resumes")
+        transcript.record(now, "n\(node + 1) resumes")
         if let shown = nodes[node].stoppedClock { nodes[node].clock.resume(from: shown, at: now) }
         (nodes[node].status, nodes[node].runsSince) = (.running, now)
         coordination.expiries.resumed(node: node, at: now)
@@ -185,7 +185,7 @@ extension SimulatedCluster {
     }
 
     mutating func grow(_ node: Int) {
-        transcript.note(now, "n\(node + 1) has a configuration with \(nextPlans.count) nodes")
+        transcript.record(now, "n\(node + 1) has a configuration with \(nextPlans.count) nodes")
         _ = correctPlan(of: node)
         nextPlans[node].formats = plans[node].formats
         plans[node] = nextPlans[node]

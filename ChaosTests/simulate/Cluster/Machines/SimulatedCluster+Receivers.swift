@@ -56,7 +56,7 @@ extension SimulatedCluster {
             violations.append(Violation("AnswersAreWellFormed", "to a hook: \(error)"))
             return (.posted(.status(400)), now)
         }
-        if plan.hasThefts { thefts.note(events, at: now) }
+        if plan.hasThefts { thefts.record(events, at: now) }
         if plan.scenes > 0, !plan.hasPush {
             hook.unseenBodies.append(HookBody(events: events, at: now))
         }
@@ -64,11 +64,11 @@ extension SimulatedCluster {
             events.compactMap(ReceiverCall.Notice.init(event:)), isAlone: events.count == 1,
             from: caller(node), to: .hook, at: now)
         if reaction.outcome == .delivered { hook.record.accept(events) }
-        if plan.hasPhones, reaction.outcome == .delivered { phones.note(events, at: now) }
+        if plan.hasPhones, reaction.outcome == .delivered { phones.record(events, at: now) }
         if plan.hasDeletions {
-            hook.deletions.note(events, outcome: reaction.outcome, into: &violations)
+            hook.deletions.record(events, outcome: reaction.outcome, into: &violations)
         }
-        transcript.note(
+        transcript.record(
             now,
             "n\(node + 1) posts \(events.compactMap { $0["event"]?.string }): \(reaction) at \(end)"
         )
@@ -87,7 +87,7 @@ extension SimulatedCluster {
         if case .message(let message) = push.content, reaction.outcome != .failed {
             hook.record.accept(notificationOf: message.seq, in: message.chat, for: push.user)
         }
-        transcript.note(now, "n\(node + 1) pushes \(notice): \(reaction) at \(end)")
+        transcript.record(now, "n\(node + 1) pushes \(notice): \(reaction) at \(end)")
         return (.pushed(reaction.pushAnswer), end)
     }
 

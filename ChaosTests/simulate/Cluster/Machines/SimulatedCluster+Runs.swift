@@ -44,14 +44,14 @@ extension SimulatedCluster {
         runs.victim = victim
         runs.harmed.append(name)
         if let value, value > 0 {
-            transcript.note(
+            transcript.record(
                 now, "n\(victim + 1): the end of \(name) is \(value == 1 ? "zeros" : "lost")")
             nodes[victim].disk.spoilEnd(of: name, keepingSize: value == 1, random: &random)
         } else if value == 0 || random.chance(0.7) {
-            transcript.note(now, "n\(victim + 1): a bit flips in \(name)")
+            transcript.record(now, "n\(victim + 1): a bit flips in \(name)")
             nodes[victim].disk.flipBit(in: name, random: &random)
         } else {
-            transcript.note(now, "n\(victim + 1): \(name) is lost")
+            transcript.record(now, "n\(victim + 1): \(name) is lost")
             nodes[victim].disk.perform(.remove(name))
         }
     }

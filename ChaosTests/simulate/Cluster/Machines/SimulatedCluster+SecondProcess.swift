@@ -31,7 +31,7 @@ extension SimulatedCluster {
     }
 
     mutating func startSecondProcess(of node: Int, on disk: VirtualDisk) {
-        transcript.note(now, "n\(node + 1) starts on a second machine")
+        transcript.record(now, "n\(node + 1) starts on a second machine")
         var machine = SimulatedNode(index: node, clock: nodes[node].clock, syncMean: 0)
         var directives: [NodeDirective] = []
         let seed = processRandom.next()
@@ -110,7 +110,7 @@ extension SimulatedCluster {
                     second?.machine.inbox.append(.storageCompleted(token))
                 }
             case .observe(let observation):
-                transcript.note(now, "second process: \(observation)")
+                transcript.record(now, "second process: \(observation)")
                 if case .peering(.rejected(_, .alreadyRunning)) = observation {
                     second?.hasSaidWhy = true
                 }

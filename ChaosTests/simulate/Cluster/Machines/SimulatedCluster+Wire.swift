@@ -38,7 +38,7 @@ extension SimulatedCluster {
                 switch section.kind {
                 case .consensus where Self.isVote(section.body):
                     let envelope = try ReplicaEnvelope<RaftMessage>(decoding: section.body)
-                    raft.votes.note(
+                    raft.votes.record(
                         envelope.content, group: group, from: node, envelope.from, to: other,
                         into: &violations)
                     hasVoted = true
@@ -104,13 +104,13 @@ extension SimulatedCluster {
     private mutating func endVoter(_ node: Int) {
         for end in [ProcessEnd.kill, .powerLoss] where triggeredFaults.contains(.voter(end)) {
             triggeredFaults.removeAll { $0 == .voter(end) }
-            transcript.note(now, "n\(node + 1) ends after voting")
+            transcript.record(now, "n\(node + 1) ends after voting")
             return self.end(node, by: end)
         }
     }
 
     /// Called when a node has become a leader.
-    mutating func noteNewLeader(_ node: Int) {
+    mutating func recordNewLeader(_ node: Int) {
         guard triggeredFaults.contains(.newLeader) else { return }
         triggeredFaults.removeAll { $0 == .newLeader }
         leaderToIsolate = node

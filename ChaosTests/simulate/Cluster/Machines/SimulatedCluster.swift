@@ -286,14 +286,14 @@ public struct SimulatedCluster: Sendable {
         var inbox: [NodeEvent] = []
         swap(&inbox, &nodes[node].inbox)
         transcript.mix(UInt64(bitPattern: now.nanoseconds), UInt64(node << 32 | inbox.count))
-        BadDayChecks.noteSpace(of: node, &self)
+        BadDayChecks.recordSpace(of: node, &self)
         if nodes[node].shell == nil {
             nodes[node].takeTurn(inbox, at: moment, into: &output)
         } else {
             takeLimitedTurn(node, inbox, at: moment, into: &output)
         }
         observe(node)
-        if plan.hasPush { receivers.noteTurn(of: caller(node), at: now) }
+        if plan.hasPush { receivers.recordTurn(of: caller(node), at: now) }
         inbox.removeAll(keepingCapacity: true)
         if nodes[node].inbox.isEmpty { nodes[node].inbox = inbox }
         perform(output, node)
@@ -382,25 +382,25 @@ public struct SimulatedCluster: Sendable {
             let (result, end) = work(on: request, for: node)
             events.schedule(
                 .work(node: node, processNumber: nodes[node].processNumber, id, result), at: end)
-        case .observe(let observation): note(observation, of: node)
+        case .observe(let observation): record(observation, of: node)
         case .halt(let reason): halted(node, reason)
         case .restart: restart(node)
         case .finished: end(node, by: .exit)
         }
     }
 
-    private mutating func note(_ observation: Observation, of node: Int) {
-        transcript.note(now, "n\(node + 1) \(observation)")
+    private mutating func record(_ observation: Observation, of node: Int) {
+        transcript.record(now, "n\(node + 1) \(observation)")
         if case .raft(let group, .becameLeader) = observation {
             safety.ledAt[group] = now
-            noteNewLeader(node)
+            recordNewLeader(node)
         }
         if case .logHeldBack(let verdict) = observation { nodes[node].verdict = verdict.number }
         if case .rolledBack(_, let verdict) = observation {
             nodes[node].verdict = verdict.number
             checkLeftLog(of: node)
         }
-        overload.note(observation, of: NodeID(index: node), at: now)
+        overload.record(observation, of: NodeID(index: node), at: now)
         if case .tornTailCut = observation { count(.tornLogs) }
         if case .fenced = observation { slow.fencedAt[node] = now }
         if case .peering(.lost) = observation { badDay?.lastLostLink = now }
@@ -435,7 +435,7 @@ public struct SimulatedCluster: Sendable {
     }
 
     private mutating func halted(_ node: Int, _ reason: String) {
-        transcript.note(now, "n\(node + 1) halts: \(reason)")
+        transcript.record(now, "n\(node + 1) halts: \(reason)")
         tally.count("NodesEndForAReason")
         if nodes[node].isDiskBroken { tally.count("FailedSyncEndsProcess") }
         if !nodes[node].isDiskBroken {

@@ -90,7 +90,7 @@ struct SimulatedReceivers: Sendable {
     }
 
     /// A turn takes all answers that have arrived.
-    mutating func noteTurn(of caller: ReceiverCall.Caller, at now: WorldTime) {
+    mutating func recordTurn(of caller: ReceiverCall.Caller, at now: WorldTime) {
         for index in unheard
         where calls[index].caller == caller && calls[index].times.upperBound < now {
             calls[index].heard = now

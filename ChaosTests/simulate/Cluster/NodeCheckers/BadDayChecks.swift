@@ -77,7 +77,7 @@ enum BadDayChecks {
     }
 
     /// Call it before each turn. A node may refuse entries and then find space in the same turn.
-    static func noteSpace(of node: Int, _ cluster: inout SimulatedCluster) {
+    static func recordSpace(of node: Int, _ cluster: inout SimulatedCluster) {
         guard cluster.badDay?.kind == .filesRefused, cluster.badDay?.node == node else { return }
         let level = cluster.nodes[node].process.first?.spaceLevel
         cluster.badDay?.space.turnBegins(with: level)

@@ -27,7 +27,7 @@ struct CommittedLog: Sendable {
     /// Checks the entries that a replica reports as committed, from `before` to `commit`.
     ///
     /// - Returns: whether the replica is the first to report one of them.
-    mutating func note(
+    mutating func record(
         _ trail: ReplicaTrail, from before: LogIndex, through commit: LogIndex, on node: Int,
         into violations: inout [Violation]
     ) -> Bool {
@@ -42,14 +42,14 @@ struct CommittedLog: Sendable {
         var index = max(before, base).next
         while index <= commit {
             if let mark = trail.mark(at: index) {
-                note(mark, at: index, trail.term, on: node, into: &violations)
+                record(mark, at: index, trail.term, on: node, into: &violations)
             }
             index = index.next
         }
         return entries.count > end
     }
 
-    private mutating func note(
+    private mutating func record(
         _ mark: EntryMark, at index: LogIndex, _ term: Term, on node: Int,
         into violations: inout [Violation]
     ) {

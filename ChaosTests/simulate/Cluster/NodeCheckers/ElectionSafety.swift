@@ -13,7 +13,7 @@ struct ElectionSafety: Sendable {
     private var leaders: [LeaderTerm: RaftMember] = [:]
     private(set) var electionsCount = 0
 
-    mutating func note(
+    mutating func record(
         leader: RaftMember, of group: ReplicaGroupID, in term: Term,
         into violations: inout [Violation]
     ) {

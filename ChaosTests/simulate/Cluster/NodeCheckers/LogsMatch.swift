@@ -24,7 +24,7 @@ struct LogsMatch: Sendable {
         return entry.term == term ? entry.prefix : others[Position(index: index, term: term)]
     }
 
-    mutating func note(
+    mutating func record(
         prefix: UInt64, at index: LogIndex, _ term: Term, on node: Int,
         into violations: inout [Violation]
     ) {

@@ -89,24 +89,24 @@ public struct RaftChecker: Sendable {
         let firstNew = trail.follow(replica) { prefix(group, $0, $1) }
         if let firstNew {
             checkAppendOnly(firstNew, replica, trail, on: node, into: &violations)
-            noteEntries(from: firstNew, trail, group, on: node, into: &violations)
+            recordEntries(from: firstNew, trail, group, on: node, into: &violations)
         }
-        return noteProgress(replica, &trail, on: node, into: &violations)
+        return recordProgress(replica, &trail, on: node, into: &violations)
     }
 
-    private mutating func noteEntries(
+    private mutating func recordEntries(
         from first: LogIndex, _ trail: ReplicaTrail, _ group: ReplicaGroupID, on node: Int,
         into violations: inout [Violation]
     ) {
         var index = first
         while let mark = trail.mark(at: index) {
             logs[group, default: LogsMatch(group: group)]
-                .note(prefix: mark.prefix, at: index, mark.term, on: node, into: &violations)
+                .record(prefix: mark.prefix, at: index, mark.term, on: node, into: &violations)
             index = index.next
         }
     }
 
-    private mutating func noteProgress(
+    private mutating func recordProgress(
         _ replica: some ObservedReplica, _ trail: inout ReplicaTrail, on node: Int,
         into violations: inout [Violation]
     ) -> Bool {
@@ -117,7 +117,7 @@ public struct RaftChecker: Sendable {
         trail.term = replica.term
         if isNewLeaderTerm {
             let leader = RaftMember(node: NodeID(UInt16(node + 1)), replica: replica.replicaID)
-            elections.note(leader: leader, of: group, in: replica.term, into: &violations)
+            elections.record(leader: leader, of: group, in: replica.term, into: &violations)
             if committed[group]?.check(leader: node, trail, into: &violations) == true {
                 checkedLeadersCount += 1
             }
@@ -130,7 +130,7 @@ public struct RaftChecker: Sendable {
             let (commit, seen) = (replica.commitIndex, trail)
             isFirst =
                 committed.update(group) {
-                    $0.note(seen, from: before, through: commit, on: node, into: &violations)
+                    $0.record(seen, from: before, through: commit, on: node, into: &violations)
                 } ?? false
             trail.commit = replica.commitIndex
         }
@@ -191,12 +191,12 @@ public struct RaftChecker: Sendable {
                     + " \(replica.commitIndex)@\(term) by counting"))
     }
 
-    public mutating func note(
+    public mutating func record(
         digest: UInt64, of group: ReplicaGroupID, at applied: LogIndex, on node: Int,
         into violations: inout [Violation]
     ) {
         states[group, default: StateMachineSafety(group: group)]
-            .note(digest: digest, at: applied, on: node, into: &violations)
+            .record(digest: digest, at: applied, on: node, into: &violations)
     }
 
     /// The committed entries of a group.

@@ -9,7 +9,7 @@ struct StateMachineSafety: Sendable {
 
     init(group: ReplicaGroupID) { self.group = group }
 
-    mutating func note(
+    mutating func record(
         digest: UInt64, at applied: LogIndex, on node: Int, into violations: inout [Violation]
     ) {
         if digests[applied] != nil { comparisonsCount += 1 }

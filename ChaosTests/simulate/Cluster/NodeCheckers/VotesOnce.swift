@@ -20,7 +20,7 @@ public struct VotesOnce: Sendable {
 
     /// Reads a message between two nodes. Messages also show votes that a restarted process has
     /// forgotten. Only the node of the candidate counts here, as in Raft's stored vote.
-    public mutating func note(
+    public mutating func record(
         _ message: RaftMessage, group: ReplicaGroupID, from sender: Int,
         _ replicaID: ReplicaID = .none, to receiver: Int, into violations: inout [Violation]
     ) {
@@ -28,10 +28,10 @@ public struct VotesOnce: Sendable {
         switch message {
         // A candidate has voted for itself.
         case .voteRequest(let request):
-            noteVote(of: voter, for: voter, in: request.term, of: group, into: &violations)
+            recordVote(of: voter, for: voter, in: request.term, of: group, into: &violations)
         case .voteResponse(let response) where response.isGranted:
             let candidate = RaftMember(node: NodeID(UInt16(receiver + 1)), replica: .none)
-            noteVote(of: voter, for: candidate, in: response.term, of: group, into: &violations)
+            recordVote(of: voter, for: candidate, in: response.term, of: group, into: &violations)
         case .voteResponse, .preVoteRequest, .preVoteResponse, .append, .appendResponse,
             .heartbeat, .heartbeatResponse, .timeoutNow, .announcement, .removalNotice,
             .bootstrapProbe, .bootstrapProbeResponse:
@@ -39,7 +39,7 @@ public struct VotesOnce: Sendable {
         }
     }
 
-    mutating func noteVote(
+    mutating func recordVote(
         of voter: RaftMember, for candidate: RaftMember, in term: Term, of group: ReplicaGroupID,
         into violations: inout [Violation]
     ) {

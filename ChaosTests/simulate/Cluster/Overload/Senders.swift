@@ -50,7 +50,7 @@ struct Senders: Caller {
     }
 
     private mutating func slowDisks(byMilliseconds delay: Int64) {
-        world.note("overload: each sync takes \(delay) ms more")
+        world.recordLine("overload: each sync takes \(delay) ms more")
         for node in cluster.nodes.indices {
             cluster.nodes[node].slowSync = delay * Nanoseconds.millisecond
         }
@@ -81,7 +81,7 @@ struct Senders: Caller {
 
     private mutating func begin(_ order: OverloadLedger.Order) {
         let nodes: [Int] = order.nodes ?? drawNodes()
-        world.note("overload: begins at \(nodes.map(NodeID.init(index:)))")
+        world.recordLine("overload: begins at \(nodes.map(NodeID.init(index:)))")
         if firstBegan == nil { (firstBegan, cluster.overload.disturbances) = (world.now, []) }
         cluster.overload.order = nil
         overloadEnds = world.now.advanced(by: order.nanoseconds)
@@ -103,7 +103,7 @@ struct Senders: Caller {
 
     /// The clients stay where they are, and go on repeating.
     private mutating func endOverload() {
-        world.note("overload: ends")
+        world.recordLine("overload: ends")
         overloadEnds = nil
         if random.chance(0.5) { disconnectClients() }
     }
@@ -127,7 +127,7 @@ struct Senders: Caller {
             for _ in 0..<Self.steadyRate { guard sendNext() else { return } }
         }
         guard let finding = GoodputReturns.finding(in: record(of: overload)) else { return }
-        world.note("\(finding.checker) saw \(finding.lookedAt)")
+        world.recordLine("\(finding.checker) saw \(finding.lookedAt)")
         cluster.tally.count(finding.checker, finding.count)
         cluster.violations +=
             finding.violations + finding.doubts.map { Violation(finding.checker, $0) }

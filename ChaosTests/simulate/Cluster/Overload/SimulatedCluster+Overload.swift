@@ -20,7 +20,7 @@ struct OverloadLedger: Sendable {
     /// The node to which each group's leader has begun to transfer.
     private var successors: SortedMap<ReplicaGroupID, NodeID> = SortedMap()
 
-    mutating func note(_ observation: Observation, of node: NodeID, at now: WorldTime) {
+    mutating func record(_ observation: Observation, of node: NodeID, at now: WorldTime) {
         switch observation {
         case .raft(let group, .transferBegan(let successor)): successors[group] = successor
         case .raft(let group, .becameLeader):

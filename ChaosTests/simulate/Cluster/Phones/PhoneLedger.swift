@@ -26,7 +26,7 @@ struct PhoneLedger: Sendable {
     var laptops: [ConnectionID: Laptop] = [:]
 
     /// Takes events that the hook has accepted. Like a careful receiver, it drops repeated ids.
-    mutating func note(_ events: [JSONValue], at now: WorldTime) {
+    mutating func record(_ events: [JSONValue], at now: WorldTime) {
         for event in events where event["token"] != nil {
             let (user, place) = (event["user"]?.string ?? "", event["entry"] ?? event)
             let id = event["event"]?.string ?? ""

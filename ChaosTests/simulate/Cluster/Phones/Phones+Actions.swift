@@ -68,7 +68,7 @@ extension Phones {
     }
 
     mutating func closeLaptop(of user: Int) {
-        notePresence()
+        recordPresence()
         users[user].tab.take()?.close(in: &world.cluster)
     }
 

@@ -71,7 +71,7 @@ extension Phones {
     }
 
     /// Presence postpones a notification, and never excuses it.
-    mutating func notePresence() {
+    mutating func recordPresence() {
         for user in users.indices {
             if users[user].tab?.isInFront == true {
                 users[user].presentUntil = world.now.advanced(by: Self.probeLifetime)

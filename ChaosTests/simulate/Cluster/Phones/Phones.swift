@@ -106,7 +106,7 @@ struct Phones: Caller {
     /// Lets time pass, while the tabs keep their connections.
     mutating func idle(milliseconds: Int64) {
         pass(nanoseconds: milliseconds * Nanoseconds.millisecond)
-        notePresence()
+        recordPresence()
         let elections = cluster.raft.elections.electionsCount
         if world.phase == .faults || elections != electionsCount { disturbedAt = world.now }
         electionsCount = elections
@@ -148,7 +148,7 @@ struct Phones: Caller {
     mutating func perform(
         _ request: Request, by user: Int
     ) throws(Violation) -> (response: HTTPResponse, isUncertain: Bool) {
-        world.note("phone of \(users[user].id): \(request) \(request.body.text ?? "")")
+        world.recordLine("phone of \(users[user].id): \(request) \(request.body.text ?? "")")
         let answer = try callUntilAnswered(request.with(users[user].phone.session.token))
         if answer.isUncertain { disturbedAt = world.now }
         return answer

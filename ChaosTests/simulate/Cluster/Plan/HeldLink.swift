@@ -33,13 +33,13 @@ extension Nemesis {
         guard cluster.heldLink?.endsAt ?? .start <= cluster.now,
             let (leader, term) = cluster.leaders(of: group).max(by: { $0.term < $1.term }),
             let voters = cluster.configurations[group]?.configuration.voters, voters.count >= 3
-        else { return cluster.note("no link of \(group) can be held now") }
+        else { return cluster.recordLine("no link of \(group) can be held now") }
         let others: [Int] = random.shuffled(
             voters.map { Int($0.node.rawValue) - 1 }.filter { $0 != leader })
         let isOutgoing: Bool = (step?.value ?? random.within(0...1)) == 0
         let (sender, receiver) = isOutgoing ? (leader, others[0]) : (others[0], leader)
         let end: WorldTime = endLater(.heldLink, milliseconds: 1_500...3_500, &cluster)
-        cluster.note("the link from n\(sender + 1) to n\(receiver + 1) is held in \(term)")
+        cluster.recordLine("the link from n\(sender + 1) to n\(receiver + 1) is held in \(term)")
         cluster.network.hold(from: sender, to: receiver, until: end)
         cluster.heldLink = HeldLink(
             group: group, leader: leader, term: term, successor: others[1], sender: sender,
@@ -89,7 +89,7 @@ extension SimulatedCluster {
             do throws(DecodeFailure) {
                 let message = try ReplicaEnvelope<RaftMessage>(decoding: section.body).content
                 guard message.term == held.term else { continue }
-                note("n\(node + 1) gets in \(term) of \(held.group): \(message)")
+                recordLine("n\(node + 1) gets in \(term) of \(held.group): \(message)")
                 count(node == held.leader ? .oldMessagesToLeaders : .oldMessagesToFollowers)
             } catch {
                 violations.append(Violation("FramesAreWellFormed", "to n\(node + 1): \(error)"))

@@ -50,7 +50,7 @@ extension Nemesis {
         cluster.badDay?.ledMessages = led.contains { $0.kind == .messages }
         cluster.quietUntil = day.ends
         clearLinks(&cluster)
-        cluster.transcript.note(cluster.now, "n\(node + 1) has a bad day until \(day.ends)")
+        cluster.transcript.record(cluster.now, "n\(node + 1) has a bad day until \(day.ends)")
         if kind == .filesHang || kind == .logHangs {
             let lane: StorageLane = kind == .logHangs ? .log : .bulk
             cluster.nodes[node].lanes[lane.number].stalledUntil = day.ends

@@ -30,7 +30,7 @@ extension Nemesis {
         }
         cluster.lag.lagsUntil = ends
         cluster.lag.touchedNodes += [near, far]
-        cluster.note(
+        cluster.recordLine(
             "n\(near + 1): the link to n\(far + 1) lags (\(direction)) by up to \(peak) ms"
                 + " until \(ends)")
     }

@@ -26,7 +26,7 @@ extension SimulatedCluster {
         guard allows(action) else { return }
         let leader = nodes.indices.first { leads($0, group) } ?? node
         let change = GroupChange(action, plans[node].node)
-        transcript.note(now, "n\(leader + 1): operator requests \(change) for \(group)")
+        transcript.record(now, "n\(leader + 1): operator requests \(change) for \(group)")
         sendAdminRequest(AdminRoutes.changeGroup(group, change), to: leader)
         if [.addLearner, .demote].contains(action), group != GroupNumbers.coordination {
             growth.orderedLearners.append((group, change.node))
@@ -60,7 +60,7 @@ extension Nemesis {
         let values: String = ownSettings.change(id, by: kind, &random)
         ClusterBlueprint.apply(ownSettings[id], to: &cluster.plans[node].settings)
         cluster.coordination.expiries.allow(tick: cluster.plans[node].settings.coordination.tick)
-        cluster.note("n\(node + 1) gets \(values)")
+        cluster.recordLine("n\(node + 1) gets \(values)")
         cluster.notify(node, .shutdownRequested)
     }
 
@@ -68,7 +68,7 @@ extension Nemesis {
         let value = step?.value.map(Int.init) ?? random.choice(of: Self.textLimits)
         let setting = SettingsStatus.Setting(
             key: "chats.textScalarsMaximum", value: Int64(value))
-        cluster.transcript.note(
+        cluster.transcript.record(
             cluster.now, "n\(node + 1): operator sets \(setting.key) to \(value)")
         cluster.sendAdminRequest(AdminRoutes.changeSetting(setting), to: node)
     }
@@ -111,18 +111,18 @@ extension SimulatedCluster {
     mutating func wipe(_ node: Int) {
         end(node, by: .kill)
         guard nodes[node].status == .down else { return }
-        transcript.note(now, "n\(node + 1) has an empty disk")
+        transcript.record(now, "n\(node + 1) has an empty disk")
         transcript.mix(0x317E, UInt64(node))
         // With an empty disk it learns the number of shards from the others.
         _ = correctPlan(of: node)
         nodes[node].disk = VirtualDisk()
         nodes[node].damage = nil
         nodes[node].isRolledBack = true
-        noteLostData(node)
+        recordLostData(node)
     }
 
     /// Records that `node` has lost all or some of its disk's data.
-    mutating func noteLostData(_ node: Int) {
+    mutating func recordLostData(_ node: Int) {
         nodes[node].hasLostData = true
         raft.forget(node: node)
         noChangesBefore = max(noChangesBefore, now.advanced(by: 4 * Nanoseconds.second))

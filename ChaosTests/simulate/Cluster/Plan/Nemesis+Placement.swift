@@ -50,7 +50,8 @@ extension Nemesis {
         let others = cluster.plans.map(\.node).filter { !group.voters.contains($0) }
         guard !others.isEmpty else { return }
         let move = ReplicaMove(from: random.choice(of: group.voters), to: random.choice(of: others))
-        cluster.transcript.note(cluster.now, "n\(node + 1): operator orders \(move) of \(group.id)")
+        cluster.transcript.record(
+            cluster.now, "n\(node + 1): operator orders \(move) of \(group.id)")
         cluster.sendAdminRequest(AdminRoutes.moveReplica(group.id, move), to: node)
         slowDisk(move.to.index, &cluster)
         endLater(.move(group.id, orderedAt: node), milliseconds: 10...1_500, &cluster)
@@ -86,7 +87,7 @@ extension Nemesis {
 
 extension SimulatedCluster {
     mutating func orderReplicas(_ count: Int, at node: Int) {
-        transcript.note(now, "n\(node + 1): operator sets replicas to \(count)")
+        transcript.record(now, "n\(node + 1): operator sets replicas to \(count)")
         let setting = SettingsStatus.Setting(key: SettingsStatus.replicasKey, value: Int64(count))
         sendAdminRequest(AdminRoutes.changeSetting(setting), to: node)
     }

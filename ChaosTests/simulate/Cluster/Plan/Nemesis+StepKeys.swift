@@ -38,7 +38,7 @@ extension Nemesis {
         } else {
             return false
         }
-        cluster.coordination.harms.noteNemesis(at: cluster.now)
+        cluster.coordination.harms.recordNemesis(at: cluster.now)
         return true
     }
 
@@ -88,7 +88,9 @@ extension Nemesis {
             }
         }
         // No link shows such a fault, so the checkers of deadlines would not know of it.
-        for node in cluster.nodes.indices { cluster.coordination.harms.noteHarm(to: node, at: end) }
+        for node in cluster.nodes.indices {
+            cluster.coordination.harms.recordHarm(to: node, at: end)
+        }
     }
 
     // MARK: Operators

@@ -22,7 +22,7 @@ extension Nemesis {
         step = planned
         defer { step = nil }
         faults.append((cluster.now, planned))
-        cluster.transcript.note(cluster.now, "step: \(planned.summary)")
+        cluster.transcript.record(cluster.now, "step: \(planned.summary)")
         let kind = planned.isLogStall ? .logStall : planned.kind
         let victims = named ?? drawVictims(of: kind, sparing: others ?? [], cluster)
         if Self.ends.contains(kind) {
@@ -47,7 +47,7 @@ extension Nemesis {
         if kind == .gracefulRestart { return cluster.notify(node, .shutdownRequested) }
         if let percent = step?.value, cluster.nodes[node].isUp {
             cluster.end(node, by: .kill)
-            cluster.note("n\(node + 1) loses \(percent) % of its unsynced data")
+            cluster.recordLine("n\(node + 1) loses \(percent) % of its unsynced data")
             return cluster.nodes[node].disk.losePower(lostPercent: percent, random: &random)
         }
         cluster.end(node, by: kind == .powerOffOne || kind == .powerOffAll ? .powerLoss : .kill)

@@ -125,7 +125,7 @@ extension Nemesis {
         let node = wrongClockNode ?? leader ?? order[0]
         wrongClockNode = node
         let seconds: Int64 = step?.value ?? random.choice(of: [4, 40, 600, 3_600, 3 * 86_400])
-        cluster.transcript.note(cluster.now, "n\(node + 1): the clock is \(seconds) s ahead")
+        cluster.transcript.record(cluster.now, "n\(node + 1): the clock is \(seconds) s ahead")
         cluster.nodes[node].clock.setWall(offsetMilliseconds: weekOffset + seconds * 1_000)
         endLater(.wall(node: node), milliseconds: 500...8_000, &cluster)
     }

@@ -87,7 +87,7 @@ struct Nemesis: Sendable {
         lastRandomFault = cluster.now
         if cluster.planClock.began == nil { cluster.count(.faultsInFounding) }
         cluster.raft.electionRate.faultBegan(at: cluster.now)
-        cluster.transcript.note(cluster.now, "nemesis: \(kind.rawValue)")
+        cluster.transcript.record(cluster.now, "nemesis: \(kind.rawValue)")
         cluster.transcript.mix(0x4E4D, UInt64(kinds.firstIndex(of: kind) ?? 0))
         inject(kind, on: random.below(cluster.nodes.count), &cluster)
         return kind
@@ -96,7 +96,7 @@ struct Nemesis: Sendable {
     mutating func inject(
         _ kind: NemesisKind, on node: Int, _ cluster: inout SimulatedCluster
     ) {
-        if kind != .slowReader { cluster.coordination.harms.noteNemesis(at: cluster.now) }
+        if kind != .slowReader { cluster.coordination.harms.recordNemesis(at: cluster.now) }
         switch kind {
         case .killOne: cluster.end(node, by: .kill)
         case .killLeader: cluster.end(someLeader(cluster) ?? node, by: .kill)
@@ -189,7 +189,7 @@ struct Nemesis: Sendable {
     mutating func isolateNewLeader(_ cluster: inout SimulatedCluster) {
         guard let node = cluster.leaderToIsolate else { return }
         cluster.leaderToIsolate = nil
-        cluster.transcript.note(cluster.now, "n\(node + 1) is cut off")
+        cluster.transcript.record(cluster.now, "n\(node + 1) is cut off")
         isolate(node, &cluster)
     }
 
@@ -199,12 +199,12 @@ struct Nemesis: Sendable {
         case .paused(let node): cluster.resume(node)
         case .waiting(let kind, let node): stopWaiting(of: kind, on: node, &cluster)
         case .promotion(let group, let node): cluster.request(.promote, of: node, in: group)
-        case .heldLink: cluster.note("the held link delivers")
+        case .heldLink: cluster.recordLine("the held link delivers")
         case .links: clearLinks(&cluster)
         case .secondProcess: cluster.endSecondProcess()
         case .lostReplies(let node): resetConnections(of: node, &cluster)
         case .move(let group, let node):
-            cluster.transcript.note(cluster.now, "n\(node + 1): operator cancels \(group)")
+            cluster.transcript.record(cluster.now, "n\(node + 1): operator cancels \(group)")
             cluster.sendAdminRequest(AdminRoutes.cancelMove(group), to: node)
         case .slowDisk(let node):
             cluster.nodes[node].syncMean = cluster.syncMean
@@ -224,7 +224,7 @@ struct Nemesis: Sendable {
 
     /// Ends all faults, and starts the stopped ones among the first `nodesCount` nodes.
     mutating func heal(nodesCount: Int, _ cluster: inout SimulatedCluster) {
-        cluster.transcript.note(cluster.now, "all faults end")
+        cluster.transcript.record(cluster.now, "all faults end")
         clearLinks(&cluster)
         cluster.badDay = nil
         cluster.triggeredFaults = []
@@ -372,7 +372,7 @@ struct Nemesis: Sendable {
             kind, lastFileStartingWith: "wal-", sparing: 2, random: &random)
         cluster.nodes[node].damage = place
         if let place {
-            cluster.transcript.note(
+            cluster.transcript.record(
                 cluster.now, "n\(node + 1): \(kind) in \(place.file) at \(place.offset)")
         }
     }

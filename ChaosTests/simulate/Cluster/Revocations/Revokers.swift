@@ -159,7 +159,8 @@ struct Revokers: Caller {
             node: call.node, times: call.began...world.now, status: response?.status,
             mustBeServed: call.needsNoOtherNode && isSound)
         let stage: Revoker.Stage = client.script.stage
-        world.note("\(client.script.name) (\(client.script.record.way)) \(stage) at \(exchange)")
+        world.recordLine(
+            "\(client.script.name) (\(client.script.record.way)) \(stage) at \(exchange)")
         if stage == .revoke { client.script.record.attempts.append(exchange) }
         if client.script.isProbing {
             client.script.record.probes.append(exchange)
@@ -174,7 +175,7 @@ struct Revokers: Caller {
         if client.script.stage == .revoke {
             client.sendsAt = world.now.advanced(by: random.delay(around: Self.meanPause))
         }
-        if client.script.stage == .probeAfter { noteRevocation(by: client.script) }
+        if client.script.stage == .probeAfter { recordRevocation(by: client.script) }
     }
 
     private mutating func prepareRepeat(of call: Call, by client: inout Client) throws(Violation) {
@@ -196,7 +197,7 @@ struct Revokers: Caller {
     }
 
     /// A node that is fenced now gets the token again when it begins to serve.
-    private mutating func noteRevocation(by script: Revoker) {
+    private mutating func recordRevocation(by script: Revoker) {
         if let user = script.user { cluster.revoked.add(script.token, of: user) }
         let isAccepted: Bool = script.record.confirmation?.isAccepted == true
         cluster.count(isAccepted ? .revocationsAccepted : .revocationsFoundDone)

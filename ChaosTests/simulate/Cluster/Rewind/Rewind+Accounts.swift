@@ -85,7 +85,7 @@ extension Rewind {
             if try call(Request(.logOut), as: device).status == 204 { revoked = device }
         }
         stop(victims)
-        cluster.transcript.note(cluster.now, "of \(groups) and others, \(served) have a majority")
+        cluster.transcript.record(cluster.now, "of \(groups) and others, \(served) have a majority")
         cluster.tally.count("MajorityServes", requests.count)
         do throws(Violation) {
             for request in requests { _ = try call(request, as: users[0]) }

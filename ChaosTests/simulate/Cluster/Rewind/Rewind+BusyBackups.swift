@@ -46,7 +46,7 @@ extension Rewind {
             limitDisks(to: nil)
             try settle()
             try writeWithFile()
-            cluster.note("all disks are full")
+            cluster.recordLine("all disks are full")
             limitDisks(to: 1)
             for _ in 0..<8 { try writeWithFile() }
             let flushes: [HistoryFlush] = cluster.growth.messageGroups.compactMap { group in

@@ -21,7 +21,7 @@ extension Rewind {
         let group = random.chance(0.5) ? lostMembershipGroup() : lostMessageGroup
         let backup = random.chance(0.6) ? try backUp() : nil
         let source = backup == nil ? "empty" : "from a backup"
-        cluster.transcript.note(cluster.now, "wipeGroup: \(group) will go on \(source)")
+        cluster.transcript.record(cluster.now, "wipeGroup: \(group) will go on \(source)")
         let saved = backup == nil ? [] : messages
         try live(steps: 12)
         let lost = try remember()
@@ -99,7 +99,8 @@ extension Rewind {
             let node = random.choice(of: cluster.nodes.indices.filter { cluster.nodes[$0].isUp })
             let crashes = attempt < 2 && random.chance(0.4)
             outcome = try upload(group, from: backup, to: node, crashes: crashes)
-            cluster.transcript.note(cluster.now, "rebuilding \(group) on n\(node + 1): \(outcome)")
+            cluster.transcript.record(
+                cluster.now, "rebuilding \(group) on n\(node + 1): \(outcome)")
             pass(seconds: 5)
             if cluster.nodes.indices.contains(where: { cluster.leads($0, group) }) { return }
         }

@@ -35,7 +35,7 @@ extension Rewind {
         pass(nanoseconds: span)
         if span > Nanoseconds.second { for chat in chats { try write(to: chat) } }
         stop(Array(cluster.nodes.indices))
-        cluster.transcript.note(cluster.now, "n\(stale + 1) recovers the coordination group")
+        cluster.transcript.record(cluster.now, "n\(stale + 1) recovers the coordination group")
         cluster.plans[stale].lostCoordinationTerm = tree?.term
         start(stale, after: 1)
         pass(seconds: 3)

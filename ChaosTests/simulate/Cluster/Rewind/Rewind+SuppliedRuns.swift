@@ -74,7 +74,7 @@ extension Rewind {
     {
         // The newest runs are those that Tuesday's backup may have within a larger one.
         let lost: RunName = random.choice(of: Array(backup.manifest.runs.suffix(2))).name
-        cluster.note("the restore lacks \(lost)")
+        cluster.recordLine("the restore lacks \(lost)")
         let manifest: BackupManifest = backup.manifest.without([lost.file])
         try putBack(SimulatedBackup(manifest: manifest, states: backup.states, files: backup.files))
         try startWithLoss()
@@ -97,7 +97,7 @@ extension Rewind {
         for node in cluster.nodes.indices {
             for run in cluster.history(on: node).compactMap(RunName.init)
             where run.flushes.contains(flush) && run.last.number <= saved {
-                cluster.note("n\(node + 1): \(run) is lost")
+                cluster.recordLine("n\(node + 1): \(run) is lost")
                 cluster.nodes[node].disk.perform(.remove(run.file))
                 lost = min(lost.lowerBound, run.first)...max(lost.upperBound, run.last.number)
             }
@@ -136,7 +136,7 @@ extension Rewind {
     private mutating func put(_ runs: [RunName], from backup: SimulatedBackup) -> Int {
         let node: Int = random.choice(of: cluster.members)
         for run in runs where cluster.nodes[node].disk.byteCount(of: run.file) == 0 {
-            cluster.note("the operator puts \(run) on n\(node + 1)")
+            cluster.recordLine("the operator puts \(run) on n\(node + 1)")
             cluster.nodes[node].disk.save(backup.files[run.file] ?? Bytes(), as: run.file)
         }
         return node
@@ -167,7 +167,7 @@ extension Rewind {
             }
             guard offsets.count >= nodes.count else { continue }
             for (node, offset) in zip(nodes, offsets) {
-                cluster.note("n\(node + 1): a bit flips at \(offset) of \(file)")
+                cluster.recordLine("n\(node + 1): a bit flips at \(offset) of \(file)")
                 cluster.nodes[node].disk.flipBit(in: file, at: offset)
                 cluster.sendAdminRequest(AdminRoutes.scrub(), to: node)
             }
@@ -226,7 +226,7 @@ extension SimulatedCluster {
     mutating func takeAwayAbandonedRuns(from node: Int) -> Bool {
         let files: [FileName] = history(on: node).filter(runs.abandoned.contains)
         for file in files {
-            note("the operator takes \(file) away from n\(node + 1)")
+            recordLine("the operator takes \(file) away from n\(node + 1)")
             nodes[node].disk.perform(.remove(file))
             nodes[node].disk.perform(.synchronizeDirectory)
         }

@@ -53,7 +53,7 @@ struct Rewind: Caller {
         // Not drawn, so that any four seeds in a row try each of them.
         let kind: Kind = kinds[Int(world.seed % UInt64(kinds.count))]
         cluster.isRestored = true
-        cluster.transcript.note(cluster.now, "going back in time: \(kind)")
+        cluster.transcript.record(cluster.now, "going back in time: \(kind)")
         try live(steps: 6)
         if cluster.plan.splitsAccounts, random.chance(0.5) { try checkAccountsAway() }
         if random.chance(0.3) { try checkVoidedTokens() }

@@ -188,8 +188,9 @@ extension Rewind {
         if layout.ids.count(where: GroupNumbers.storesAccounts) > 1 {
             cluster.tally.count("BackupsFitTogether")
         }
-        guard cut.noteMismatches.isEmpty else {
-            throw Violation("BackupsFitTogether", "notes passed the cut: \(cut.noteMismatches)")
+        guard cut.crossPartitionMismatches.isEmpty else {
+            throw Violation(
+                "BackupsFitTogether", "notes passed the cut: \(cut.crossPartitionMismatches)")
         }
         let time = VirtualClock.wall(at: cluster.now)
         let manifest = BackupManifest(cluster: cluster.plans[0].cluster, time: time, groups: groups)

@@ -88,7 +88,7 @@ struct BadVoter: Caller {
 
     private mutating func harmDisk() {
         let text = "the disk of n\(bad + 1): \(trouble)"
-        cluster.note(text)
+        cluster.recordLine(text)
         cluster.count(trouble.hangs ? .votersWithHangingDisks : .votersWithFullDisks)
         let never = cluster.now.advanced(by: 3_600 * Nanoseconds.second)
         switch trouble {
@@ -145,7 +145,7 @@ struct BadVoter: Caller {
         case .cancelledMove:
             guard let target = random.shuffled(outsiders(of: group)).first else { return }
             let move = ReplicaMove(from: voter, to: target)
-            cluster.note("n\(node + 1): operator orders \(move) of \(group)")
+            cluster.recordLine("n\(node + 1): operator orders \(move) of \(group)")
             cluster.sendAdminRequest(AdminRoutes.moveReplica(group, move), to: node)
             pass(nanoseconds: Int64(random.below(1_500)) * Nanoseconds.millisecond)
             orderCancellation(in: group, at: node)
@@ -153,7 +153,7 @@ struct BadVoter: Caller {
         case .demotion where trouble != .nearlyFull:
             let leader = cluster.nodes.indices.first { cluster.leads($0, group) } ?? node
             let change = GroupChange(.demote, voter, allowsFewerReplicas: true)
-            cluster.note("n\(leader + 1): operator requests \(change) for \(group)")
+            cluster.recordLine("n\(leader + 1): operator requests \(change) for \(group)")
             cluster.sendAdminRequest(AdminRoutes.changeGroup(group, change), to: leader)
             cluster.growth.orderedLearners.append((group, voter))
         case .fewerReplicas, .demotion:

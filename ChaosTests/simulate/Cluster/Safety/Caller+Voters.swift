@@ -38,13 +38,13 @@ extension Caller where World == Simulation {
 
     /// Nobody reads the answer, so a refusal is as good as an acceptance.
     mutating func orderRemoval(of removed: Int, at node: Int) {
-        cluster.note("n\(node + 1): operator removes n\(removed + 1)")
+        cluster.recordLine("n\(node + 1): operator removes n\(removed + 1)")
         let call = AdminRoutes.changeNode(NodeID(index: removed), NodeChange(.remove))
         cluster.sendAdminRequest(call, to: node)
     }
 
     mutating func orderCancellation(in group: ReplicaGroupID, at node: Int) {
-        cluster.note("n\(node + 1): operator cancels \(group)")
+        cluster.recordLine("n\(node + 1): operator cancels \(group)")
         cluster.sendAdminRequest(AdminRoutes.cancelMove(group), to: node)
     }
 

@@ -29,7 +29,7 @@ struct DeadNode: Caller {
                 of: keepsake.messages[0].chat),
             let dead = tables.assignments[group]?.preferredLeader
         else { throw Violation("GreenSurvives", "the tables are unknown after the recovery") }
-        cluster.transcript.note(cluster.now, "\(dead) dies for good")
+        cluster.transcript.record(cluster.now, "\(dead) dies for good")
         stop([dead.index])
         let seconds = cluster.plan.replicaGraceSeconds + cluster.plan.healSeconds
         for (group, assignment) in tables.assignments where assignment.voters.contains(dead) {

@@ -31,7 +31,7 @@ struct DomainLoss: Caller {
         let takesZone = !zones.isEmpty && (!cluster.plan.isUneven || random.chance(0.5))
         guard !leftOut.isEmpty else { return cluster.count(.nothingToLose) }
         let (domain, lost) = random.choice(of: takesZone ? zones : leftOut)
-        cluster.transcript.note(cluster.now, "\(domain) is lost")
+        cluster.transcript.record(cluster.now, "\(domain) is lost")
         cluster.count(lost.count > 1 ? .severalNodesLost : .oneNodeLost)
         stop(lost.map(\.index))
         cluster.tally.count("GreenSurvives")

@@ -41,7 +41,7 @@ struct InterruptedMove: Caller {
         let keepsake = try writeKeepsake()
         let group = random.choice(of: cluster.growth.servingGroups)
         let event = random.choice(of: Event.allCases + [.targetDies, .targetDies])
-        cluster.note("a move of \(group) meets \(event)")
+        cluster.recordLine("a move of \(group) meets \(event)")
         switch event {
         case .replicasChange: try changeReplicas(afterMoveOf: group)
         case .learnerAdded where cluster.members.count >= 5: try addLearner(to: group)

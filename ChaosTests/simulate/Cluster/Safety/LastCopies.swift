@@ -44,7 +44,7 @@ struct LastCopies: Caller {
         }
         let (keeper, change) = (random.choice(of: voters), random.choice(of: Change.allCases))
         let others = voters.filter { $0 != keeper }
-        cluster.transcript.note(cluster.now, "n\(keeper + 1) keeps files of \(group): \(change)")
+        cluster.transcript.record(cluster.now, "n\(keeper + 1) keeps files of \(group): \(change)")
         let files = chooseFiles(of: group, on: keeper)
         guard !files.isEmpty else { return }
         stop([keeper])
@@ -101,7 +101,7 @@ struct LastCopies: Caller {
         for node in cluster.nodes.indices
         where node != keeper && cluster.nodes[node].disk.byteCount(of: file) > 0 {
             let flips = random.chance(0.7)
-            cluster.transcript.note(
+            cluster.transcript.record(
                 cluster.now, "n\(node + 1): \(file) is \(flips ? "damaged" : "lost")")
             if flips {
                 world.cluster.nodes[node].disk.flipBit(in: file, random: &random)

@@ -54,7 +54,7 @@ struct LostDisks: Caller {
         pass(seconds: 2)
         let (group, voters) = try chooseGroup()
         cluster.isRestored = true
-        cluster.transcript.note(
+        cluster.transcript.record(
             cluster.now, "disks are lost: \(kind) of \(group) on \(voters.map(NodeID.init(index:)))"
         )
         let majority = Array(voters.dropFirst())
@@ -244,7 +244,7 @@ struct LostDisks: Caller {
         }
         guard let newest = replicas.max(by: { $0.lastIndex < $1.lastIndex }) else { return }
         let node = newest.identity.member.node
-        cluster.transcript.note(cluster.now, "operator recovers \(group) on \(node)")
+        cluster.transcript.record(cluster.now, "operator recovers \(group) on \(node)")
         guard group == GroupNumbers.coordination else {
             var change = GroupChange(.recover, node)
             change.nodesWithout = newest.configuration.voters.filter { voter in

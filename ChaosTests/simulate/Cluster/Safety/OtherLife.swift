@@ -40,7 +40,7 @@ struct OtherLife: Caller {
         _ = try writeKeepsake()
         let isForgotten = random.chance(0.6)
         let restored = isForgotten ? members : [stranger]
-        cluster.transcript.note(cluster.now, "\(restored.map(NodeID.init(index:))) are restored")
+        cluster.transcript.record(cluster.now, "\(restored.map(NodeID.init(index:))) are restored")
         stop(restored + [stranger])
         if random.chance(0.4) { swapAddresses(stranger, members[0]) }
         for node in restored { cluster.nodes[node].disk = try backup.disk(of: cluster.plans[node]) }
@@ -109,7 +109,7 @@ struct OtherLife: Caller {
 
     /// A cluster is upgraded while one node is dead. It keeps its id, and takes that node back.
     private mutating func upgrade(_ members: [Int], without dead: Int) throws(Violation) {
-        cluster.transcript.note(cluster.now, "a new cluster is upgraded without n\(dead + 1)")
+        cluster.transcript.record(cluster.now, "a new cluster is upgraded without n\(dead + 1)")
         stop(cluster.members)
         for node in cluster.members { cluster.plans[node].formats = .first ... .oldestServed }
         replaceDisks(of: cluster.members)

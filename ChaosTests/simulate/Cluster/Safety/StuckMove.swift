@@ -50,7 +50,8 @@ struct StuckMove: Caller {
         // Two lost nodes could be the majority of a group.
         let isAlone = obstacle == .logHangs || obstacle == .targetDies || random.chance(0.3)
         let victim = isAlone ? nil : random.choice(of: [others[1], others[1], voters[0]])
-        cluster.transcript.note(cluster.now, "a move of \(group) to \(others[0]) meets \(obstacle)")
+        cluster.transcript.record(
+            cluster.now, "a move of \(group) to \(others[0]) meets \(obstacle)")
         let firstController = controller
         if let victim { try lose(victim) }
         try order(ReplicaMove(from: random.choice(of: voters), to: others[0]), of: group, obstacle)

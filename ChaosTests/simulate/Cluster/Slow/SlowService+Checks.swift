@@ -45,7 +45,8 @@ extension SlowService {
             times.append(time)
         }
         let median = times.sorted()[times.count / 2]
-        world.note("slow: the slowest send of a round takes \(median / Nanoseconds.millisecond) ms")
+        world.recordLine(
+            "slow: the slowest send of a round takes \(median / Nanoseconds.millisecond) ms")
         // Each group may still move once: near a threshold, or because the slow node has lost its
         // session, and the controller has spread the leaderships over the others.
         let ring = cluster.nodes[sound[0]].process[0].ring

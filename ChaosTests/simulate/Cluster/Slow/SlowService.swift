@@ -159,7 +159,7 @@ struct SlowService: Caller {
             }
             try checkAdvice()
         }
-        world.note("slow: all sends succeed; waited since \(began)")
+        world.recordLine("slow: all sends succeed; waited since \(began)")
     }
 
     // MARK: Changes

@@ -91,7 +91,7 @@ extension SimulatedCluster {
     mutating func begin(_ drawn: SlowSpell) {
         var spell = drawn
         spell.began = now
-        transcript.note(now, "slow: \(spell)")
+        transcript.record(now, "slow: \(spell)")
         slow.spells.append(spell)
         applySpells()
     }

@@ -124,16 +124,16 @@ extension CountedChat {
             column == nil
             ? left.count { $0.seq > passed }
             : Int(max(newestOlder, passed).rawValue - passed.rawValue)
-        func isNoted(_ message: Message) -> Bool {
+        func isRecorded(_ message: Message) -> Bool {
             message.column == column && message.concerns[view.reader] != .no
         }
-        if position.isRough { return min(following, messages.count(where: isNoted)) }
-        let noted = left.filter(isNoted)
-        let authors = Set(noted.lazy.map(\.draft.author))
+        if position.isRough { return min(following, messages.count(where: isRecorded)) }
+        let recorded = left.filter(isRecorded)
+        let authors = Set(recorded.lazy.map(\.draft.author))
         if authors.count == 1, authors.allSatisfy({ view.blocks[$0] == .yes }) { return 0 }
-        if noted.allSatisfy({ hasExpired($0, during: view.times) == .yes }) { return 0 }
+        if recorded.allSatisfy({ hasExpired($0, during: view.times) == .yes }) { return 0 }
         // The deletion of an expired message lowers no sum, since it may never have been added.
-        let summed = noted.count { !$0.isDeleted || hasExpired($0, during: view.times) != .no }
+        let summed = recorded.count { !$0.isDeleted || hasExpired($0, during: view.times) != .no }
         return min(following, summed)
     }
 

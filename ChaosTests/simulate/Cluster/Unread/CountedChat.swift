@@ -117,7 +117,7 @@ struct CountedChat {
             for reader in named {
                 members[reader] = Member(joined: head, main: start, allThreads: start)
             }
-            noteActivity(of: head.rawValue == 1 ? nil : author)
+            recordActivity(of: head.rawValue == 1 ? nil : author)
         case .leave: for reader in named { members[reader] = nil }
         case .message, .delete:
             let own = entry.clientID.flatMap { drafts.removeValue(forKey: "\($0)") }
@@ -141,7 +141,7 @@ struct CountedChat {
             end: expires ? lastTime.adding(milliseconds: expireSeconds * 1_000) : nil)
         for reader in readers where message.canBeUnread { address(&message, to: reader) }
         messages.append(message)
-        if draft.thread == nil, !draft.isCommit { noteActivity(of: draft.author) }
+        if draft.thread == nil, !draft.isCommit { recordActivity(of: draft.author) }
         guard let first = message.column, message.canBeUnread else { return }
         for reader in readers where reader == draft.author || message.concerns[reader] != .no {
             let isCertain = reader == draft.author || message.concerns[reader] == .yes
@@ -164,14 +164,14 @@ struct CountedChat {
         guard reader != draft.author else { return }
         message.mentions[reader] = draft.mentionsAll ? isHeard : isNamed
         guard let first = message.column else { return message.concerns[reader] = .yes }
-        noteFirstMention(of: reader, in: first)
+        recordFirstMention(of: reader, in: first)
         let otherwise = max(follows(first, reader), message.mentions[reader])
         message.concernsWithoutFirstMention[reader] = otherwise
         message.concerns[reader] = max(otherwise, followsByFirstMention(first, reader))
     }
 
     /// Call it before a reply is added. Readers make no choice about a thread without replies.
-    private mutating func noteFirstMention(of reader: Int, in first: SequenceNumber) {
+    private mutating func recordFirstMention(of reader: Int, in first: SequenceNumber) {
         let later = messages[index(of: first)...]
         guard later.first?.draft.named.contains(reader) == true, follows(first, reader) != .yes,
             !later.contains(where: { $0.draft.thread == first })
@@ -179,7 +179,7 @@ struct CountedChat {
         members[reader]?.threads[first, default: Thread()].firstMention = .yes
     }
 
-    private mutating func noteActivity(of author: Int?) {
+    private mutating func recordActivity(of author: Int?) {
         latest = [(author, lastTime)] + latest.filter { $0.author != author }.prefix(1)
     }
 

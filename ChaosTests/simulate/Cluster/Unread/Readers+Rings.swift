@@ -23,7 +23,7 @@ extension Readers {
     /// Call it after each change of the model.
     mutating func checkRings() throws(Violation) {
         for chat in chats {
-            for reader in chat.readers { noteUnread(in: chat, for: reader) }
+            for reader in chat.readers { recordUnread(in: chat, for: reader) }
         }
         for event in cluster.hook.record.accepted[rings.checkedCount...] {
             rings.checkedCount += 1
@@ -39,7 +39,7 @@ extension Readers {
         }
     }
 
-    private mutating func noteUnread(in chat: CountedChat, for reader: Int) {
+    private mutating func recordUnread(in chat: CountedChat, for reader: Int) {
         guard let member = chat.members[reader] else { return }
         for message in chat.messages[chat.index(of: member.allThreads.read.next)...] {
             // It may have rung before it expired, however long the call has taken.

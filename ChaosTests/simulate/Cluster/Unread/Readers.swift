@@ -158,7 +158,7 @@ struct Readers: Caller {
     mutating func ask(_ request: Request, by reader: Int) throws(Violation) -> Answer {
         let (response, isUncertain) = try callUntilAnswered(
             request.with(people[reader].session.token))
-        world.note(
+        world.recordLine(
             "reader \(reader) \(request.body.text ?? "") gets \(response.body.text?.prefix(2_000) ?? "")"
         )
         return Answer(

@@ -9,7 +9,7 @@ extension CoordinationWorkload {
     /// Call it at short intervals. It draws nothing.
     mutating func checkDeadlines(_ cluster: inout SimulatedCluster) {
         guard !clients.isEmpty, !cluster.isRestored else { return }
-        cluster.noteHarms()
+        cluster.recordHarms()
         let soundSince: WorldTime = cluster.coordination.harms.majoritySoundSince(
             of: cluster.coordinators)
         for client in clients {

@@ -36,7 +36,7 @@ extension CoordinationWorkload {
     mutating func trustLock(_ client: Int, _ cluster: inout SimulatedCluster) {
         guard clients[client].ownsLock else { return }
         let lock: ZnodePath = Self.lock(of: client)
-        cluster.transcript.note(cluster.now, "zkclient\(client + 1) trusts \(lock)")
+        cluster.transcript.record(cluster.now, "zkclient\(client + 1) trusts \(lock)")
         cluster.tally.count("LocksHaveOneHolder")
         locks.beginTrust(of: client, in: lock, into: &cluster.violations)
     }

@@ -70,7 +70,7 @@ extension CoordinationWorkload {
         let percent = clients[client].random.within(40...200 as ClosedRange<Int64>)
         let span = clients[client].timeout / 100 * percent
         clients[client].sleepsUntil = cluster.now.advanced(by: span)
-        cluster.transcript.note(
+        cluster.transcript.record(
             cluster.now, "zkclient\(client + 1) sleeps for \(span / 1_000_000) ms")
     }
 

@@ -87,7 +87,7 @@ extension CoordinationWorkload {
         case .connected(let response): greeted(response, client, &cluster)
         case .event(let event, _):
             counts.eventsCount += 1
-            cluster.transcript.note(
+            cluster.transcript.record(
                 cluster.now, "zkclient\(client + 1) receives \(event.kind) of \(event.path)")
             clients[client].watches.receive(event, from: client, into: &cluster.violations)
         case .reply(let reply) where reply.header.xid == .ping: break
@@ -100,7 +100,7 @@ extension CoordinationWorkload {
     private mutating func greeted(
         _ response: ConnectResponse, _ client: Int, _ cluster: inout SimulatedCluster
     ) {
-        cluster.transcript.note(
+        cluster.transcript.record(
             cluster.now,
             "zkclient\(client + 1) has \(response.session) with timeout"
                 + " \(response.timeoutMilliseconds) ms")
@@ -167,7 +167,7 @@ extension CoordinationWorkload {
         let received = AnsweredCoordinationRequest(
             sent: sent, session: session, zxid: header.zxid,
             answer: CoordinationModel.Answer(error: header.error, body: body))
-        cluster.transcript.note(
+        cluster.transcript.record(
             cluster.now,
             "zkclient\(client + 1) \(header.xid) \(request.operation) at \(header.zxid)"
                 + " \(header.error.map { "\($0)" } ?? "")")
@@ -179,7 +179,7 @@ extension CoordinationWorkload {
         OperationsAreLinearizable.check(received, from: client, model, into: &cluster.violations)
         cluster.coordination.highestReported = max(
             cluster.coordination.highestReported, header.zxid)
-        clients[client].watches.note(received, model)
+        clients[client].watches.record(received, model)
         if cluster.plan.hasIdleLocks { followLock(received, client, &cluster) }
         remember(received, client, &cluster)
     }

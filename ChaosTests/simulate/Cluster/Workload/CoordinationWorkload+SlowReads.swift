@@ -52,7 +52,7 @@ extension CoordinationWorkload {
 
     private mutating func sendLargeReads(_ client: Int, _ cluster: inout SimulatedCluster) {
         let rate: Int = clients[client].random.within(Self.bytesPerSecond)
-        cluster.note("zkclient\(client + 1) reads \(rate) bytes a second")
+        cluster.recordLine("zkclient\(client + 1) reads \(rate) bytes a second")
         limitReading(of: client, to: rate, &cluster)
         // It goes on reading old answers after its node has died, and so notices no silence.
         locks.endTrust(of: client)

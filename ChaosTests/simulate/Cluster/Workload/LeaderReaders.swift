@@ -83,7 +83,8 @@ struct LeaderReaders: Sendable {
             guard reads.count(where: { $0.node == node }) < Self.readsMaximum,
                 let connection = cluster.beginDirectCall(request, to: node)
             else { continue }
-            cluster.note("client\(send.client + 1) reads \(send.chat) at deposed n\(node + 1)")
+            cluster.recordLine(
+                "client\(send.client + 1) reads \(send.chat) at deposed n\(node + 1)")
             cluster.count(.pagesAtDeposedLeaders)
             reads.append(
                 Read(

@@ -114,7 +114,7 @@ extension RaftWorld {
         else { return }
         armedFaults.remove(at: place)
         triggeredFault = (host, fault)
-        transcript.note(now, "n\(host + 1) triggers a fault: \(fault)")
+        transcript.record(now, "n\(host + 1) triggers a fault: \(fault)")
     }
 
     mutating func setDrift(_ host: Int, partsPerMillion: Int64) {

@@ -77,7 +77,7 @@ extension RaftWorld {
         guard hosts[host].status == .running else { return }
         let moment = hosts[host].clock.monotonic(at: now)
         let outcome = hosts[host].raft.change(change, at: moment, into: &directives)
-        transcript.note(now, "n\(host + 1) is asked for \(change): \(outcome)")
+        transcript.record(now, "n\(host + 1) is asked for \(change): \(outcome)")
         finishStep(host)
     }
 
@@ -86,7 +86,7 @@ extension RaftWorld {
         let moment = hosts[host].clock.monotonic(at: now)
         let outcome = hosts[host].raft.transferLeadership(
             to: hosts[target].node, at: moment, into: &directives)
-        transcript.note(now, "n\(host + 1) is asked to transfer to n\(target + 1): \(outcome)")
+        transcript.record(now, "n\(host + 1) is asked to transfer to n\(target + 1): \(outcome)")
         finishStep(host)
     }
 

@@ -51,7 +51,7 @@ struct RaftNemesis: Sendable {
         let place = random.below(kinds.count)
         let kind = kinds[place]
         count += 1
-        world.transcript.note(world.now, "fault: \(kind.rawValue)")
+        world.transcript.record(world.now, "fault: \(kind.rawValue)")
         world.transcript.mix(0x4E4D, UInt64(place))
         let host = random.below(world.hosts.count)
         let leader = world.leader ?? host
@@ -115,7 +115,7 @@ struct RaftNemesis: Sendable {
 
     /// Ends all faults and starts every process that is down.
     mutating func heal(_ world: inout RaftWorld) {
-        world.transcript.note(world.now, "all faults end")
+        world.transcript.record(world.now, "all faults end")
         world.links.clear()
         world.armedFaults = []
         for host in world.hosts.indices { world.hosts[host].raft.setDelays(RaftDelays()) }

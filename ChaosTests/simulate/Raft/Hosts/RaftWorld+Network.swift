@@ -6,7 +6,7 @@ import Base
 extension RaftWorld {
     mutating func send(_ message: RaftMessage, from host: Int, to member: RaftMember) {
         let peer = Int(member.node.rawValue) - 1
-        noteSend(message, from: host, to: member)
+        recordSend(message, from: host, to: member)
         // A message to this host's previous replica reaches no process.
         guard peer != host, hosts[host].isUp, !links[host, peer].isBlocked else { return }
         let toIncarnation = layout.connectionsEndWithProcess ? hosts[peer].incarnation : 0

@@ -28,8 +28,8 @@ extension RaftWorld {
         hosts[host].machine =
             hosts[host].disk.durableState.snapshot?.machine
             ?? RegisterMachine(clients: layout.clients)
-        invariants.noteStart(of: host, hosts[host].disk.durableState, into: &violations)
-        transcript.note(now, "n\(host + 1) starts, incarnation \(hosts[host].incarnation)")
+        invariants.recordStart(of: host, hosts[host].disk.durableState, into: &violations)
+        transcript.record(now, "n\(host + 1) starts, incarnation \(hosts[host].incarnation)")
         transcript.mix(UInt64(bitPattern: now.nanoseconds), 0x57A7 << 32 | UInt64(host))
         endTransfersToPreviousProcess(of: host)
         finishStep(host)
@@ -46,7 +46,7 @@ extension RaftWorld {
 
     mutating func end(_ host: Int, by end: RaftProcessEnd) {
         guard hosts[host].isUp else { return }
-        transcript.note(now, "n\(host + 1) ends by \(end)")
+        transcript.record(now, "n\(host + 1) ends by \(end)")
         transcript.mix(UInt64(bitPattern: now.nanoseconds), 0xE4D << 32 | UInt64(host))
         hosts[host].status = .down
         hosts[host].forgetProcess()
@@ -85,12 +85,12 @@ extension RaftWorld {
             syncMean: hosts[host].disk.syncMean, initialConfiguration: .empty)
         hosts[host].replica = newReplica()
         invariants.forget(host)
-        transcript.note(now, "n\(host + 1) has the new, empty replica \(hosts[host].replica)")
+        transcript.record(now, "n\(host + 1) has the new, empty replica \(hosts[host].replica)")
     }
 
     mutating func pause(_ host: Int) {
         guard hosts[host].status == .running else { return }
-        transcript.note(now, "n\(host + 1) is suspended")
+        transcript.record(now, "n\(host + 1) is suspended")
         hosts[host].status = .paused
         hosts[host].wakeAt = nil
     }
@@ -98,7 +98,7 @@ extension RaftWorld {
     /// Resumes a process: all waiting events arrive at once, together with expired deadlines.
     mutating func resume(_ host: Int) {
         guard hosts[host].status == .paused else { return }
-        transcript.note(now, "n\(host + 1) resumes")
+        transcript.record(now, "n\(host + 1) resumes")
         hosts[host].status = .running
         let waiting = hosts[host].backlog
         hosts[host].backlog = []

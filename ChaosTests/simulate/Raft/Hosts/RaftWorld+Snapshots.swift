@@ -176,9 +176,9 @@ extension RaftWorld {
             hosts[host].machine = saved.machine
             hosts[host].entriesSinceSnapshot = 0
             let last = hosts[host].raft.lastIndex
-            invariants.noteInstall(saved, of: host, last: last)
+            invariants.recordInstall(saved, of: host, last: last)
             hosts[host].pendingWrites = []
-            transcript.note(now, "n\(host + 1) installs \(saved.position) of \(sender)")
+            transcript.record(now, "n\(host + 1) installs \(saved.position) of \(sender)")
         }
         let peer = Int(sender.node.rawValue) - 1
         send(

@@ -196,7 +196,7 @@ struct RaftWorld: Sendable {
             case .readRefused(let reads):
                 for read in reads { refuse(read, host) }
             case .sendSnapshot(let member): beginSnapshotTransfer(from: host, to: member)
-            case .observe(let observation): note(observation, host)
+            case .observe(let observation): record(observation, host)
             }
         }
         directives.removeAll(keepingCapacity: true)
@@ -205,8 +205,8 @@ struct RaftWorld: Sendable {
         if hosts[host].entriesSinceSnapshot >= layout.snapshotEntries { saveSnapshot(host) }
     }
 
-    private mutating func note(_ observation: RaftObservation, _ host: Int) {
-        transcript.note(now, "n\(host + 1) \(observation)")
+    private mutating func record(_ observation: RaftObservation, _ host: Int) {
+        transcript.record(now, "n\(host + 1) \(observation)")
         switch observation {
         case .becameFollower:
             for peer in hosts[host].outgoingSnapshots.indices {
@@ -231,7 +231,7 @@ struct RaftWorld: Sendable {
     private mutating func apply(_ entries: [LogEntry], _ host: Int) {
         for entry in entries {
             hosts[host].machine.apply(entry, hash: LogsMatch.hash(of: entry))
-            invariants.stateMachines.note(
+            invariants.stateMachines.record(
                 digest: hosts[host].machine.digest, at: entry.index, on: host, into: &violations)
             if !hosts[host].pendingWrites.isEmpty { answerWrites(host, entry) }
         }
@@ -245,7 +245,7 @@ struct RaftWorld: Sendable {
             hosts[host].raft.role == .leader
             ? RaftInvariants.LeaderTerm(
                 term: hosts[host].raft.term, commit: hosts[host].raft.commitIndex) : nil
-        invariants.note(write.entries, of: host, leading: leaderTerm, into: &violations)
+        invariants.record(write.entries, of: host, leading: leaderTerm, into: &violations)
         appendToDisk(.raft(write), host)
     }
 

@@ -5,7 +5,7 @@ import Base
 /// Configurations: the quorums of any two that are in force at the same time must overlap.
 extension RaftInvariants {
     /// Records a configuration that a replica writes into its log.
-    mutating func noteConfiguration(
+    mutating func recordConfiguration(
         _ entry: LogEntry, of host: Int, leadsWith commit: LogIndex?,
         into violations: inout [Violation]
     ) {

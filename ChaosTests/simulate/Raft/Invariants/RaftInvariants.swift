@@ -81,7 +81,7 @@ struct RaftInvariants: Sendable {
     }
 
     /// Records entries that a replica asks to be written. They follow its log or replace its end.
-    mutating func note(
+    mutating func record(
         _ entries: [LogEntry], of host: Int, leading leaderTerm: LeaderTerm?,
         into violations: inout [Violation]
     ) {
@@ -119,7 +119,7 @@ struct RaftInvariants: Sendable {
         for entry in entries {
             append(entry, host, into: &violations)
             if entry.kind == .configuration {
-                noteConfiguration(
+                recordConfiguration(
                     entry, of: host, leadsWith: leaderTerm?.commit, into: &violations)
             }
         }
@@ -131,12 +131,12 @@ struct RaftInvariants: Sendable {
         let before = states[host].marks.last?.prefix ?? states[host].basePrefix
         let prefix = LogsMatch.roll(before, LogsMatch.hash(of: entry))
         states[host].marks.append(Mark(term: entry.term, prefix: prefix))
-        logs.note(prefix: prefix, at: entry.index, entry.term, on: host, into: &violations)
+        logs.record(prefix: prefix, at: entry.index, entry.term, on: host, into: &violations)
     }
 
     /// A snapshot replaced the log up to its position. The entries behind it remain if `last` is
     /// greater.
-    mutating func noteInstall(_ saved: SavedSnapshot, of host: Int, last: LogIndex) {
+    mutating func recordInstall(_ saved: SavedSnapshot, of host: Int, last: LogIndex) {
         let position = saved.position
         let base = Placed(index: position.index, configuration: saved.configuration)
         let later = states[host].configurations.filter { $0.index > position.index }
@@ -152,7 +152,7 @@ struct RaftInvariants: Sendable {
     }
 
     /// A new process starts with the durable state of its disk.
-    mutating func noteStart(
+    mutating func recordStart(
         of host: Int, _ durableState: ReplicaDisk.DurableState, into violations: inout [Violation]
     ) {
         if durableState.hardState.term < states[host].sentTerm {
@@ -178,7 +178,7 @@ struct RaftInvariants: Sendable {
         for entry in durableState.entries {
             append(entry, host, into: &violations)
             if entry.kind == .configuration {
-                noteConfiguration(entry, of: host, leadsWith: nil, into: &violations)
+                recordConfiguration(entry, of: host, leadsWith: nil, into: &violations)
             }
         }
     }
@@ -188,11 +188,11 @@ struct RaftInvariants: Sendable {
 
     // MARK: Elections
 
-    mutating func noteLeader(
+    mutating func recordLeader(
         _ leader: RaftMember, in term: Term, _ configuration: RaftConfiguration,
         into violations: inout [Violation]
     ) {
-        elections.note(leader: leader, of: group, in: term, into: &violations)
+        elections.record(leader: leader, of: group, in: term, into: &violations)
         for voters in [configuration.voters, configuration.outgoing] where !voters.isEmpty {
             let granted = voters.count {
                 $0 == leader || votes.candidate(of: $0, in: term, of: group) == leader
@@ -209,11 +209,11 @@ struct RaftInvariants: Sendable {
     // MARK: Committing
 
     /// Returns true if no replica reported this entry as committed before.
-    mutating func noteCommitted(
+    mutating func recordCommitted(
         _ mark: Mark, at index: LogIndex, of host: Int, into violations: inout [Violation]
     ) -> Bool {
         let offset = Int(index.rawValue) - 1
-        if index > committedConfigurationIndex { noteConfiguration(upTo: index, of: host) }
+        if index > committedConfigurationIndex { recordConfiguration(upTo: index, of: host) }
         if offset == committed.count {
             committed.append(Committed(mark: mark, seenIn: states[host].term))
             return true
@@ -227,7 +227,7 @@ struct RaftInvariants: Sendable {
         return false
     }
 
-    private mutating func noteConfiguration(upTo index: LogIndex, of host: Int) {
+    private mutating func recordConfiguration(upTo index: LogIndex, of host: Int) {
         guard let place = configuration(upTo: index, of: host),
             place.index > committedConfigurationIndex || committedConfiguration.isEmpty
         else { return }

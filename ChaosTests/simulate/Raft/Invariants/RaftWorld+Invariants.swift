@@ -29,13 +29,13 @@ extension RaftWorld {
         invariants.states[host].role = role
         invariants.states[host].term = term
         if isNewLeaderTerm {
-            invariants.noteLeader(
+            invariants.recordLeader(
                 hosts[host].member, in: term, hosts[host].raft.configuration, into: &violations)
             invariants.checkCompleteness(of: host, into: &violations)
             triggerLeaderFaults(host)
         }
         if commit > invariants.states[host].commit {
-            noteCommit(host, commit, isNewLeaderTerm: isNewLeaderTerm)
+            recordCommit(host, commit, isNewLeaderTerm: isNewLeaderTerm)
         }
     }
 
@@ -70,7 +70,7 @@ extension RaftWorld {
                     + " written to \(invariants.states[host].last)"))
     }
 
-    private mutating func noteCommit(_ host: Int, _ commit: LogIndex, isNewLeaderTerm: Bool) {
+    private mutating func recordCommit(_ host: Int, _ commit: LogIndex, isNewLeaderTerm: Bool) {
         if hosts[host].raft.role == .leader, !isNewLeaderTerm,
             let mark = invariants.states[host].mark(at: commit),
             mark.term != invariants.states[host].term
@@ -85,7 +85,7 @@ extension RaftWorld {
         var newest: RaftInvariants.Mark?
         while index <= commit {
             if let mark = invariants.states[host].mark(at: index) {
-                if invariants.noteCommitted(mark, at: index, of: host, into: &violations) {
+                if invariants.recordCommitted(mark, at: index, of: host, into: &violations) {
                     newest = mark
                 }
             } else if index > invariants.states[host].base || index > invariants.lastCommitted {
@@ -145,7 +145,7 @@ extension RaftWorld {
     }
 
     /// Messages leave only after the state that they depend on is durable (persist, then send).
-    mutating func noteSend(_ message: RaftMessage, from host: Int, to member: RaftMember) {
+    mutating func recordSend(_ message: RaftMessage, from host: Int, to member: RaftMember) {
         switch message {
         case .preVoteRequest, .preVoteResponse, .heartbeatResponse, .announcement,
             .bootstrapProbe, .bootstrapProbeResponse:
@@ -183,7 +183,7 @@ extension RaftWorld {
                 Violation(
                     "SentIsDurable", "n\(voter + 1) votes in \(term) before its vote is durable"))
         }
-        invariants.votes.noteVote(
+        invariants.votes.recordVote(
             of: hosts[voter].member, for: candidate, in: term, of: group, into: &violations)
     }
 

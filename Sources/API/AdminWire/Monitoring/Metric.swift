@@ -32,7 +32,7 @@ public enum Metric: String, CaseIterable, Sendable {
     case groupApplied = "rookery_group_applied"
     case stateBytes = "rookery_state_bytes"
     case accounts = "rookery_accounts"
-    case notesWaiting = "rookery_notes_waiting"
+    case crossPartitionCommandsWaiting = "rookery_notes_waiting"
     case nodes = "rookery_nodes"
     case groupsChanging = "rookery_groups_changing"
     case replicasToMove = "rookery_replicas_to_move"
@@ -126,7 +126,7 @@ public enum Metric: String, CaseIterable, Sendable {
         case .stateBytes:
             (.gauge, ["group"], "Size of the last snapshot and of the commands since.")
         case .accounts: (.gauge, ["group"], "Accounts in a membership group.")
-        case .notesWaiting:
+        case .crossPartitionCommandsWaiting:
             (.gauge, ["group"], "Changes that a membership group has yet to pass to others.")
         case .nodes: (.gauge, ["state"], "Nodes in the roster: active, draining, leaving, gone.")
         case .groupsChanging: (.gauge, ["change"], "Groups of the cluster that move or split.")

@@ -40,7 +40,7 @@ extension MembershipMachine {
         } else if let sender, peer == nil, format.has(.requestNotifications),
             users[index].friends.relations[sender] == .friend
         {
-            users[index].privacy.noteAddition(by: sender, at: applied.time)
+            users[index].privacy.recordAddition(by: sender, at: applied.time)
         }
         guard isElsewhere else { return }
         if let peer {

@@ -132,12 +132,13 @@ extension MembershipMachine {
 
     /// A repeated registration finds no other owner, though the last one may not know it yet.
     private mutating func awaitDrops(of key: UniqueKey) {
-        guard notes.count > 0 else { return }
-        let (sender, start) = (key.partition, Note.startOfDrop(of: key))
-        for (receiver, queue) in notes.queues {
-            for note in queue where note.sender == sender && note.body.array.starts(with: start) {
+        guard crossPartitionQueue.count > 0 else { return }
+        let (sender, start) = (key.partition, CrossPartitionCommand.startOfDrop(of: key))
+        for (receiver, queue) in crossPartitionQueue.queues {
+            for sent in queue where sent.sender == sender && sent.body.array.starts(with: start) {
                 consequences.append(
-                    .notes(from: sender, to: receiver, first: note.number, last: note.number))
+                    .crossPartitionCommands(
+                        from: sender, to: receiver, first: sent.number, last: sent.number))
             }
         }
     }

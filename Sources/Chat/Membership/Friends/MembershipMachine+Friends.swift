@@ -94,7 +94,7 @@ extension MembershipMachine {
     }
 
     /// Tells a user the relation as the pair has it.
-    func statement(to user: UserID, about other: UserID) -> Note {
+    func statement(to user: UserID, about other: UserID) -> CrossPartitionCommand {
         let relation = relation(of: user, with: other)
         let change: FriendChange =
             switch relation {

@@ -5,7 +5,7 @@ struct DividedSnapshot: MachineSnapshot {
     private let partitions: PartitionRange
     private let ids: (users: Numbering, chats: Numbering)
     private let pointers: ChunkedArray<(key: UniqueKey, pointer: Pointer)>
-    private let notes: NoteQueue
+    private let crossPartitionQueue: CrossPartitionQueue
     private let trails: Trails
     private let hasErased: Bool
     private let users: ChunkedArray<UserState>
@@ -14,7 +14,9 @@ struct DividedSnapshot: MachineSnapshot {
 
     init(_ machine: MembershipMachine, around state: any MachineSnapshot) {
         (partitions, ids) = (machine.partitions, (machine.restores.users, machine.restores.chats))
-        (pointers, notes, trails) = (machine.pointers.rows, machine.notes, machine.trails)
+        (pointers, crossPartitionQueue, trails) = (
+            machine.pointers.rows, machine.crossPartitionQueue, machine.trails
+        )
         (hasErased, users, chats) = (machine.knowsOfErasure, machine.users, machine.chats)
         self.state = state
     }
@@ -24,7 +26,7 @@ struct DividedSnapshot: MachineSnapshot {
         ids.users.encodeTable(into: &writer)
         ids.chats.encodeTable(into: &writer)
         PointerTable.encode(pointers, into: &writer)
-        writer.write(notes, trails, hasErased)
+        writer.write(crossPartitionQueue, trails, hasErased)
         state.encode(into: &writer)
         users.readEach { $0.encodeCopies(into: &writer) }
         chats.readEach { chat in

@@ -18,7 +18,9 @@ extension MembershipMachine {
         var next = MembershipMachine(group: group, continuing: self)
         next.partitions = range
         (next.version, next.apps) = (MembershipSnapshot.accountsVersion, apps.kept(by: range))
-        (next.notes, next.trails) = (notes.kept(by: range, of: partitions), trails.kept(by: range))
+        (next.crossPartitionQueue, next.trails) = (
+            crossPartitionQueue.kept(by: range, of: partitions), trails.kept(by: range)
+        )
         next.names.reserve(users.count * range.count / partitions.count)
         for place in 0..<pointers.rows.count
         where range.contains(pointers.rows[place].key.partition) {
@@ -53,7 +55,7 @@ extension MembershipMachine {
             if !key.bytes.isEmpty, next.decides(key) {
                 next.pointers[key] = Pointer(to: chat.rawValue)
             }
-            if chats[index].kind == .direct { next.noteDirectElsewhere(chats[index]) }
+            if chats[index].kind == .direct { next.recordDirectElsewhere(chats[index]) }
             return
         }
         var record = chats[index]
@@ -67,7 +69,7 @@ extension MembershipMachine {
         invariant(isNew, "\(chat) is the second direct chat of its members")
     }
 
-    private mutating func noteDirectElsewhere(_ record: ChatRecord) {
+    private mutating func recordDirectElsewhere(_ record: ChatRecord) {
         for member in record.members where holds(member.user) {
             guard let index = index(of: member.user), users[index].isListed(record.chat),
                 let peer = record.peer(of: member.user)
@@ -91,7 +93,7 @@ extension MembershipMachine {
         partitions = try rest.readPartitions()
         try rest.expect(isDivided, "a successor with all partitions")
         let ids = (try Numbering(&rest, in: partitions), try Numbering(&rest, in: partitions))
-        (pointers, notes, trails, knowsOfErasure) = try rest.readFields()
+        (pointers, crossPartitionQueue, trails, knowsOfErasure) = try rest.readFields()
         erasuresCount = knowsOfErasure ? 1 : 0
         reader = rest
         return ids

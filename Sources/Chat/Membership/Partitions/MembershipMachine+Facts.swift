@@ -5,7 +5,7 @@ internal import MembershipWire
 // without facts counts as missing, so the command is refused. `apply` then asks for the facts.
 extension MembershipMachine {
     func facts(for question: UserQuestion) -> UserFacts {
-        var facts = UserFacts(question.user, lastNote: notes.lastNumber)
+        var facts = UserFacts(question.user, lastCommandNumber: crossPartitionQueue.lastNumber)
         guard let index = index(of: question.user) else { return facts }
         let (sender, friends) = (question.sender, users[index].friends)
         let chat = directChat(of: index, with: sender)
@@ -32,7 +32,7 @@ extension MembershipMachine {
     func facts(of user: UserID, about sender: UserID) -> UserFacts {
         holds(user)
             ? facts(for: UserQuestion(user, about: sender))
-            : context.facts(of: user) ?? UserFacts(user, lastNote: 0)
+            : context.facts(of: user) ?? UserFacts(user, lastCommandNumber: 0)
     }
 
     func exists(_ user: UserID) -> Bool { index(of: user) != nil || isTold(.exists, of: user) }
@@ -53,6 +53,6 @@ extension MembershipMachine {
     /// That needs no copy of the block in this group.
     func mayMissBlock(in pair: DirectPair) -> Bool {
         guard !holds(pair.larger), let facts = context.facts(of: pair.larger) else { return false }
-        return notes.applied[.inAccounts(pair.larger)] ?? 0 > facts.lastNote
+        return crossPartitionQueue.applied[.inAccounts(pair.larger)] ?? 0 > facts.lastCommandNumber
     }
 }

@@ -35,9 +35,10 @@ extension MembershipMachine {
                 if UInt64(chats[index].delivered.count) < min(version, chats[index].version) {
                     left.append(next)
                 }
-            case .notes(let sender, _, _, let last) where notes.applied[sender] ?? 0 < last:
+            case .crossPartitionCommands(let sender, _, _, let last)
+            where crossPartitionQueue.applied[sender] ?? 0 < last:
                 left.append(next)
-            case .notes(let sender, let receiver, let first, let last):
+            case .crossPartitionCommands(let sender, let receiver, let first, let last):
                 for trail in trails.of(sender, receiver, first: first, last: last) {
                     open += trail.consequences
                     reply = reply ?? trail.reply

@@ -27,35 +27,38 @@ extension MembershipMachine {
     /// rows that are left. Rows are read backwards, because the last pointer takes the place of a
     /// removed one.
     mutating func restate(towards receivers: PartitionRange, from position: UInt64) -> UInt64? {
-        let waiting = notes.queues.reduce(0) {
+        let waiting = crossPartitionQueue.queues.reduce(0) {
             $0 + (receivers.contains($1.key) ? $1.value.count : 0)
         }
         guard waiting < Self.restatedMaximum else { return position }
-        if position == 0 { notes.forgetRemoved(for: receivers) }
+        if position == 0 { crossPartitionQueue.forgetRemoved(for: receivers) }
         let table = position == 0 ? .users : Table(rawValue: position >> 32)
         guard let table else { return nil }
         let count =
             table == .users ? users.count : table == .chats ? chats.count : pointers.rows.count
         var left = position == 0 ? count : min(count, Int(UInt32(truncatingIfNeeded: position)))
-        let (end, full) = (max(0, left - Self.restatedMaximum), notes.count + Self.restatedMaximum)
-        while left > end, notes.count < full {
+        let (end, full) = (
+            max(0, left - Self.restatedMaximum), crossPartitionQueue.count + Self.restatedMaximum
+        )
+        while left > end, crossPartitionQueue.count < full {
             left -= 1
-            for note in statements(of: table, at: left) where receivers.contains(note.ends.receiver)
-            {
-                enqueue(note)
+            for command in statements(of: table, at: left)
+            where receivers.contains(command.ends.receiver) {
+                enqueue(command)
             }
         }
         guard left == 0 else { return table.rawValue << 32 | UInt64(left) }
         return table == .pointers ? nil : (table.rawValue + 1) << 32 | UInt64(UInt32.max)
     }
 
-    private mutating func statements(of table: Table, at place: Int) -> [Note] {
+    private mutating func statements(of table: Table, at place: Int) -> [CrossPartitionCommand] {
         switch table {
         case .users: return statements(ofUser: place)
         case .chats:
             let record = chats[place]
             var found = record.members.map {
-                Note.list(record.chat, for: $0.user, peer: record.peer(of: $0.user), sender: nil)
+                CrossPartitionCommand.list(
+                    record.chat, for: $0.user, peer: record.peer(of: $0.user), sender: nil)
             }
             let external = apps.externalChats[record.chat]
             if !external.isEmpty {
@@ -72,9 +75,9 @@ extension MembershipMachine {
         }
     }
 
-    private func statements(ofUser index: Int) -> [Note] {
+    private func statements(ofUser index: Int) -> [CrossPartitionCommand] {
         let (user, state) = (user(at: index), users[index])
-        var found: [Note] = []
+        var found: [CrossPartitionCommand] = []
         forEachKey(of: index) { found.append(.point($0, $1)) }
         found += state.chats.map { .listed($0, by: user, marks(of: index)) }
         for other in state.friends.relations.keys {

@@ -77,7 +77,7 @@ extension MembershipMachine {
         // The fewer partitions a group has, the further apart its ids lie.
         let least = Self.skippedIDsMinimum * UInt64(Int(Limits.partitionsCount) / partitions.count)
         func jump(from id: UInt64) -> UInt64 { max(min(id, 1 << 61) + least, then) + passed }
-        if isDivided { notes.skip(to: (then + passed) << 20) }
+        if isDivided { crossPartitionQueue.skip(to: (then + passed) << 20) }
         restores.users.jump(to: jump(from: restores.users.id(at: users.count)), at: users.count)
         restores.chats.jump(to: jump(from: restores.chats.id(at: chats.count)), at: chats.count)
         devicesCreated = max(devicesCreated, jump(from: devicesCreated))

@@ -3,14 +3,14 @@ public import Base
 /// Something that a command or a note has begun, and for which the caller waits.
 public enum Consequence: Hashable, Sendable {
     /// The notes between two partitions with these numbers, and all that they cause.
-    case notes(from: PartitionID, to: PartitionID, first: UInt64, last: UInt64)
+    case crossPartitionCommands(from: PartitionID, to: PartitionID, first: UInt64, last: UInt64)
     /// A change in the outbox.
     case change(ChatID, version: UInt64)
 
     /// The partition that knows whether the consequence is done.
     public var partition: PartitionID {
         switch self {
-        case .notes(_, let receiver, _, _): receiver
+        case .crossPartitionCommands(_, let receiver, _, _): receiver
         case .change(let chat, _): .inAccounts(chat)
         }
     }
@@ -19,7 +19,7 @@ public enum Consequence: Hashable, Sendable {
 extension Consequence: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         switch self {
-        case .notes(let sender, let receiver, let first, let last):
+        case .crossPartitionCommands(let sender, let receiver, let first, let last):
             writer.write(tag: 0, sender, receiver, first, last)
         case .change(let chat, let version): writer.write(tag: 1, chat, version)
         }
@@ -28,7 +28,7 @@ extension Consequence: ByteCodable {
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         switch try reader.read(UInt8.self) {
         case 0:
-            self = .notes(
+            self = .crossPartitionCommands(
                 from: try reader.readPartition(), to: try reader.readPartition(),
                 first: try reader.read(), last: try reader.read())
         case 1: self = try reader.readCase(Self.change)

@@ -3,7 +3,7 @@ public import Base
 /// A command that exists because a cluster can have several membership groups.
 public enum PartitionCommand: Hashable, Sendable {
     /// Applies the notes for this group's partitions that it has not applied yet.
-    case receive(NoteBatch)
+    case receive(CrossPartitionBatch)
     /// The group with these partitions has applied the notes up to this number.
     case remove(PartitionRange, through: UInt64)
     /// Tells these partitions again what they should know, after one side has lost entries.

@@ -37,7 +37,7 @@ public struct UserFacts: Hashable, Sendable, ByteCodable {
 
     public let user: UserID
     /// The number of the last note that the user's group had queued when it gave these facts.
-    public let lastNote: UInt64
+    public let lastCommandNumber: UInt64
     public var marks: Marks = []
     public var needsConsent = false
     /// Why the user's privacy settings or limits forbid a request from the sender; nil if they
@@ -47,9 +47,9 @@ public struct UserFacts: Hashable, Sendable, ByteCodable {
     /// because log time in the user's group stands still while it gets no commands.
     public var declined: WallTime?
 
-    public init(_ user: UserID, lastNote: UInt64) {
+    public init(_ user: UserID, lastCommandNumber: UInt64) {
         self.user = user
-        self.lastNote = lastNote
+        self.lastCommandNumber = lastCommandNumber
     }
 
     public func hasDeclined(at now: WallTime) -> Bool {
@@ -67,10 +67,11 @@ public struct UserFacts: Hashable, Sendable, ByteCodable {
     }
 
     public func encode(into writer: inout ByteWriter) {
-        writer.write(user, lastNote, marks, needsConsent, refusalOfRequest, declined)
+        writer.write(user, lastCommandNumber, marks, needsConsent, refusalOfRequest, declined)
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        (user, lastNote, marks, needsConsent, refusalOfRequest, declined) = try reader.readFields()
+        (user, lastCommandNumber, marks, needsConsent, refusalOfRequest, declined) =
+            try reader.readFields()
     }
 }

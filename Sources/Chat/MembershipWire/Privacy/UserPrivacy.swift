@@ -78,14 +78,14 @@ public struct UserPrivacy: Hashable, Sendable {
     public func timeOfDecline(_ sender: UserID) -> WallTime? { declined[sender] }
 
     public mutating func decline(_ sender: UserID, at now: WallTime) {
-        declined.note(sender, at: now, keeping: Self.declinedMaximum)
+        declined.record(sender, at: now, keeping: Self.declinedMaximum)
     }
 
     /// A new request. It is silent if the sender has made one within a day that was not, whatever
     /// has become of that one.
     public mutating func takeRequest(from sender: UserID, at now: WallTime) -> ChatRequest {
         let isSilent = asked[sender].map { Self.counts($0, at: now) } ?? false
-        if !isSilent { asked.note(sender, at: now, keeping: Self.askedMaximum) }
+        if !isSilent { asked.record(sender, at: now, keeping: Self.askedMaximum) }
         return ChatRequest(from: sender, isSilent: isSilent)
     }
 
@@ -94,7 +94,7 @@ public struct UserPrivacy: Hashable, Sendable {
     public mutating func takeFriendRequest(from sender: UserID, at now: WallTime) -> Bool {
         let earlier = [asked[sender], askedForFriendship[sender]].compactMap(\.self)
         guard !earlier.contains(where: { Self.counts($0, at: now) }) else { return false }
-        askedForFriendship.note(sender, at: now, keeping: Self.askedMaximum)
+        askedForFriendship.record(sender, at: now, keeping: Self.askedMaximum)
         return true
     }
 
@@ -105,8 +105,8 @@ public struct UserPrivacy: Hashable, Sendable {
     }
 
     /// A friend has added the user to a group chat, by a call of their own.
-    public mutating func noteAddition(by friend: UserID, at now: WallTime) {
-        asked.note(friend, at: now, keeping: Self.askedMaximum)
+    public mutating func recordAddition(by friend: UserID, at now: WallTime) {
+        asked.record(friend, at: now, keeping: Self.askedMaximum)
     }
 
     /// The users who have asked or added this one within a day, ascending.
@@ -125,7 +125,7 @@ public struct UserPrivacy: Hashable, Sendable {
 
 extension UserTimes {
     /// Also forgets the times that no longer count, and the oldest one if there is no room.
-    fileprivate mutating func note(_ user: UserID, at now: WallTime, keeping maximum: Int) {
+    fileprivate mutating func record(_ user: UserID, at now: WallTime, keeping maximum: Int) {
         removeAll { !UserPrivacy.counts($1, at: now) }
         if count >= maximum, let oldest = all.min(by: { $0.time < $1.time }) {
             self[oldest.user] = nil

@@ -41,7 +41,7 @@ extension ChatState {
         }
         if isEarly(post, at: position.time, knowing: findings) { return .refused(.previousMissing) }
         if let reply = check(&amending, under: rules) { return MessageOutcome(reply) }
-        let seen = noteSender(member, of: post, at: position, rules, findings, into: &effects)
+        let seen = recordSender(member, of: post, at: position, rules, findings, into: &effects)
         let entry = post.entry(at: entryTime(at: position.time))
         let mayRetract = entry.kind == .delete || !entry.editedFields.isDisjoint(with: .anyMentions)
         let target = mayRetract ? message(amendedBy: amending) : nil
@@ -266,22 +266,22 @@ extension ChatState {
         case .edit:
             followMentions(
                 inEdit: entry, as: amending, to: summary.state, except: blockers, under: rules)
-            if entry.body?.hasMentions == true { note(lifetime, of: target, expiry) }
+            if entry.body?.hasMentions == true { recordLifetime(lifetime, of: target, expiry) }
         case .delete:
             if let message = message(amendedBy: amending) {
-                noteDeletion(of: message, under: rules)
+                recordDeletion(of: message, under: rules)
             }
             forgetMentions(at: target)
             if let first = amending.facts?.thread {
                 removeReply(target, from: first, knowing: flushed)
             }
-        case .pin(isOn: true): authors.note(target, by: author)
+        case .pin(isOn: true): authors.record(target, by: author)
         case .pin, .react: break
         }
     }
 
     /// The last amendment of a message decides, so it does no harm to take some of them again.
-    mutating func notePins(in amendment: Amendment) {
+    mutating func recordPins(in amendment: Amendment) {
         switch amendment.action {
         case .edit, .react: return
         case .delete, .pin: pins.removeAll { $0 == amendment.target }

@@ -49,7 +49,7 @@ struct RecordCursor {
 
     private mutating func readNext(_ load: ChunkLoader) throws(FlushedPlace) {
         if let log = history.log(withAmendment: unread) {
-            note(log.amendments[Int(unread - log.base.amendments.count) - 1])
+            recordAmendment(log.amendments[Int(unread - log.base.amendments.count) - 1])
             unread -= 1
             if unread == log.base.amendments.count { unreadThrough = log.base.amendments.last }
             return
@@ -58,14 +58,16 @@ struct RecordCursor {
         if !block.contains(where: { $0.contains(place.seq) }) { block = try load(place) }
         guard let chunk = block.first(where: { $0.contains(place.seq) }) else { throw place }
         do throws(DecodeFailure) {
-            for record in try chunk.records(forTargetsUpTo: highest).reversed() { note(record) }
+            for record in try chunk.records(forTargetsUpTo: highest).reversed() {
+                recordAmendment(record)
+            }
         } catch {
             throw place
         }
         unread = chunk.first.rawValue - 1
     }
 
-    private mutating func note(_ record: AmendmentRecord) {
+    private mutating func recordAmendment(_ record: AmendmentRecord) {
         unreadThrough = record.seq
         let target = record.amendment.target
         if target <= highest { found[target, default: []].append(record) }

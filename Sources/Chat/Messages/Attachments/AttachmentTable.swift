@@ -214,7 +214,7 @@ struct AttachmentTable: Sendable {
         if wasLast == true { owners[record.upload.owner] = nil }
         storedBytes -= record.storedBytes
         for part in record.parts {
-            if bucket != nil { bucket?.noteEnd(of: part, nextFlush: flush) }
+            if bucket != nil { bucket?.recordEnd(of: part, nextFlush: flush) }
             if part.flush < flush {
                 removed.append(part)
             } else {

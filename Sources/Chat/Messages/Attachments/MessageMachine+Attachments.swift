@@ -80,7 +80,7 @@ extension MessageMachine {
             guard owner == user else { return .refused(.attachmentMissing) }
             attachments.remove(id, flush: flush)
             // The files of the log may still have the bytes, and only a purge replaces those.
-            chats.erasures.noteRemoval(at: time, under: rules)
+            chats.erasures.recordRemoval(at: time, under: rules)
         }
         return .marked
     }

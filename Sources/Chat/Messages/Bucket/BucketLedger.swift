@@ -52,7 +52,7 @@ public struct BucketLedger: Sendable {
     }
 
     /// A local part is doomed too, because a leader may be copying it.
-    mutating func noteEnd(of part: AttachmentPart, nextFlush: UInt64) {
+    mutating func recordEnd(of part: AttachmentPart, nextFlush: UInt64) {
         local.remove(part)
         copied.remove(part)
         if part.flush < nextFlush { doomed.insert(part, at: .zero) }

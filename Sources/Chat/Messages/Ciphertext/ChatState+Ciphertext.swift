@@ -40,7 +40,7 @@ extension ChatState {
     }
 
     /// Notes the newest entry, if it is a commit.
-    mutating func noteCommit(in post: Post, under rules: MessageRules) {
+    mutating func recordCommit(in post: Post, under rules: MessageRules) {
         guard let commit = post.extras?.ciphertext, commit.epoch != nil else { return }
         var knowsSenders = rules.has(.commitSenders)
         if isPlanted(.junkDisplacesWelcomes) { knowsSenders = false }

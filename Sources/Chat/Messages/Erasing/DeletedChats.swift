@@ -73,13 +73,13 @@ extension MessageMachine {
     /// Lists a chat that was just deleted for the next purge, and its files for their release.
     ///
     /// - Parameter avatar: the chat's picture until then.
-    mutating func noteDeletion(of chat: ChatID, avatar: String?) {
-        chats.erasures.noteDeletion(of: chat, at: applied.time)
+    mutating func recordDeletion(of chat: ChatID, avatar: String?) {
+        chats.erasures.recordDeletion(of: chat, at: applied.time)
         var claims = uses.removeAll(in: chat)
         if let picture = avatar.flatMap(AttachmentID.init(text:)) {
             claims.append(AttachmentClaim(picture, for: .groupPicture(chat)))
         }
         if isPlanted(.deletedChatKeepsFiles) { return }
-        chats.erasures.noteDeletion(of: claims, at: applied.time)
+        chats.erasures.recordDeletion(of: claims, at: applied.time)
     }
 }

@@ -23,9 +23,10 @@ extension MessageMachine {
     ) throws(DecodeFailure) -> (found: [DeletedMessage], next: Int?) {
         var found: [DeletedMessage] = []
         var end = 0
-        for notes in chats.erasures.deletionNotes {
-            var reader = ByteReader(notes.suffix(from: min(max(0, position - end), notes.count)))
-            end += notes.count
+        for records in chats.erasures.deletionRecords {
+            var reader = ByteReader(
+                records.suffix(from: min(max(0, position - end), records.count)))
+            end += records.count
             while !reader.isAtEnd {
                 guard found.count < limit else { return (found, end - reader.left) }
                 let chat = ChatID(try reader.readVarint())

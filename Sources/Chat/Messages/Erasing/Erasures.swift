@@ -17,7 +17,7 @@ struct Erasures: Sendable {
     private var replaced = ReplacedTexts()
     /// When the first text was deleted or replaced that may still be on the disks.
     private(set) var pendingSince: WallTime?
-    /// Whether only `noteRemoval` has set `pendingSince`, so that the purge can be partial.
+    /// Whether only `recordRemoval` has set `pendingSince`, so that the purge can be partial.
     private var isOnlyLogPending = false
     /// Whether the next seal is that of a purge which takes all that is pending.
     private(set) var isPurgeOrdered = false
@@ -54,16 +54,16 @@ struct Erasures: Sendable {
     }
 
     /// The notes of all deleted messages in their order. They only grow at the end.
-    var deletionNotes: [Bytes] { flushed.values + [Bytes(open)] }
+    var deletionRecords: [Bytes] { flushed.values + [Bytes(open)] }
 
     /// Whether the message was deleted, and no purge covers that yet.
     func awaitsPurge(deletionOf seq: SequenceNumber, in chat: ChatID) throws(DecodeFailure) -> Bool
     {
-        for notes in flushed.filter({ $0.key > generation }).map(\.value) + [Bytes(open)] {
-            var reader = ByteReader(notes)
+        for records in flushed.filter({ $0.key > generation }).map(\.value) + [Bytes(open)] {
+            var reader = ByteReader(records)
             while !reader.isAtEnd {
-                let note = (try reader.readVarint(), try reader.readVarint())
-                if note == (chat.rawValue, seq.rawValue) { return true }
+                let record = (try reader.readVarint(), try reader.readVarint())
+                if record == (chat.rawValue, seq.rawValue) { return true }
             }
         }
         return false
@@ -71,19 +71,19 @@ struct Erasures: Sendable {
 
     /// Whether the message was edited, and no purge covers its last edit yet.
     func awaitsPurge(editOf seq: SequenceNumber, in chat: ChatID) throws(DecodeFailure) -> Bool {
-        try replaced.hasNote(of: seq, in: chat, after: generation)
+        try replaced.hasRecord(of: seq, in: chat, after: generation)
     }
 
-    mutating func noteDeletion(of seq: SequenceNumber, in chat: ChatID, at time: WallTime) {
+    mutating func recordDeletion(of seq: SequenceNumber, in chat: ChatID, at time: WallTime) {
         var writer = ByteWriter(reserving: 20)
         writer.writeVarint(chat.rawValue)
         writer.writeVarint(seq.rawValue)
         writer.withUnsafeBytes { open += $0 }
-        noteText(at: time)
+        recordText(at: time)
     }
 
-    mutating func noteDeletion(of chat: ChatID, at time: WallTime) {
-        noteDeletion(of: Self.wholeChat, in: chat, at: time)
+    mutating func recordDeletion(of chat: ChatID, at time: WallTime) {
+        recordDeletion(of: Self.wholeChat, in: chat, at: time)
         hasDeletedChats = true
     }
 
@@ -93,39 +93,39 @@ struct Erasures: Sendable {
     }
 
     /// - Parameter state: of the message at `seq`, after the edit.
-    mutating func noteEdit(
+    mutating func recordEdit(
         of seq: SequenceNumber, in chat: ChatID, to state: AmendedState, at time: WallTime
     ) {
-        replaced.note(state, of: seq, in: chat)
-        noteText(at: time)
+        replaced.record(state, of: seq, in: chat)
+        recordText(at: time)
     }
 
     /// - Parameter flush: the next one.
     mutating func erase(_ user: UserID, flush: UInt64, at time: WallTime) {
         users[user] = users[user] ?? flush
-        noteText(at: time)
+        recordText(at: time)
     }
 
     /// A text has ended that any run may have.
-    private mutating func noteText(at time: WallTime) {
+    private mutating func recordText(at time: WallTime) {
         (pendingSince, isOnlyLogPending) = (pendingSince ?? time, false)
     }
 
     /// Something has ended that no run has, but the files of the log may.
-    mutating func noteRemoval(at time: WallTime, under rules: MessageRules) {
+    mutating func recordRemoval(at time: WallTime, under rules: MessageRules) {
         if pendingSince == nil {
             (pendingSince, isOnlyLogPending) = (time, rules.has(.partialPurges))
         }
     }
 
-    mutating func noteExpired(_ files: ExpiredFiles) {
+    mutating func recordExpired(_ files: ExpiredFiles) {
         guard !files.claims.isEmpty else { return }
         expiredFiles = ExpiredFiles((expiredFiles?.claims ?? []) + files.claims, by: files.order)
     }
 
     /// Lists the files of a deleted chat before all others. The leader may be releasing the last
     /// ones, and `forgetFiles` must still find those at the end.
-    mutating func noteDeletion(of claims: [AttachmentClaim], at time: WallTime) {
+    mutating func recordDeletion(of claims: [AttachmentClaim], at time: WallTime) {
         guard !claims.isEmpty else { return }
         expiredFiles = ExpiredFiles(
             claims + (expiredFiles?.claims ?? []),
@@ -171,8 +171,8 @@ extension Erasures {
         var kept = self
         do throws(DecodeFailure) {
             kept.flushed = SortedMap()
-            for (flush, notes) in flushed {
-                let own = try Self.deletions(among: notes, in: partitions)
+            for (flush, records) in flushed {
+                let own = try Self.deletions(among: records, in: partitions)
                 if !own.isEmpty { kept.flushed[flush] = own }
             }
             kept.open = try Self.deletions(among: Bytes(open), in: partitions).array
@@ -184,9 +184,9 @@ extension Erasures {
     }
 
     private static func deletions(
-        among notes: Bytes, in partitions: PartitionRange
+        among records: Bytes, in partitions: PartitionRange
     ) throws(DecodeFailure) -> Bytes {
-        var (reader, writer) = (ByteReader(notes), ByteWriter())
+        var (reader, writer) = (ByteReader(records), ByteWriter())
         while !reader.isAtEnd {
             let (chat, seq) = (try reader.readVarint(), try reader.readVarint())
             guard partitions.contains(.of(chat: ChatID(chat))) else { continue }

@@ -11,7 +11,7 @@ struct MessageAuthors: Sendable {
 
     var isEmpty: Bool { messages.isEmpty }
 
-    mutating func note(_ seq: SequenceNumber, by author: UserID) {
+    mutating func record(_ seq: SequenceNumber, by author: UserID) {
         if messages[author] == nil { messages[author] = [] }
         messages.update(author) { if $0.last != seq { $0.append(seq) } }
     }
@@ -42,7 +42,7 @@ struct MessageAuthors: Sendable {
     func keeping(_ kept: Set<SequenceNumber>) -> MessageAuthors {
         var rest = MessageAuthors()
         for (author, all) in messages {
-            for seq in all.filter(kept.contains).sorted() { rest.note(seq, by: author) }
+            for seq in all.filter(kept.contains).sorted() { rest.record(seq, by: author) }
         }
         return rest
     }

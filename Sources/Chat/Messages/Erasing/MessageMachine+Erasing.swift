@@ -9,7 +9,7 @@ extension MessageMachine {
     }
 
     /// Notes what an entry that was just added to an open chat means for attachments and purges.
-    mutating func noteContent(of seq: SequenceNumber, _ partition: Int, _ slot: Int) {
+    mutating func recordContent(of seq: SequenceNumber, _ partition: Int, _ slot: Int) {
         let (chat, stored) = chats.open[partition].chats.read(at: slot) {
             ($0.chat, $0.entries.encoded(at: seq))
         }
@@ -18,8 +18,8 @@ extension MessageMachine {
         let target = entry.message
         switch entry.amendment?.action {
         case nil:
-            if let lifetime = entry.storedLifetime { noteEnd(of: lifetime) }
-            noteUses(of: entry, in: chat, lasting: entry.isHandshake ? .endless : entry.lifetime)
+            if let lifetime = entry.storedLifetime { recordEnd(of: lifetime) }
+            recordUses(of: entry, in: chat, lasting: entry.isHandshake ? .endless : entry.lifetime)
         case .delete?:
             // Without their message, expired files would be ordinary uploads again.
             if uses.confirmExpiry(of: target, in: chat, rules.expiry) {
@@ -27,22 +27,22 @@ extension MessageMachine {
             } else {
                 uses.remove(target, in: chat)
             }
-            chats.erasures.noteDeletion(of: target, in: chat, at: applied.time)
+            chats.erasures.recordDeletion(of: target, in: chat, at: applied.time)
         case .edit?:
             if entry.editedFields.contains(.attachments) {
                 uses.remove(target, in: chat)
-                noteUses(of: entry, in: chat, lasting: entry.storedLifetime)
+                recordUses(of: entry, in: chat, lasting: entry.storedLifetime)
             }
             // There is no tree before format 3.
             let tree = chats.open[partition].chats[slot].entries.tree
             guard let state = tree?.node(at: 0, toward: target)?.summary?.state else { return }
-            chats.erasures.noteEdit(of: target, in: chat, to: state, at: applied.time)
+            chats.erasures.recordEdit(of: target, in: chat, to: state, at: applied.time)
         case .react?, .pin?: break
         }
     }
 
     /// The entry's message has its attachments.
-    private mutating func noteUses(
+    private mutating func recordUses(
         of entry: ChatEntry, in chat: ChatID, lasting lifetime: Lifetime?
     ) {
         // Programs of format 1 keep no such state, and no group has rules while they run.

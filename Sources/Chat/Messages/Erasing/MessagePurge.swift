@@ -51,8 +51,8 @@ struct MessagePurge: HistoryPurge {
         after clean: UInt64
     ) throws(DecodeFailure) -> [ChatID: [SequenceNumber: AmendedState]] {
         var targets: [ChatID: [SequenceNumber: AmendedState]] = [:]
-        for (flush, notes) in edited where flush > clean && flush <= generation {
-            try ReplacedTexts.visit(notes) { targets[$0, default: [:]][$1] = $2 }
+        for (flush, records) in edited where flush > clean && flush <= generation {
+            try ReplacedTexts.visit(records) { targets[$0, default: [:]][$1] = $2 }
         }
         let gone = AmendedState(isDeleted: true)
         for (flush, bytes) in deleted where flush > clean && flush <= generation {

@@ -14,17 +14,18 @@ struct ReplacedTexts: Sendable {
 
     var isEmpty: Bool { flushed.isEmpty && open.isEmpty }
 
-    mutating func note(_ state: AmendedState, of seq: SequenceNumber, in chat: ChatID) {
+    mutating func record(_ state: AmendedState, of seq: SequenceNumber, in chat: ChatID) {
         if open[chat] == nil { open[chat] = SortedMap() }
         open.update(chat) { $0[seq] = state }
     }
 
-    func hasNote(of seq: SequenceNumber, in chat: ChatID, after flush: UInt64) throws(DecodeFailure)
+    func hasRecord(of seq: SequenceNumber, in chat: ChatID, after flush: UInt64)
+        throws(DecodeFailure)
         -> Bool
     {
         var isFound = open[chat]?[seq] != nil
-        for (number, notes) in flushed where number > flush && !isFound {
-            try Self.visit(notes) { edited, message, _ in
+        for (number, records) in flushed where number > flush && !isFound {
+            try Self.visit(records) { edited, message, _ in
                 if edited == chat, message == seq { isFound = true }
             }
         }
@@ -33,24 +34,24 @@ struct ReplacedTexts: Sendable {
 
     mutating func flush(_ number: UInt64) {
         guard !open.isEmpty else { return }
-        flushed[number] = openNotes.detached()
+        flushed[number] = openRecords.detached()
         open = BucketedMap()
     }
 
     func keeping(_ partitions: PartitionRange) throws(DecodeFailure) -> ReplacedTexts {
         var kept = ReplacedTexts()
         func keep(_ chat: ChatID, _ seq: SequenceNumber, _ state: AmendedState) {
-            if partitions.contains(.of(chat: chat)) { kept.note(state, of: seq, in: chat) }
+            if partitions.contains(.of(chat: chat)) { kept.record(state, of: seq, in: chat) }
         }
-        for (number, notes) in flushed {
-            try Self.visit(notes, keep)
+        for (number, records) in flushed {
+            try Self.visit(records, keep)
             kept.flush(number)
         }
-        try Self.visit(openNotes, keep)
+        try Self.visit(openRecords, keep)
         return kept
     }
 
-    private var openNotes: Bytes {
+    private var openRecords: Bytes {
         var writer = ByteWriter()
         open.visitAll { chat, messages in
             for (seq, state) in messages {
@@ -63,9 +64,9 @@ struct ReplacedTexts: Sendable {
     }
 
     static func visit(
-        _ notes: Bytes, _ body: (ChatID, SequenceNumber, AmendedState) -> Void
+        _ records: Bytes, _ body: (ChatID, SequenceNumber, AmendedState) -> Void
     ) throws(DecodeFailure) {
-        var reader = ByteReader(notes)
+        var reader = ByteReader(records)
         while !reader.isAtEnd {
             let chat = ChatID(try reader.readVarint())
             body(chat, SequenceNumber(try reader.readVarint()), try reader.read())
@@ -76,7 +77,7 @@ struct ReplacedTexts: Sendable {
 extension ReplacedTexts: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.writeList(Array(flushed)) { $0.write($1.key, $1.value) }
-        writer.writeCounted(openNotes)
+        writer.writeCounted(openRecords)
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -85,7 +86,7 @@ extension ReplacedTexts: ByteCodable {
             let (flush, bytes): (UInt64, Bytes) = (try reader.read(), try reader.readCounted())
             flushed[flush] = bytes.detached()
         }
-        try Self.visit(try reader.readCounted()) { note($2, of: $1, in: $0) }
+        try Self.visit(try reader.readCounted()) { record($2, of: $1, in: $0) }
     }
 }
 

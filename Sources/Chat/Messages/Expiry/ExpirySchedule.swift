@@ -62,7 +62,7 @@ struct ExpirySchedule: Sendable {
     mutating func acceptTime() { jumpedFrom = nil }
 
     /// Records that a message or a file needs a purge from this time on.
-    mutating func note(end: WallTime, inFlush flush: UInt64) {
+    mutating func record(end: WallTime, inFlush flush: UInt64) {
         let day = end.milliseconds / Self.dayMilliseconds
         let known = days[day] ?? Day(ends: end...end, lowestFlush: flush)
         days[day] = Day(
@@ -126,7 +126,7 @@ extension ExpirySchedule: ByteCodable {
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
-        for end in try reader.readList() as [WallTime] { note(end: end, inFlush: 0) }
+        for end in try reader.readList() as [WallTime] { record(end: end, inFlush: 0) }
         (horizons, jumpedFrom, order) = try reader.readFields()
         retentionSeconds = Int(try reader.readVarint(upTo: UInt64(Int.max)))
         if retentionSeconds > 0 { retentionSince = try reader.read() }

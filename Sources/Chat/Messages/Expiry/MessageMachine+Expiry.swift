@@ -50,7 +50,7 @@ extension MessageMachine {
         case .tick: break
         case .purge(let order):
             if chats.erasures.schedule.take(order, at: applied.time) {
-                chats.erasures.noteRemoval(at: applied.time, under: rules)
+                chats.erasures.recordRemoval(at: applied.time, under: rules)
             }
             chats.erasures.passOn(order)
             chats.erasures.orderPurge()
@@ -60,7 +60,7 @@ extension MessageMachine {
             for message in messages {
                 uses.date(message)
                 // A purge may have passed the message while its files had no date.
-                noteEnd(of: Lifetime(start: message.time))
+                recordEnd(of: Lifetime(start: message.time))
             }
         case .releaseFiles(let files):
             release(files)
@@ -75,7 +75,7 @@ extension MessageMachine {
 
     /// Plans the purge of a message. A message that only the retention ends needs no entry in the
     /// schedule, unless it is older than what the last purge has covered.
-    mutating func noteEnd(of lifetime: Lifetime) {
+    mutating func recordEnd(of lifetime: Lifetime) {
         if let end = lifetime.end { planPurge(at: end) }
         if chats.erasures.schedule.horizons.contains(where: { lifetime.start <= $0.sentThrough }) {
             planPurge(at: applied.time)
@@ -85,7 +85,7 @@ extension MessageMachine {
     /// Plans a purge for something that the next seal gets, or that no run has.
     mutating func planPurge(at end: WallTime) {
         let flush = rules.has(.partialPurges) ? lastFlush.number + 1 : 0
-        chats.erasures.schedule.note(end: end, inFlush: flush)
+        chats.erasures.schedule.record(end: end, inFlush: flush)
     }
 
     /// If a purge of expired messages was ordered, gives this seal its horizon, and lists the files
@@ -93,7 +93,7 @@ extension MessageMachine {
     mutating func expire(byFlush number: UInt64) -> UInt64? {
         guard let due = chats.erasures.schedule.flush(number, at: applied.time) else { return nil }
         let claims = uses.removeAll(purgedBy: chats.expiry)
-        chats.erasures.noteExpired(ExpiredFiles(claims, by: due.order))
+        chats.erasures.recordExpired(ExpiredFiles(claims, by: due.order))
         return due.lowestFlush
     }
 
@@ -108,7 +108,7 @@ extension MessageMachine {
         guard files.order.isByOperator || isDeletion else {
             return planPurge(at: applied.time)
         }
-        chats.erasures.noteRemoval(at: applied.time, under: rules)
+        chats.erasures.recordRemoval(at: applied.time, under: rules)
         if files.order.isByOperator { chats.erasures.orderPurge() }
     }
 

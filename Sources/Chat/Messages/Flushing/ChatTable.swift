@@ -53,7 +53,7 @@ struct ChatTable: Sendable {
     /// The chat's place among the open chats, to which it is added if need be. Each change of a
     /// chat begins here.
     mutating func openSlot(of chat: ChatID, in partition: Int) -> Int? {
-        lists.noteChange(of: chat)
+        lists.recordChange(of: chat)
         guard let slot = open[partition].slot(of: chat) ?? reopen(chat, in: partition) else {
             return nil
         }

@@ -109,7 +109,7 @@ extension MessageMachine {
         search.start = search.history.newest.base
         for state in chats.heldStates(of: post.chat) {
             if let seq = state.index.position(of: key, in: state.entries) {
-                return search.note(state.entries.entry(at: seq), in: &lookup.findings)
+                return search.record(state.entries.entry(at: seq), in: &lookup.findings)
             }
             search.start = state.entries.base
         }
@@ -231,7 +231,7 @@ struct Lookup: HistoryReading {
             return (matches, next)
         }
 
-        func note(_ entry: ChatEntry, in findings: inout Findings) {
+        func record(_ entry: ChatEntry, in findings: inout Findings) {
             if post.repeats(key.id), findings.original.map({ entry.seq < $0.seq }) ?? true {
                 findings.original = .init(entry, repeatedBy: post)
             }
@@ -258,7 +258,7 @@ struct Lookup: HistoryReading {
     func allFindings(_ load: ChunkLoader) throws(FlushedPlace) -> Findings {
         var findings = findings
         for search in searches {
-            if let entry = try search.find(load) { search.note(entry, in: &findings) }
+            if let entry = try search.find(load) { search.record(entry, in: &findings) }
         }
         findings.target = try target?.state(load)
         findings.amendments = try amendments?.run(load)

@@ -154,7 +154,7 @@ struct HeadsReading: EntryReading {
             if source.history.expiry.isUsed, seq <= concerns.recent.completeAfter.seq {
                 let entry = try cursor.entry(at: seq, load)
                 if entry.isExpired { continue }
-                tally.noteEnd(entry.storedLifetime?.end)
+                tally.recordEnd(entry.storedLifetime?.end)
             }
             tally.addMention(isAfterRead: seq > concerns.member.read)
         }

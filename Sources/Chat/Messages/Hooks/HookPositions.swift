@@ -27,7 +27,7 @@ struct HookPositions: Sendable {
 
     var isEmpty: Bool { readers.isEmpty }
 
-    mutating func noteEntry(_ seq: SequenceNumber, of chat: ChatID) {
+    mutating func recordEntry(_ seq: SequenceNumber, of chat: ChatID) {
         let partition = Self.partition(of: chat)
         for reader in readers.indices where readers[reader].behind[partition][chat] == nil {
             readers[reader].behind[partition][chat] = SequenceNumber(seq.rawValue - 1)

@@ -75,7 +75,7 @@ extension ChatState {
                     of: imported.extras.thread, from: lowest, knowing: (found.target, flushed),
                     under: rules)
                 append(message: entry, to: thread, rules.expiry)
-                if thread == nil { recent?.activity.note(at: entry.time, by: entry.from) }
+                if thread == nil { recent?.activity.record(at: entry.time, by: entry.from) }
             } catch {
                 return .refused(error)
             }
@@ -84,14 +84,14 @@ extension ChatState {
         if let member {
             members[member].newestID = max(members[member].newestID, imported.time)
         } else {
-            noteFormerAuthor(imported.from)
+            recordFormerAuthor(imported.from)
         }
         return .stored(head)
     }
 
     /// An export of the user's data must find this chat, though no entry says that the user has
     /// left.
-    mutating func noteFormerAuthor(_ user: UserID) {
+    mutating func recordFormerAuthor(_ user: UserID) {
         guard formerMembers.count < Self.formerMembersMaximum, !formerMembers.contains(user) else {
             return
         }

@@ -6,10 +6,10 @@ internal import MessageWire
 extension ChatState {
     /// Does nothing in a chat that has `recent`.
     @inline(__always)
-    mutating func noteOwnMessage(of member: Int, at index: LogIndex, _ rules: MessageRules)
+    mutating func recordOwnMessage(of member: Int, at index: LogIndex, _ rules: MessageRules)
         -> Mark?
     {
-        guard recent == nil, let read = members[member].noteOwnMessage(at: head, ord: entries.ord)
+        guard recent == nil, let read = members[member].recordOwnMessage(at: head, ord: entries.ord)
         else {
             return nil
         }
@@ -22,7 +22,7 @@ extension MemberState {
     /// Adds an own message. If there are too many, returns where `read` must move:
     /// to the oldest of them, and past those that follow it directly. Otherwise each further
     /// message of a monologue would move `read` and cause another update.
-    mutating func noteOwnMessage(at seq: SequenceNumber, ord: UInt64) -> SequenceNumber? {
+    mutating func recordOwnMessage(at seq: SequenceNumber, ord: UInt64) -> SequenceNumber? {
         own.append(OwnMessage(seq: seq, ord: ord))
         guard own.count > Self.ownMessagesMaximum else { return nil }
         var last = 0

@@ -85,13 +85,13 @@ struct KeptLists: Sendable {
 
     // MARK: Changes
 
-    mutating func noteChange(of chat: ChatID) {
+    mutating func recordChange(of chat: ChatID) {
         guard !watchers.isEmpty, let users = watchers.removeValue(forKey: chat) else { return }
         for user in users { mark(chat, of: user) }
     }
 
-    /// Call it after `noteChange`, for a user who may be new in the chat.
-    mutating func noteJoin(of user: UserID, in chat: ChatID) {
+    /// Call it after `recordChange`, for a user who may be new in the chat.
+    mutating func recordJoin(of user: UserID, in chat: ChatID) {
         mark(chat, of: user)
         guard let kept = lists[user], kept.changed.count > kept.list.lines.count + Self.joinsMaximum
         else { return }

@@ -76,7 +76,7 @@ extension EndedMemberships: ByteCodable {
 
 extension ChatState {
     /// Notes the membership that `change` will end, if it is the next change and ends one.
-    mutating func noteMembership(endedBy change: MembershipChange) {
+    mutating func recordMembership(endedBy change: MembershipChange) {
         guard change.version == membersVersion + 1, let user = change.action.leaver,
             let member = memberIndex(of: user)
         else { return }

@@ -28,7 +28,7 @@ struct Activity: Sendable {
     }
 
     /// Does nothing for a message that is older than the newest one.
-    mutating func note(at time: WallTime, by author: UserID) {
+    mutating func record(at time: WallTime, by author: UserID) {
         guard time >= newest?.time ?? time else { return }
         if newest?.author != author { before = newest }
         newest = Turn(time: time, author: author)

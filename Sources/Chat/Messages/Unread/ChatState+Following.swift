@@ -16,7 +16,7 @@ extension ChatState {
     /// its mentions are noted.
     ///
     /// - Returns: the indexes of these members.
-    mutating func noteReply(
+    mutating func recordReply(
         _ reply: RecentMessage, in thread: OpenThread, under rules: MessageRules
     ) -> [Int] {
         let writers = thread.replies.writers
@@ -37,7 +37,7 @@ extension ChatState {
                 members[member].threads[index].firstMention =
                     MemberThread.FirstMention(author: author, followsAfter: beforeHead)
             }
-            members[member].threads[index].note(reply, isOwn: isOwn)
+            members[member].threads[index].record(reply, isOwn: isOwn)
             concerned.append(member)
         }
         limitThreads()
@@ -45,7 +45,7 @@ extension ChatState {
     }
 
     /// Notes that a reply mentions a member. The newest entry is that reply, or an edit of it.
-    mutating func noteMention(
+    mutating func recordMention(
         of member: Int, in reply: RecentMessage, isByName: Bool, under rules: MessageRules
     ) {
         guard let first = reply.thread, reply.seq > members[member].joined else { return }
@@ -58,10 +58,10 @@ extension ChatState {
         if isByName, known.choice != false || reply.seq > known.position.read {
             members[member].threads[index].follow(after: beforeHead, choice: true)
         }
-        members[member].threads[index].position.noteMention(in: reply, among: authors)
-        members[member].threads[index].note(reply, isOwn: false)
+        members[member].threads[index].position.recordMention(in: reply, among: authors)
+        members[member].threads[index].record(reply, isOwn: false)
         guard reply.seq < head, !wasUnread, members[member].hasUnread(reply) else { return }
-        noteUnread(reply, for: member, under: rules)
+        recordUnread(reply, for: member, under: rules)
     }
 
     /// Begins or ends following at a member's call. Ending it also marks the thread as read.
@@ -82,13 +82,13 @@ extension ChatState {
         if thread.replies.count == 0, let target = openTarget(at: first) ?? findings.target,
             let author = target.author, let time = target.facts?.lifetime?.start
         {
-            members[member].threads[slot].activity.note(at: time, by: author)
+            members[member].threads[slot].activity.record(at: time, by: author)
         }
         var moved: Mark?
         if following.isOn {
             members[member].threads[slot].follow(after: head, choice: true)
             if let reply = thread.replies.lastReply, reply.seq >= lowest {
-                members[member].threads[slot].activity.note(
+                members[member].threads[slot].activity.record(
                     at: reply.lifetime.start, by: reply.author)
             }
         } else {

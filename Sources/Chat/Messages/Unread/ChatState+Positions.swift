@@ -45,7 +45,7 @@ extension ChatState {
         if recent == nil {
             _ = members[member].raiseThreads(to: members[member].read)
         } else {
-            raiseThreads(of: member, to: mark, noting: &moved, under: rules)
+            raiseThreads(of: member, to: mark, recording: &moved, under: rules)
         }
         if members[member].delivered > before { moved.delivered = members[member].delivered }
         guard moved.read != nil || moved.threadRead != nil else {
@@ -56,7 +56,7 @@ extension ChatState {
     }
 
     private mutating func raiseThreads(
-        of member: Int, to mark: Mark, noting moved: inout Mark, under rules: MessageRules
+        of member: Int, to mark: Mark, recording moved: inout Mark, under rules: MessageRules
     ) {
         if moved.read != nil { moved.threads = .unchanged }
         guard let wanted = mark.threadRead else { return }

@@ -30,7 +30,7 @@ extension ChatState {
     }
 
     /// Notes the chat's newest message. Only the last message of a batch visits the members.
-    mutating func noteUnread(_ message: RecentMessage, under rules: MessageRules) {
+    mutating func recordUnread(_ message: RecentMessage, under rules: MessageRules) {
         recent?.append(message)
         guard recent?.missingCount(inBatchOf: rules.limits.recentMessagesCount) ?? 1 <= 0,
             let leaving = recent?.endBatch(at: entries.end).filter(rules.isPresent),
@@ -54,7 +54,7 @@ extension ChatState {
     }
 
     /// Counts an earlier reply that an edit has made unread for this member.
-    mutating func noteUnread(_ reply: RecentMessage, for member: Int, under rules: MessageRules) {
+    mutating func recordUnread(_ reply: RecentMessage, for member: Int, under rules: MessageRules) {
         if reply.seq > recent?.completeAfter.seq ?? reply.seq {
             recent?.restore(reply)
         } else if rules.isPresent(reply) {
@@ -63,7 +63,7 @@ extension ChatState {
     }
 
     /// Stops counting a deleted message. Call it before the message's mentions end.
-    mutating func noteDeletion(of message: RecentMessage, under rules: MessageRules) {
+    mutating func recordDeletion(of message: RecentMessage, under rules: MessageRules) {
         recent?.remove(message.seq)
         removeOlder(message, under: rules) { _ in true }
     }
@@ -78,7 +78,7 @@ extension ChatState {
 
     /// Stops counting a reply for the members whom it concerned only by a mention, after an edit
     /// that leaves only `users` mentioned. Call it before the other mentions end.
-    mutating func noteEndOfMentions(
+    mutating func recordEndOfMentions(
         in reply: RecentMessage, except users: [UserID], under rules: MessageRules
     ) {
         guard let first = reply.thread else { return }

@@ -16,7 +16,7 @@ extension Concerns {
             } else {
                 counts.replies = UInt32(clamping: UInt64(counts.replies) + count)
             }
-            noteEnd(end)
+            recordEnd(end)
         }
 
         mutating func addMention(isAfterRead: Bool) {
@@ -28,7 +28,7 @@ extension Concerns {
             }
         }
 
-        mutating func noteEnd(_ end: WallTime?) {
+        mutating func recordEnd(_ end: WallTime?) {
             if let end { recount = min(recount ?? end, end) }
         }
     }

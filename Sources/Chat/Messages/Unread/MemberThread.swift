@@ -88,8 +88,8 @@ struct MemberThread: Sendable {
         }
     }
 
-    mutating func note(_ reply: RecentMessage, isOwn: Bool) {
-        activity.note(at: reply.lifetime.start, by: reply.author)
+    mutating func record(_ reply: RecentMessage, isOwn: Bool) {
+        activity.record(at: reply.lifetime.start, by: reply.author)
         if last > .zero, !mayHaveUnread { hasDisplacedUnread = false }
         if !isOwn { last = max(last, reply.seq) }
     }

@@ -28,7 +28,7 @@ struct ReadPosition: Sendable {
     ///
     /// - Parameter authors: the senders of the chat's mentions. Nil before format 4, which spares
     ///   none.
-    mutating func noteMention(in message: RecentMessage, among authors: MessageAuthors?) {
+    mutating func recordMention(in message: RecentMessage, among authors: MessageAuthors?) {
         let seq = message.seq
         guard seq > read else { return }
         let place = mentions.lastIndex { $0 <= seq }

@@ -46,7 +46,7 @@ struct RecentMessages: Sendable {
         start = end.head
         completeAfter = Border(seq: end.head, ord: end.ord)
         batchAfter = completeAfter
-        activity.note(at: end.time, by: Activity.nobody)
+        activity.record(at: end.time, by: Activity.nobody)
     }
 
     func messages(after seq: SequenceNumber) -> ArraySlice<RecentMessage> {
@@ -71,7 +71,7 @@ struct RecentMessages: Sendable {
     mutating func append(_ message: RecentMessage) {
         messages.append(message)
         batchCount += 1
-        if message.thread == nil { activity.note(at: message.lifetime.start, by: message.author) }
+        if message.thread == nil { activity.record(at: message.lifetime.start, by: message.author) }
     }
 
     /// Begins the next batch at the chat's end. Returns the messages that leave the list.

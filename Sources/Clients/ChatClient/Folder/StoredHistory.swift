@@ -33,7 +33,7 @@ struct StoredHistory {
     /// Takes a pushed entry. After a hole, only a deletion counts, and a page brings the rest.
     mutating func receive(_ entry: EntryFrame) {
         guard entry.seq > position else { return }
-        noteChange(by: entry)
+        recordChange(by: entry)
         guard position == .zero || entry.seq == position.next else { return }
         append([entry])
     }
@@ -51,7 +51,7 @@ struct StoredHistory {
         let start = isContinued(by: page) ? page.entries[0].seq : .zero
         messages.removeAll { $0.seq >= start }
         firstChanged = nil
-        for entry in page.entries where entry.seq > position { noteChange(by: entry) }
+        for entry in page.entries where entry.seq > position { recordChange(by: entry) }
         position = page.head
         append(page.entries)
     }
@@ -88,7 +88,7 @@ struct StoredHistory {
         messages.removeAll { $0.seq.rawValue <= max(last.seq.rawValue, count) - count }
     }
 
-    private mutating func noteChange(by entry: EntryFrame) {
+    private mutating func recordChange(by entry: EntryFrame) {
         if entry.kind == .delete { removeMessages { $0.seq == entry.target } }
         if entry.kind == .edit || entry.kind == .react { markChanged(entry.target) }
         markChanged(entry.thread)

@@ -36,22 +36,22 @@ struct BucketHealth: Sendable {
     /// Reading ahead leaves the other places to parts for which a client waits.
     var readAheadRequestsMaximum: Int { lastTimeout == nil ? requestsMaximum * 3 / 4 : 0 }
 
-    mutating func noteTimeout(at now: Instant) { (lastTimeout, isSilent) = (now, true) }
+    mutating func recordTimeout(at now: Instant) { (lastTimeout, isSilent) = (now, true) }
 
     /// Call it also for an object that comes too late for its download.
-    mutating func noteArrival() { isSilent = false }
+    mutating func recordArrival() { isSilent = false }
 
-    mutating func noteSuccess(of part: AttachmentPart) {
+    mutating func recordSuccess(of part: AttachmentPart) {
         outage = nil
         if badObject?.part == part { badObject = nil }
     }
 
-    mutating func noteFailure(_ reason: String, at now: Instant) {
+    mutating func recordFailure(_ reason: String, at now: Instant) {
         outage = (reason, outage?.since ?? now, now)
     }
 
     /// Only a repeated finding counts, because an attachment can be deleted during a read.
-    mutating func noteBadObject(of part: AttachmentPart, _ reason: String, at now: Instant) {
+    mutating func recordBadObject(of part: AttachmentPart, _ reason: String, at now: Instant) {
         if suspects.contains(part) {
             badObject = (part, (reason, failure?.since ?? now, now))
         } else {

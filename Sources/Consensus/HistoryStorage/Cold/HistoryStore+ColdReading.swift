@@ -120,18 +120,18 @@ extension HistoryStore {
 
     public mutating func completed(_ job: HistoryJob, with result: ObjectResult, at now: Instant) {
         cold.requests.removeAll { $0 == job }
-        if case .bytes = result { cold.health.noteArrival() }
+        if case .bytes = result { cold.health.recordArrival() }
         sendQueuedRequests()
         guard let reading = coldReading(job), reading.stage == .bucket else { return }
         defer { updateDeadline() }
         if case .bytes(let bytes) = result, reading.part.matches(bytes) {
-            cold.health.noteSuccess(of: reading.part)
+            cold.health.recordSuccess(of: reading.part)
             cold.counts.readsCount += 1
             cold.counts.readBytes += UInt64(bytes.count)
             return deliver(bytes, job, reading, at: now)
         }
         if case .failure(let reason) = result {
-            noteFailure(reason, of: reading, at: now)
+            recordFailure(reason, of: reading, at: now)
             return askReplica(job, reading, at: now)
         }
         // A part that all disks have lost may never have been copied.
@@ -139,16 +139,17 @@ extension HistoryStore {
         {
             let fault = result == .missing ? "is missing" : "has wrong bytes"
             let reason = "the object \(reading.part.objectKey) \(fault)"
-            noteFailure(reason, of: reading, at: now)
-            if !reading.isReturn { cold.health.noteBadObject(of: reading.part, reason, at: now) }
+            recordFailure(reason, of: reading, at: now)
+            if !reading.isReturn { cold.health.recordBadObject(of: reading.part, reason, at: now) }
         }
         guard reading.isReturn else { return askReplica(job, reading, at: now) }
-        groups.update(reading.group) { $0.parts.noteAbsenceInBucket(of: reading.part) }
+        groups.update(reading.group) { $0.parts.recordAbsenceInBucket(of: reading.part) }
         endReturn(job, at: now)
     }
 
-    private mutating func noteFailure(_ reason: String, of reading: ColdReading, at now: Instant) {
-        cold.health.noteFailure(reason, at: now)
+    private mutating func recordFailure(_ reason: String, of reading: ColdReading, at now: Instant)
+    {
+        cold.health.recordFailure(reason, at: now)
         cold.counts.failuresCount += 1
         directives.append(.observe(.coldReadFailed(reading.part.file, what: reason)))
     }
@@ -165,8 +166,8 @@ extension HistoryStore {
                 return pause(job, until: start + cold.health.timeout)
             }
             cold.queue.removeAll { $0 == job }
-            cold.health.noteTimeout(at: now)
-            noteFailure("a download got no answer in time", of: reading, at: now)
+            cold.health.recordTimeout(at: now)
+            recordFailure("a download got no answer in time", of: reading, at: now)
             askReplica(job, reading, at: now)
         case (.replicas, .answered(.chunks(let answer), _)):
             guard let bytes = reading.part.bytes(inChunks: answer) else {

@@ -80,7 +80,7 @@ extension HistoryStore {
         jobs[job] = .coldReading(reading)
         directives.append(
             .disk(reading.part.write(bytes) + [.synchronizeDirectory, .complete(job.token)]))
-        noteFetched(bytes.count, at: now)
+        recordFetched(bytes.count, at: now)
     }
 
     mutating func returnWritten(
@@ -89,7 +89,7 @@ extension HistoryStore {
         rest(job, reading, until: max(now, fetchesFreeAt))
         guard case .written = event else { return remove([reading.part.unfinishedFile]) }
         guard groups[reading.group]?.isOpen == true else { return release([reading.part]) }
-        if add(reading.part, for: reading.group) { noteRepair(of: reading.part.file) }
+        if add(reading.part, for: reading.group) { recordRepair(of: reading.part.file) }
     }
 
     private mutating func rest(_ job: HistoryJob, _ reading: ColdReading, until end: Instant) {

@@ -24,7 +24,7 @@ extension HistoryStore {
     // MARK: Which groups are searched
 
     /// This replica serves a search.
-    mutating func noteSearch(of group: ReplicaGroupID, at now: Instant) {
+    mutating func recordSearch(of group: ReplicaGroupID, at now: Instant) {
         let state = groups.update(group) { ($0.isOpen, $0.runs.intact, $0.searches?.missesIndex) }
         guard let (isOpen, runs, missedIndex) = state, isOpen else { return }
         let missesIndex = runs.contains { indexBytes[$0.name] == nil }
@@ -126,7 +126,7 @@ extension HistoryStore {
             beginStep(of: job, on: name, with: writer)
         case .worked(.damaged(let damage)):
             dropIndex(of: name)
-            if !noteDamage(damage, at: now) { indexIfDue() }
+            if !recordDamage(damage, at: now) { indexIfDue() }
             return
         case .outOfSpace: return dropIndex(of: name)
         case .worked, .woke, .answered: unreachable("\(name) is indexed, and got \(event)")

@@ -9,7 +9,7 @@ public import Base
 extension HistoryStore {
     /// - Parameter hasOneHistory: the group was never recovered, so all runs that this cluster has
     ///   written for it are of its present history.
-    public mutating func note(hasOneHistory: Bool, of group: ReplicaGroupID) {
+    public mutating func record(hasOneHistory: Bool, of group: ReplicaGroupID) {
         groups.update(group) { $0.hasOneHistory = hasOneHistory && $0.isOpen }
     }
 
@@ -67,8 +67,8 @@ extension HistoryStore {
 
 extension HistoryStore.Group {
     /// Another replica has asked in vain for these seals.
-    mutating func noteLost(_ flushes: ClosedRange<UInt64>) {
-        runs.noteEdges(of: flushes)
+    mutating func recordLost(_ flushes: ClosedRange<UInt64>) {
+        runs.recordEdges(of: flushes)
         if !lostFlushes.contains(flushes) { lostFlushes.append(flushes) }
     }
 

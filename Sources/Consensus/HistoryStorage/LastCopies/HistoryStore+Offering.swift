@@ -23,7 +23,8 @@ extension HistoryStore {
         var advancedAt: Instant
 
         /// Returns whether the reply releases a file for the first time.
-        mutating func note(_ reply: OfferReply, of reader: ReplicaGroupID, at now: Instant) -> Bool
+        mutating func record(_ reply: OfferReply, of reader: ReplicaGroupID, at now: Instant)
+            -> Bool
         {
             let advances = reply.released.contains { verdicts[reader]?[$0] != .released }
             for file in reply.released { verdicts[reader, default: [:]][file] = .released }
@@ -112,14 +113,14 @@ extension HistoryStore {
         return Array(chosen.prefix(HistoryMessage.offeredFilesMaximum))
     }
 
-    mutating func note(
+    mutating func record(
         _ reply: OfferReply, to question: HistoryJob, of reader: ReplicaGroupID, at now: Instant
     ) {
         guard let orphan = groups.keys.first(where: { groups[$0]?.offering?.question == question }),
             groups[orphan]?.offering?.readers.contains(reader) == true
         else { return }
         let advances = groups.update(orphan) {
-            $0.offering?.note(reply, of: reader, at: now) == true
+            $0.offering?.record(reply, of: reader, at: now) == true
         }
         guard advances == true, canDiscard(orphan) else { return }
         dropReleased(among: reply.released, of: orphan)

@@ -58,7 +58,7 @@ extension HistoryStore {
         }
         groups.update(group) { state in
             if !reply.wanted.isEmpty { state.lenders[offer.peer.node] = now + Self.lenderTimeout }
-            for case .run(let name) in reply.wanted { state.runs.noteEdges(of: name.flushes) }
+            for case .run(let name) in reply.wanted { state.runs.recordEdges(of: name.flushes) }
         }
         let message = HistoryMessage(job: offer.question, .offerReply(reply))
         directives.append(.answer(group, message, to: offer.peer))
@@ -115,10 +115,10 @@ extension HistoryStore {
         case .worked(.damaged(let damage)):
             verifying.scanner = nil
             verifying.waiting.removeLast()
-            noteDamage(damage, at: now)
+            recordDamage(damage, at: now)
         case .worked(.unreadable(let place, _)):
             verifying.waiting.removeLast()
-            if let part = place.part { noteDamage(of: part, at: now) }
+            if let part = place.part { recordDamage(of: part, at: now) }
         case .worked, .written, .outOfSpace, .answered: unreachable("a verification got \(event)")
         }
         jobs[job] = .verifying(verifying)

@@ -58,7 +58,7 @@ extension HistoryStore {
             jobs[job] = .partFetching(fetching)
             directives.append(
                 .disk(part.write(bytes) + [.synchronizeDirectory, .complete(job.token)]))
-            noteFetched(bytes.count, at: now)
+            recordFetched(bytes.count, at: now)
         case .answered(.unneeded(let flush), let node):
             // A replica that is behind may not know yet that the part has returned.
             let isCurrent = flush >= groups[fetching.group]?.runs.wanted.number ?? 0
@@ -77,7 +77,7 @@ extension HistoryStore {
                 parts.lacking.contains(part), !parts.lost.contains(part)
             else { return fail(job, fetching, at: now) }
             // Asking the other replicas for each of many lost parts would stall the move.
-            groups.update(fetching.group) { $0.parts.noteLost(part) }
+            groups.update(fetching.group) { $0.parts.recordLost(part) }
             fetching.failures = 0
             jobs[job] = .partFetching(fetching)
             pause(job, until: now)
@@ -90,7 +90,7 @@ extension HistoryStore {
         case .written:
             fetching.isWriting = false
             jobs[job] = .partFetching(fetching)
-            if add(part, for: fetching.group) { noteRepair(of: part.file) }
+            if add(part, for: fetching.group) { recordRepair(of: part.file) }
             pause(job, until: max(now, fetchesFreeAt))
             proceed(at: now)
         case .woke where fetching.failures > 0 && groups[fetching.group]?.parts.wants(part) == true:
@@ -111,7 +111,7 @@ extension HistoryStore {
         fetching.failures += 1
         if fetching.failures == Self.failuresMaximum {
             fetching.failures = 0
-            groups.update(fetching.group) { $0.parts.noteUnsupplied(fetching.part) }
+            groups.update(fetching.group) { $0.parts.recordUnsupplied(fetching.part) }
             searchIfDue(fetching.group)
             returnPartsIfDue()
         }
@@ -144,11 +144,11 @@ extension HistoryStore {
         return takers.map { taker in groups.update(taker) { $0.parts.add(part) } }.contains(true)
     }
 
-    mutating func noteDamage(of part: AttachmentPart, at now: Instant) {
+    mutating func recordDamage(of part: AttachmentPart, at now: Instant) {
         let readers = groups.filter { $0.value.parts.stored.contains(part) }.map(\.key)
         guard !readers.isEmpty else { return }
-        for group in readers { groups.update(group) { $0.parts.noteDamage(of: part) } }
-        noteDamage(of: part.file, "the file is missing, or its hash is wrong")
+        for group in readers { groups.update(group) { $0.parts.recordDamage(of: part) } }
+        recordDamage(of: part.file, "the file is missing, or its hash is wrong")
         proceed(at: now)
     }
 

@@ -151,13 +151,13 @@ struct PartSet: Sendable {
         }
     }
 
-    mutating func noteUnsupplied(_ part: AttachmentPart) {
+    mutating func recordUnsupplied(_ part: AttachmentPart) {
         if missing.contains(part) || lacking.contains(part) { unsupplied.insert(part) }
         // A leader may have copied it before the disks lost it.
         if bucket != nil, missing.contains(part) { returning.insert(part) }
     }
 
-    mutating func noteLost(_ part: AttachmentPart) {
+    mutating func recordLost(_ part: AttachmentPart) {
         unsupplied.insert(part)
         lost.insert(part)
     }
@@ -243,7 +243,7 @@ struct PartSet: Sendable {
         removed[flush, default: []] += parts
     }
 
-    mutating func noteDamage(of part: AttachmentPart) {
+    mutating func recordDamage(of part: AttachmentPart) {
         guard stored.remove(part) else { return }
         missing.insert(part)
         damaged.insert(part)
@@ -287,7 +287,7 @@ struct PartSet: Sendable {
     }
 
     /// The usual repair takes over. If that fails too, the bucket is asked again.
-    mutating func noteAbsenceInBucket(of part: AttachmentPart) {
+    mutating func recordAbsenceInBucket(of part: AttachmentPart) {
         if returning.remove(part) { missing.insert(part) }
     }
 }

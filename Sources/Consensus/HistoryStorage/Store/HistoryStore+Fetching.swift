@@ -75,7 +75,7 @@ extension HistoryStore {
         return pieceBytes * max(1, min(bytes / pieceBytes, WantedBytes.questionsMaximum))
     }
 
-    mutating func noteFetched(_ bytes: Int, at now: Instant) {
+    mutating func recordFetched(_ bytes: Int, at now: Instant) {
         counts.fetchedBytes += UInt64(bytes)
         delayFetches(for: bytes, at: now)
     }
@@ -112,7 +112,7 @@ extension HistoryStore {
             fetching.download?.wanted.add(bytes, at: offset)
             fetching.download?.source = node
             (fetching.failures, fetching.isNaming) = (0, false)
-            noteFetched(bytes.count, at: now)
+            recordFetched(bytes.count, at: now)
             prefer(attempt: fetching.attempt, in: fetching.group)
             if fetching.download?.wanted.isAnswered == true {
                 return advance(job, fetching, at: now)
@@ -120,7 +120,7 @@ extension HistoryStore {
             jobs[job] = .fetching(fetching)
             awaitAnswer(job, at: now)
         case .answered(.lost(let flushes), _) where flushes.contains(fetching.flush):
-            groups.update(fetching.group) { $0.noteLost(flushes) }
+            groups.update(fetching.group) { $0.recordLost(flushes) }
             fail(job, fetching, at: now)
         case .answered: fail(job, fetching, at: now)
         case .written where fetching.download?.output.isNamed == true:

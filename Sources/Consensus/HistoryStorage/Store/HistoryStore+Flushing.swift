@@ -102,7 +102,7 @@ extension HistoryStore {
         if case let changes?? = newChanges {
             followBucket(changes, at: run.name.last.number, of: run.name.group)
         }
-        notePurge(of: run.name.group, after: generation)
+        recordPurge(of: run.name.group, after: generation)
         // First: runs of other histories must be gone before a snapshot covers their seals.
         proceed(at: now)
         directives.append(.observe(.wrote(run)))

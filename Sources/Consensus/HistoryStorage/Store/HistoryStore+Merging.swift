@@ -21,7 +21,7 @@ extension HistoryStore {
 
     /// A purge must be reported even if this node rewrites no run, because fetched ones replace
     /// them all: its log still has the texts.
-    mutating func notePurge(of group: ReplicaGroupID, after generation: UInt64) {
+    mutating func recordPurge(of group: ReplicaGroupID, after generation: UInt64) {
         if groups[group]?.purgeGeneration ?? 0 > generation { isPurging = true }
     }
 
@@ -114,7 +114,7 @@ extension HistoryStore {
             work(job, .merge(merger), .upkeep)
         case .worked(.damaged(let damage)):
             abandon(job, merging)
-            if !noteDamage(damage, at: now) { proceed(at: now) }
+            if !recordDamage(damage, at: now) { proceed(at: now) }
             return
         case .outOfSpace: return abandon(job, merging)
         case .worked, .answered: unreachable("\(merging.output.name) is merged, and got \(event)")

@@ -29,7 +29,7 @@ extension HistoryStore {
         _ reading: any HistoryReading, of group: ReplicaGroupID, ticket: UInt64, at now: Instant
     ) {
         begin(reading, of: group, for: .node(ticket: ticket), at: now)
-        if reading.indexer != nil { noteSearch(of: group, at: now) }
+        if reading.indexer != nil { recordSearch(of: group, at: now) }
     }
 
     mutating func begin(
@@ -71,8 +71,8 @@ extension HistoryStore {
             if hasOtherRuns, now < reading.deadline {
                 return run(job, reading)
             }
-            if let damage { noteDamage(damage, at: now) }
-            if let part = place.part { noteDamage(of: part, at: now) }
+            if let damage { recordDamage(damage, at: now) }
+            if let part = place.part { recordDamage(of: part, at: now) }
             reading.missing = place
             borrow(job, reading, at: now)
         case .answered(let content, _):

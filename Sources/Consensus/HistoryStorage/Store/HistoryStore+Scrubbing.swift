@@ -60,10 +60,10 @@ extension HistoryStore {
             pause(job, until: now + scrubDuration(of: bytes))
         case .worked(.bytes(let bytes)): pause(job, until: now + scrubDuration(of: bytes.count))
         case .worked(.unreadable(let place, _)):
-            if let part = place.part { noteDamage(of: part, at: now) }
+            if let part = place.part { recordDamage(of: part, at: now) }
             checkNext(job)
         case .worked(.damaged(let damage)):
-            noteDamage(damage, at: now)
+            recordDamage(damage, at: now)
             checkNext(job)
         case .woke:
             guard let scanner = scrub?.scanner, !scanner.isAtEnd else { return checkNext(job) }

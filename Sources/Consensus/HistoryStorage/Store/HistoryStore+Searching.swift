@@ -115,7 +115,7 @@ extension HistoryStore {
         groups.update(group) { $0.runs.add(run, isConfirmed: true) }
         // The repair of a damaged run is reported when all its seals are covered.
         if !runs.damaged.contains(where: { $0.name.flushes.overlaps(run.name.flushes) }) {
-            noteRepair(of: run.name.file)
+            recordRepair(of: run.name.file)
         }
         proceed(at: now)
     }
@@ -124,7 +124,7 @@ extension HistoryStore {
     {
         guard groups[group]?.parts.missing.contains(part) == true else { return }
         add(part, for: group)
-        noteRepair(of: part.file)
+        recordRepair(of: part.file)
         proceed(at: now)
     }
 }

@@ -68,7 +68,7 @@ extension HistoryStore {
         if case .worked(.bytes(let bytes)) = event {
             answer = .piece(copying.name, offset: copying.offset, bytes)
         } else if case .worked(.damaged(let damage)) = event {
-            noteDamage(damage, at: now)
+            recordDamage(damage, at: now)
         }
         let message = HistoryMessage(job: copying.question, answer)
         directives.append(.answer(copying.group, message, to: copying.peer))

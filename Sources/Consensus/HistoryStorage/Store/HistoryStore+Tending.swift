@@ -58,7 +58,7 @@ extension HistoryStore {
         release(repaired + useless + displaced)
         for run in repaired where !groups.values.contains(where: { $0.runs.damaged.contains(run) })
         {
-            noteRepair(of: run.name.file)
+            recordRepair(of: run.name.file)
         }
         if let arrived { directives.append(.arrived(group, arrived)) }
     }

@@ -310,7 +310,7 @@ public struct HistoryStore: Sendable {
             }
             $0.runs.keep(flush)
         }
-        notePurge(of: group, after: generation)
+        recordPurge(of: group, after: generation)
         proceed(at: now)
     }
 
@@ -374,7 +374,7 @@ public struct HistoryStore: Sendable {
         case .suspect(let name): verify([.run(name)], of: group, for: nil, at: now)
         case .offer(let files):
             receive(Offer(files: files, question: message.job, peer: peer), for: group, at: now)
-        case .offerReply(let reply): note(reply, to: message.job, of: group, at: now)
+        case .offerReply(let reply): record(reply, to: message.job, of: group, at: now)
         case .run, .piece, .chunks, .nothing, .gone, .lost, .unneeded:
             guard timers[message.job]?.isAsking == true else { return }
             if case .fetching(let fetching)? = jobs[message.job], !fetching.awaits(message.content)
@@ -517,21 +517,21 @@ public struct HistoryStore: Sendable {
 
     /// Returns false if the run is gone, or was known to be damaged.
     @discardableResult
-    mutating func noteDamage(_ damage: RunDamage, at now: Instant) -> Bool {
+    mutating func recordDamage(_ damage: RunDamage, at now: Instant) -> Bool {
         guard intactRun(damage.run) != nil else { return false }
-        for group in groups.keys { groups.update(group) { $0.runs.noteDamage(of: damage.run) } }
-        noteDamage(of: damage.run.file, damage.what)
+        for group in groups.keys { groups.update(group) { $0.runs.recordDamage(of: damage.run) } }
+        recordDamage(of: damage.run.file, damage.what)
         proceed(at: now)
         return true
     }
 
     /// Counts and reports damage, also of files that are no runs.
-    public mutating func noteDamage(of file: FileName, _ what: String) {
+    public mutating func recordDamage(of file: FileName, _ what: String) {
         counts.damagedCount += 1
         directives.append(.observe(.damaged(file, what: what)))
     }
 
-    public mutating func noteRepair(of file: FileName) {
+    public mutating func recordRepair(of file: FileName) {
         counts.repairedCount += 1
         directives.append(.observe(.repaired(file)))
     }

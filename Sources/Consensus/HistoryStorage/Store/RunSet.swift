@@ -90,7 +90,7 @@ struct RunSet: Sendable {
         }
     }
 
-    mutating func noteEdges(of flushes: ClosedRange<UInt64>) {
+    mutating func recordEdges(of flushes: ClosedRange<UInt64>) {
         for edge in [flushes.lowerBound, flushes.upperBound + 1] where !foreignEdges.contains(edge)
         {
             foreignEdges.append(edge)
@@ -176,7 +176,7 @@ struct RunSet: Sendable {
 
     /// This group or another one has found damage in the run. A group that reads the run keeps it
     /// as damaged, and a group that had it only ahead drops it.
-    mutating func noteDamage(of name: RunName) {
+    mutating func recordDamage(of name: RunName) {
         confirmed.removeAll { $0 == name }
         dropUnconfirmed(name)
         guard let index = intact.firstIndex(where: { $0.name == name }) else { return }

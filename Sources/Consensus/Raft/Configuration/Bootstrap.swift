@@ -19,7 +19,7 @@ struct Bootstrap: Sendable {
         replicas = nodes.map { _ in .none }
     }
 
-    mutating func note(_ member: RaftMember) {
+    mutating func record(_ member: RaftMember) {
         guard let position = nodes.firstIndex(of: member.node) else { return }
         replicas[position] = member.replica
     }

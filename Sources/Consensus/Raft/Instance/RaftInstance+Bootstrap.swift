@@ -33,7 +33,7 @@ extension RaftInstance {
 
     mutating func probeInitialVoters(at now: Instant, into directives: inout [RaftDirective]) {
         guard var bootstrap else { return }
-        bootstrap.note(identity.member)
+        bootstrap.record(identity.member)
         self.bootstrap = bootstrap
         // Some nodes may still be starting, and the cluster waits for this group.
         electionDeadline = now + settings.heartbeatInterval * 2
@@ -63,7 +63,7 @@ extension RaftInstance {
             return
         }
         guard sender.replica != .none else { return }
-        bootstrap?.note(sender)
+        bootstrap?.record(sender)
         bootstrapIfComplete(at: now, into: &directives)
     }
 

@@ -182,7 +182,7 @@ extension RaftInstance {
     private mutating func countOwnVote() {
         guard let position = electorate.ownPosition else { return }
         let voter = electorate.bit(position)
-        ballot?.note(isGranted: true, by: voter)
+        ballot?.record(isGranted: true, by: voter)
     }
 
     private mutating func requestVotes(into directives: inout [RaftDirective]) {
@@ -287,7 +287,7 @@ extension RaftInstance {
         guard role == .preCandidate, let position = electorate.position(of: sender) else { return }
         guard !response.isGranted || response.term == term.next else { return }
         let voter = electorate.bit(position)
-        ballot?.note(isGranted: response.isGranted, by: voter)
+        ballot?.record(isGranted: response.isGranted, by: voter)
         campaignIfPreVoteWon(at: now, into: &directives)
         if role == .preCandidate {
             retrySoonIfUnlikelyToWin(delay: settings.heartbeatInterval * 3, at: now)
@@ -302,7 +302,7 @@ extension RaftInstance {
             let position = electorate.position(of: sender)
         else { return }
         let voter = electorate.bit(position)
-        ballot?.note(isGranted: response.isGranted, by: voter)
+        ballot?.record(isGranted: response.isGranted, by: voter)
         becomeLeaderIfElected(at: now, into: &directives)
         guard role == .candidate, let ballot else { return }
         retrySoonIfUnlikelyToWin(delay: settings.electionTimeoutMinimum, at: now)

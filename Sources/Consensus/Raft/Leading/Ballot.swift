@@ -8,7 +8,7 @@ struct Ballot: Sendable {
 
     init(began: Instant) { self.began = began }
 
-    mutating func note(isGranted: Bool, by bit: Electorate.Voters) {
+    mutating func record(isGranted: Bool, by bit: Electorate.Voters) {
         if isGranted {
             granted |= bit
             refused &= ~bit
@@ -26,8 +26,8 @@ struct Ballot: Sendable {
         for (position, member) in old.members.enumerated() {
             guard let place = new.position(of: member) else { continue }
             let bit = old.bit(position)
-            if granted & bit != 0 { moved.note(isGranted: true, by: new.bit(place)) }
-            if refused & bit != 0 { moved.note(isGranted: false, by: new.bit(place)) }
+            if granted & bit != 0 { moved.record(isGranted: true, by: new.bit(place)) }
+            if refused & bit != 0 { moved.record(isGranted: false, by: new.bit(place)) }
         }
         return moved
     }

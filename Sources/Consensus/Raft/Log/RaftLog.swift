@@ -17,7 +17,7 @@ struct RaftLog: Sendable {
     init(base: SnapshotPosition, durable entries: [LogEntry]) {
         self.base = base
         durableIndex = base.index
-        for entry in entries where entry.index > base.index { note(entry) }
+        for entry in entries where entry.index > base.index { record(entry) }
         durableIndex = lastIndex
     }
 
@@ -79,7 +79,7 @@ struct RaftLog: Sendable {
     mutating func append(_ entries: some Collection<LogEntry>) {
         guard let first = entries.first else { return }
         if unwrittenFrom == nil { unwrittenFrom = first.index }
-        for entry in entries { note(entry) }
+        for entry in entries { record(entry) }
     }
 
     /// Removes the entries from `index` on. Writes of them that are in flight no longer count.
@@ -129,7 +129,7 @@ struct RaftLog: Sendable {
         durableIndex = max(durableIndex, index)
     }
 
-    @inline(__always) private mutating func note(_ entry: LogEntry) {
+    @inline(__always) private mutating func record(_ entry: LogEntry) {
         let (index, term, last) = (entry.index, entry.term, lastIndex)
         storage.append(entry)
         invariant(index == last.next, "append \(index) after \(last)")

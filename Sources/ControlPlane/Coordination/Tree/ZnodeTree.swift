@@ -120,7 +120,7 @@ struct ZnodeTree: Sendable {
         self[slot] = .vacant
         vacantSlots.append(slot)
         subtrees.remove(slot)
-        noteQuota(nil, storedAt: node.path)
+        recordQuota(nil, storedAt: node.path)
         return node
     }
 
@@ -147,7 +147,7 @@ struct ZnodeTree: Sendable {
         self[slot].data = data
         if growth != 0 { subtrees.grow(slot, count: 0, bytes: growth) }
         if isPlanted(.subtreeSizeIgnoresWrites) { subtrees.grow(slot, count: 0, bytes: -growth) }
-        noteQuota(SubtreeQuota(data), storedAt: self[slot].path)
+        recordQuota(SubtreeQuota(data), storedAt: self[slot].path)
     }
 
     mutating func setAccess(_ access: ZnodeAccess, in slot: UInt32) {
@@ -164,11 +164,11 @@ struct ZnodeTree: Sendable {
         if node.kind.isReapable { reapable.insert(slot) }
         let parent = self[slot].parent
         subtrees.insert(slot, at: node.path, under: parent, bytes: node.data?.count ?? 0)
-        noteQuota(SubtreeQuota(node.data), storedAt: node.path)
+        recordQuota(SubtreeQuota(node.data), storedAt: node.path)
     }
 
     /// Does nothing unless the znode at `path` holds the limits of a subtree.
-    private mutating func noteQuota(
+    private mutating func recordQuota(
         _ quota: @autoclosure () -> SubtreeQuota?, storedAt path: ZnodePath
     ) {
         guard let subject = SubtreeQuota.subject(of: path, named: SubtreeQuota.limitsName) else {

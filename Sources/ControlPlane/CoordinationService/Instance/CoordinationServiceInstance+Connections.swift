@@ -44,7 +44,7 @@ extension CoordinationServiceInstance {
         if table[slot].isOpen, table[slot].decoder.heldBytes == 0 {
             table[slot].lastReceivedAt = moment.monotonic
         }
-        noteActivity(slot)
+        recordActivity(slot)
         table[slot].decoder.append(bytes)
         readFrames(slot, machine, into: &directives)
     }
@@ -59,7 +59,7 @@ extension CoordinationServiceInstance {
         if table[slot].isPaused, bytes < table[slot].backlogBytes {
             // The client's pings are not read now, but it takes its answers.
             table[slot].lastReceivedAt = now.monotonic
-            noteActivity(slot)
+            recordActivity(slot)
         }
         table[slot].backlogBytes = bytes
         if bytes > settings.backlogBytesMaximum {

@@ -6,7 +6,7 @@ import ZooKeeperWire
 // Touches, their confirmation, and the output that waits for it. See `SessionLease`.
 extension CoordinationServiceInstance {
     /// The client has shown that it lives.
-    mutating func noteActivity(_ slot: Int) {
+    mutating func recordActivity(_ slot: Int) {
         if !table[slot].isTouched, table[slot].lease?.covers(now.monotonic) == false {
             awaitingTouch.append(slot)
         }

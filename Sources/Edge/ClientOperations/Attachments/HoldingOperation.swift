@@ -17,19 +17,19 @@ struct HoldingOperation: RunningOperation {
         holds = (earlier?.holds ?? []) + [hold]
     }
 
-    mutating func start() -> Step { noting(operation.start()) }
+    mutating func start() -> Step { recording(operation.start()) }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
-        noting(operation.next(answer) ?? .end(.refused(ErrorReport(answer))))
+        recording(operation.next(answer) ?? .end(.refused(ErrorReport(answer))))
     }
 
     mutating func next(_ result: OperationWorkResult) -> Step? {
-        operation.next(result).map(noting)
+        operation.next(result).map(recording)
     }
-    mutating func next(_ secret: InviteSecret) -> Step? { operation.next(secret).map(noting) }
-    mutating func next(_ token: RefreshToken) -> Step? { operation.next(token).map(noting) }
+    mutating func next(_ secret: InviteSecret) -> Step? { operation.next(secret).map(recording) }
+    mutating func next(_ token: RefreshToken) -> Step? { operation.next(token).map(recording) }
 
-    private func noting(_ step: Step) -> Step {
+    private func recording(_ step: Step) -> Step {
         if case .postHeld(let post, _) = step { return .postHeld(post, holds) }
         if case .end(let result) = step { return .settle(holds, after: result, then: step) }
         if case .audit(_, let result) = step { return .settle(holds, after: result, then: step) }

@@ -72,7 +72,7 @@ struct ChatList: Sendable {
             var head = ConversationHead(row, last: last)
             if let settings = found.settings[row.chat] { head.apply(settings, to: row) }
             if let sender = plain?.from { people[sender] = true }
-            Self.notePeople(in: head, &people)
+            Self.recordPeople(in: head, &people)
             head.write(into: &rows, plainLast: plain)
             count += 1
         }
@@ -86,7 +86,7 @@ struct ChatList: Sendable {
         return (Page(rows: rows.take(), rest: page), people.sortedKeys())
     }
 
-    private static func notePeople(
+    private static func recordPeople(
         in row: ConversationHead, _ people: inout HashTable<UserID, Bool>
     ) {
         if let sender = row.settings.requestedBy { people[sender] = true }

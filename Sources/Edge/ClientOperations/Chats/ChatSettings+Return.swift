@@ -15,7 +15,7 @@ extension ChatSettings {
     }
 
     /// Ends the archiving if the chat has returned. The result is the command that stores this.
-    public mutating func noteReturn(in row: ChatHead, of user: UserID, at now: WallTime)
+    public mutating func recordReturn(in row: ChatHead, of user: UserID, at now: WallTime)
         -> ClusterRequest?
     {
         guard let point = returnPoint(in: row, at: now) else { return nil }

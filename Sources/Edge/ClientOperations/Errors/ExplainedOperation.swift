@@ -22,7 +22,7 @@ struct ExplainedOperation: RunningOperation {
 
     var isOwnAffair: Bool { operation.isOwnAffair }
 
-    mutating func start() -> Step { noting(operation.start()) }
+    mutating func start() -> Step { recording(operation.start()) }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         if let refused {
@@ -30,19 +30,21 @@ struct ExplainedOperation: RunningOperation {
             return Self.end(refused.reachedLimits(knowing: found))
         }
         guard let step = operation.next(answer) else { return explain(answer) }
-        return noting(step)
+        return recording(step)
     }
 
     mutating func next(_ result: OperationWorkResult) -> Step? {
-        operation.next(result).map { noting($0) }
+        operation.next(result).map { recording($0) }
     }
 
     mutating func next(_ secret: InviteSecret) -> Step? {
-        operation.next(secret).map { noting($0) }
+        operation.next(secret).map { recording($0) }
     }
-    mutating func next(_ token: RefreshToken) -> Step? { operation.next(token).map { noting($0) } }
+    mutating func next(_ token: RefreshToken) -> Step? {
+        operation.next(token).map { recording($0) }
+    }
 
-    private mutating func noting(_ step: Step) -> Step {
+    private mutating func recording(_ step: Step) -> Step {
         if case .ask(let request) = step { asked = request }
         return step
     }

@@ -62,7 +62,7 @@ struct ShowChat: Operation {
     private func result(_ row: ChatHead) -> Step {
         var head = ConversationHead(row, last: row.last)
         guard var settings else { return .show(head, withExternalIDs: showsExternal) }
-        let returned = settings.noteReturn(in: row, of: user, at: time)
+        let returned = settings.recordReturn(in: row, of: user, at: time)
         head.apply(settings, to: row)
         let accepted = row.hasLostAcceptance(settings) ? [row] : []
         let step: Step =

@@ -57,7 +57,7 @@ struct PutSettings: Operation {
     mutating func next(_ answer: ClusterResponse) -> Step? {
         if exchange(&isReadingRow, with: false) {
             // Settings can also change while the chat's group is unavailable.
-            if let row = answer.row { note(row) }
+            if let row = answer.row { record(row) }
             return store()
         }
         guard case .found(.chatList(let account)) = answer else { return answer.recorded }
@@ -72,7 +72,7 @@ struct PutSettings: Operation {
         return .ask(.row(of: chat, for: user, blocking: blocked))
     }
 
-    private mutating func note(_ row: ChatHead) {
+    private mutating func record(_ row: ChatHead) {
         change.returnedAt = before?.returnPoint(in: row, at: time)
         // `active` is a time of the chat's log, whose clock may differ from this node's.
         if change.archivedAt != nil, let last = row.last {

@@ -29,19 +29,19 @@ struct AuditedOperation: RunningOperation {
         (self.operation, user, isFromKey) = (operation, request.user, request.isFromKey)
     }
 
-    mutating func start() -> Step { noting(operation.start()) }
+    mutating func start() -> Step { recording(operation.start()) }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
-        noting(operation.next(answer) ?? .end(.refused(ErrorReport(answer))))
+        recording(operation.next(answer) ?? .end(.refused(ErrorReport(answer))))
     }
 
     mutating func next(_ result: OperationWorkResult) -> Step? {
-        operation.next(result).map(noting)
+        operation.next(result).map(recording)
     }
-    mutating func next(_ secret: InviteSecret) -> Step? { operation.next(secret).map(noting) }
-    mutating func next(_ token: RefreshToken) -> Step? { operation.next(token).map(noting) }
+    mutating func next(_ secret: InviteSecret) -> Step? { operation.next(secret).map(recording) }
+    mutating func next(_ token: RefreshToken) -> Step? { operation.next(token).map(recording) }
 
-    private func noting(_ step: Step) -> Step {
+    private func recording(_ step: Step) -> Step {
         guard case .end(let result) = step, isFromKey || !operation.isOwnAffair,
             let outcome = outcome(of: result)
         else { return step }
@@ -67,7 +67,7 @@ struct AuditedOperation: RunningOperation {
 
 extension AuditedOperation {
     /// Members of a body that say what a moderator did, and are no texts of users.
-    private static let notedMembers: [StaticString] = [
+    private static let recordedMembers: [StaticString] = [
         "role", "silenced_until", "disabled", "post", "slow_s", "dry_run",
     ]
 
@@ -88,7 +88,7 @@ extension AuditedOperation {
     {
         let body = request.body.smallValue
         let ignored = body.map { type.contract.unreadFields(in: $0).names } ?? []
-        let members: [String] = notedMembers.filter { !ignored.contains("\($0)") }.compactMap {
+        let members: [String] = recordedMembers.filter { !ignored.contains("\($0)") }.compactMap {
             name in
             switch body?[name] {
             case .bool(let flag)?: return "\(name)=\(flag)"

@@ -30,7 +30,7 @@ struct ArchiveReview: Sendable {
             account = found
             chats.removeAll { archived.point(of: $0) == nil }
         } else if let row = answer.row, var own = account?.settings(of: row.chat),
-            let command = own.noteReturn(in: row, of: user, at: now)
+            let command = own.recordReturn(in: row, of: user, at: now)
         {
             return command
         } else {

@@ -54,16 +54,16 @@ struct ArchiveWatch: Sendable {
 
     /// Corrects the settings of the returned chats in a list, and returns the commands that store
     /// the corrections.
-    mutating func noteReturns(in list: inout ListedChats, at now: Moment) -> [ClusterRequest] {
+    mutating func recordReturns(in list: inout ListedChats, at now: Moment) -> [ClusterRequest] {
         // A slow list can be older than the archiving for which a review is running.
         if lacksSettings(of: list.user), running[list.user] == nil {
-            note(list.settings.sorted { $0.key < $1.key }, of: list.user, at: now)
+            record(list.settings.sorted { $0.key < $1.key }, of: list.user, at: now)
         }
         guard !list.settings.isEmpty else { return [] }
         var commands: [ClusterRequest] = []
         for row in list.heads {
             guard var own = list.settings[row.chat],
-                let command = own.noteReturn(in: row, of: list.user, at: now.wall)
+                let command = own.recordReturn(in: row, of: list.user, at: now.wall)
             else { continue }
             commands.append(command)
             list.settings[row.chat] = own
@@ -79,7 +79,7 @@ struct ArchiveWatch: Sendable {
     }
 
     /// Takes the settings of the user's chats.
-    private mutating func note(
+    private mutating func record(
         _ settings: [(ChatID, ChatSettings)], of user: UserID, at now: Moment
     ) {
         let isFirst = lacksSettings(of: user)
@@ -100,7 +100,7 @@ struct ArchiveWatch: Sendable {
     // MARK: Pushes
 
     /// Notes something that may have moved the chat's `active`.
-    mutating func noteActivity(in chat: ChatID, for user: UserID, at now: Moment) {
+    mutating func recordActivity(in chat: ChatID, for user: UserID, at now: Moment) {
         let mayReturn = users.update(user) { watched in
             guard let archived = watched.archived else { return true }
             return archived[chat].map { $0 <= now.wall } ?? false
@@ -109,8 +109,8 @@ struct ArchiveWatch: Sendable {
     }
 
     /// Call it only for a user with a session.
-    mutating func note(_ push: ClientSession.Push, to user: UserID, at now: Moment) {
-        if case .gap(let chat, _) = push { return noteActivity(in: chat, for: user, at: now) }
+    mutating func record(_ push: ClientSession.Push, to user: UserID, at now: Moment) {
+        if case .gap(let chat, _) = push { return recordActivity(in: chat, for: user, at: now) }
         guard case .change(.chat(let news)) = push else { return }
         // A message can overtake the settings, since they come from different groups.
         let isArchived = news.settings?.isArchivedUntilMessage == true
@@ -118,7 +118,7 @@ struct ArchiveWatch: Sendable {
         if isArchived || news.change == .muted {
             review(news.chat, of: user, at: now.monotonic + Self.delay)
         } else if news.thread != nil {
-            noteActivity(in: news.chat, for: user, at: now)
+            recordActivity(in: news.chat, for: user, at: now)
         }
     }
 
@@ -127,7 +127,7 @@ struct ArchiveWatch: Sendable {
     mutating func nextReview(at now: Moment) -> ArchiveReview? {
         while let user = muteEnds.popDue(atNanoseconds: now.monotonic.nanoseconds) {
             for (chat, end) in users[user]?.archived ?? SortedMap() where end.milliseconds > 0 {
-                noteActivity(in: chat, for: user, at: now)
+                recordActivity(in: chat, for: user, at: now)
             }
             setMuteTimer(of: user, at: now)
         }
@@ -150,7 +150,7 @@ struct ArchiveWatch: Sendable {
         _ review: inout ArchiveReview, with answer: ClusterResponse, at now: Moment
     ) -> ClusterRequest? {
         if case .found(.chatList(let account)) = answer {
-            note(Array(zip(account.settings, account.values)), of: review.user, at: now)
+            record(Array(zip(account.settings, account.values)), of: review.user, at: now)
         }
         if let request = review.next(answer, at: now.wall) { return request }
         end(review, at: now.monotonic)

@@ -31,15 +31,15 @@ public struct CheckStatistics: Sendable {
         return now < failure.time + memory ? "the check of messages fails: \(failure.reason)" : nil
     }
 
-    mutating func noteAnswer(_ outcome: Outcome) {
+    mutating func recordAnswer(_ outcome: Outcome) {
         totals[outcome, default: 0] += 1
         failure?.isFollowedBySuccess = true
     }
 
-    mutating func noteFailure(_ cause: String, at now: Instant) {
+    mutating func recordFailure(_ cause: String, at now: Instant) {
         totals[.failed, default: 0] += 1
         failure = HookFailure(cause, at: now)
     }
 
-    mutating func noteOverload() { totals[.overloaded, default: 0] += 1 }
+    mutating func recordOverload() { totals[.overloaded, default: 0] += 1 }
 }

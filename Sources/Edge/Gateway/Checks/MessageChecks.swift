@@ -138,20 +138,20 @@ struct MessageChecks: Sendable {
             microseconds: UInt64(clamping: (now - since).nanoseconds / 1_000))
         switch CheckVerdict(result, about: post, under: limits) {
         case .accepted:
-            statistics.noteAnswer(.accepted)
+            statistics.recordAnswer(.accepted)
             return prepare(post, ticket)
         case .changed(let changed):
-            statistics.noteAnswer(.changed)
+            statistics.recordAnswer(.changed)
             return prepare(changed, ticket)
         case .refused(let reason):
-            statistics.noteAnswer(.refused)
+            statistics.recordAnswer(.refused)
             if isPlanted(.refusalIgnored) { return prepare(post, ticket) }
             return refuse(ticket, reason.map(ErrorReport.refusal) ?? .refusedByCheck)
         case .unchangeable(let cause):
-            statistics.noteAnswer(.refused)
+            statistics.recordAnswer(.refused)
             return [.observe(.changeImpossible(reason: cause))] + refuse(ticket, .refusedByCheck)
         case .failed(let cause):
-            statistics.noteFailure(cause, at: now)
+            statistics.recordFailure(cause, at: now)
             return [.observe(.checkFailed(reason: cause))]
                 + (acceptsFailures ? prepare(post, ticket) : refuse(ticket, .checkFailed))
         }
@@ -171,7 +171,7 @@ struct MessageChecks: Sendable {
         guard let hook else { unreachable("a check without its hook") }
         let sender = self[ticket].post.sender
         if let limit = reachedLimit(of: sender) {
-            statistics.noteOverload()
+            statistics.recordOverload()
             return refuse(ticket, .overloaded(limit.description))
         }
         runningCount += 1

@@ -126,7 +126,7 @@ struct HTTPSession: Sendable {
             return .failed(error)
         }
         if isHalfClosed { return .ended }
-        notePart(at: now)
+        recordPart(at: now)
         return decoder.takeContinueExpectation() ? .sendContinue : .needsMore
     }
 
@@ -140,7 +140,7 @@ struct HTTPSession: Sendable {
 
     mutating func remember(_ call: Call) { self.call = call }
 
-    private mutating func notePart(at now: Instant) {
+    private mutating func recordPart(at now: Instant) {
         switch phase {
         case .idle where decoder.hasPartialBody, .readingHead where decoder.hasPartialBody:
             phase = .readingBody(since: now, lastReceivedAt: now)

@@ -51,9 +51,9 @@ extension GatewayInstance {
             connected.prefetch(changes.map(\.user))
             for change in changes { apply(change, on: peer) }
             self.directives.append(.tellSoon(peer, .acknowledged(change: number)))
-        case .socket(let user, let isOpen): noteSocket(of: user, on: peer, isOpen: isOpen)
+        case .socket(let user, let isOpen): recordSocket(of: user, on: peer, isOpen: isOpen)
         case .probe(let users): ping(users, for: peer)
-        case .present(let user): self.directives.append(.notePresent(user))
+        case .present(let user): self.directives.append(.recordPresence(user))
         case .frame(let text, let users): sendIfPossible(text, to: users)
         case .poll(let id, let request): serve(request, as: id, from: peer)
         case .polled(let id, let status, let body):
@@ -76,7 +76,7 @@ extension GatewayInstance {
         if wasOpen != isOpen { presence.socketChanged(of: user, isOpen: isOpen, at: now) }
     }
 
-    private mutating func noteSocket(of user: UserID, on node: NodeID, isOpen: Bool) {
+    private mutating func recordSocket(of user: UserID, on node: NodeID, isOpen: Bool) {
         guard connected.isConnected(user, to: node) != isOpen else { return }
         connected.set(user, on: node, hasSocket: isOpen)
         presence.socketChanged(of: user, isOpen: isOpen, at: now)
@@ -143,13 +143,13 @@ extension GatewayInstance {
     mutating func announceSockets(of user: UserID) {
         let isOpen = sessions.hasSocket(user)
         guard connected.isConnected(user, to: node) != isOpen else { return }
-        noteSocket(of: user, on: node, isOpen: isOpen)
+        recordSocket(of: user, on: node, isOpen: isOpen)
         announce(SessionChange(isOpen ? .resumed : .suspended, of: user))
     }
 
     /// Returns the number of the change.
     private mutating func announce(_ user: UserID, isHere: Bool) -> UInt64 {
-        noteSocket(of: user, on: node, isOpen: isHere)
+        recordSocket(of: user, on: node, isOpen: isHere)
         let change = connected.changeOwn(user, on: node, isHere: isHere)
         announce(SessionChange(isHere ? .began : .ended, of: user))
         return change

@@ -20,7 +20,7 @@ extension GatewayInstance {
             }
             push(entry, of: chat, to: readers)
             if !archives.isEmpty, entry.kind == .message || entry.kind == .join {
-                for user in readers { archives.noteActivity(in: chat, for: user, at: now) }
+                for user in readers { archives.recordActivity(in: chat, for: user, at: now) }
             }
             if let removed { push(.removed(from: chat), to: removed) }
         case .marked(let mark, let left, let others, let membersCount):
@@ -29,8 +29,8 @@ extension GatewayInstance {
                 receipts.add([mark], for: readers, membersCount: count, at: now.monotonic)
             }
             guard let position = mark.read ?? mark.threadRead else { return }
-            noteMove(of: mark.user, in: mark.chat, to: position)
-            gaps.noteMark(of: mark.user, in: mark.chat, of: delivery.group)
+            recordMove(of: mark.user, in: mark.chat, to: position)
+            gaps.recordMark(of: mark.user, in: mark.chat, of: delivery.group)
             guard let read = mark.read else { return }
             let threadRead = mark.threads == .likeRead ? read : nil
             push(.read(mark.chat, through: read, threadRead: threadRead, left: left), to: mark.user)
@@ -40,7 +40,7 @@ extension GatewayInstance {
             for member in update.members { push(.thread(update, for: member), to: member.user) }
         case .deleted(let chat, let members):
             for user in members {
-                if !gaps.isEmpty { gaps.noteRemoval(of: user, from: chat, in: delivery.group) }
+                if !gaps.isEmpty { gaps.recordRemoval(of: user, from: chat, in: delivery.group) }
                 withdraw(OutdatedTexts(chat: chat, message: nil), from: user)
                 push(.removed(from: chat), to: user)
             }
@@ -52,7 +52,7 @@ extension GatewayInstance {
         before entry: ChatEntry, of chat: ChatID, in group: ReplicaGroupID, to readers: [UserID],
         _ removed: UserID?
     ) {
-        if let removed { gaps.noteRemoval(of: removed, from: chat, in: group) }
+        if let removed { gaps.recordRemoval(of: removed, from: chat, in: group) }
         for user in readers {
             if let gap = gaps.gap(before: entry.seq, of: chat, in: group, for: user) {
                 push(gap, to: user)
@@ -79,7 +79,7 @@ extension GatewayInstance {
         if case .gap(let chat, _) = push {
             withdraw(OutdatedTexts(chat: chat, message: nil), from: user)
         }
-        if sessions.isPresent(user) { archives.note(push, to: user, at: now) }
+        if sessions.isPresent(user) { archives.record(push, to: user, at: now) }
         for connection in sessions.connections(of: user) { offer(push, to: connection) }
     }
 }

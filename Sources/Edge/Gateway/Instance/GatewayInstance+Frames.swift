@@ -76,13 +76,13 @@ extension GatewayInstance {
                 connection, .badFrame, after: ErrorReport(.malformed, "hello was already sent"),
                 id: frame.id)
         case .ping(let push, _):
-            noteSign(in: frame, on: connection)
+            recordSign(in: frame, on: connection)
             if let push { sessions[connection]?.acknowledge(through: push) }
             send(.pong(time: now.wall), to: connection)
         case .unknown(let operation, let id):
             refuse(.unknownOperation(operation), id: id, on: connection)
         case .send, .get, .sync, .mark, .call, .watch, .typing, .signal:
-            noteSign(in: frame, on: connection)
+            recordSign(in: frame, on: connection)
             let fits = sockets[connection]?.requests.append(
                 frame, bytes: bytes, maximum: settings.waitingMaximum)
             guard fits == true else {
@@ -117,7 +117,7 @@ extension GatewayInstance {
                 $0.requests.hasRoom(bytes: bytes, maximum: maximum)
             }
             guard fits == true else { return false }
-            noteSign(in: frame, on: connection)
+            recordSign(in: frame, on: connection)
             start(frame, weight, on: connection)
         case .hello, .get, .sync, .call, .watch, .signal, .ping, .unknown: return false
         }

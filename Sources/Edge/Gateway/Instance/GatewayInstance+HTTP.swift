@@ -97,7 +97,7 @@ extension GatewayInstance {
             var context = context
             switch Self.readDraft(body, for: &context) {
             case .success(let (draft, hasID)):
-                noteMessage(by: call.user, device)
+                recordMessage(by: call.user, device)
                 let message = Post(draft, to: chat, by: call.user)
                 guard hasID else { return post(withoutID: message, key: key, for: context) }
                 post(message, for: context)

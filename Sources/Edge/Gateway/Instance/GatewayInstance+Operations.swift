@@ -32,7 +32,7 @@ extension GatewayInstance {
             let ignored = type.ignoredFields(in: &request)
             if !ignored.isEmpty { context.ignored = ignored }
             let operation = try operations.operation(type, for: request)
-            try noteSign(in: type, request)
+            try recordSign(in: type, request)
             return start(operation, for: context)?.ignoring(context.ignored ?? [])
         } catch {
             return .refused(error)

@@ -78,7 +78,7 @@ extension GatewayInstance {
         switch push {
         case .entry(_, _, let tail), .described(_, _, let tail, _):
             if PollTable.owns(connection), let entry = push.pushedEntry {
-                polls.note(entry, push: number, on: connection)
+                polls.record(entry, push: number, on: connection)
             }
             counters.delivered += 1
             sendEntry(push: number, tail: tail, to: connection)

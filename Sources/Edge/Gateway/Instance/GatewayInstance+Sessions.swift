@@ -56,12 +56,12 @@ extension GatewayInstance {
         }
         addSession(ClientSessionID(on: node, random: random.next()), of: identity, on: connection)
         reschedule(connection)
-        if let client = hello.client { note(client, on: identity.device, with: token) }
+        if let client = hello.client { record(client, on: identity.device, with: token) }
     }
 
     /// Keeps the description of a device's app. Devices get a new token every day, so the first
     /// session with each one is enough.
-    private mutating func note(
+    private mutating func record(
         _ client: ClientApp, on device: DeviceID, with token: AccessToken
     ) {
         let age = now.wall.milliseconds.subtractingReportingOverflow(token.issued.milliseconds)

@@ -174,8 +174,8 @@ public struct GatewayInstance: Sendable {
         begin(at: now, &directives)
         if let operation = pending.take(request) {
             if case .list(var found) = answer {
-                if gaps.noteMissing(in: found, for: sessions) { askForMissed() }
-                for command in archives.noteReturns(in: &found, at: self.now) {
+                if gaps.recordMissing(in: found, for: sessions) { askForMissed() }
+                for command in archives.recordReturns(in: &found, at: self.now) {
                     ask(command, .unanswered)
                 }
                 resume(operation, with: .list(found))

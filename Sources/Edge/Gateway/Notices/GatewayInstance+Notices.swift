@@ -134,6 +134,6 @@ extension GatewayInstance {
     }
 
     public mutating func testMailEnded(with failure: DeliveryFailure?, at now: Instant) {
-        notices.mailHealth.note(failure, at: now)
+        notices.mailHealth.record(failure, at: now)
     }
 }

@@ -15,7 +15,7 @@ package struct MailHealth: Sendable {
     package init() {}
 
     /// - Parameter failure: nil for an accepted mail.
-    package mutating func note(_ failure: DeliveryFailure?, at now: Instant) {
+    package mutating func record(_ failure: DeliveryFailure?, at now: Instant) {
         guard let failure else { return self = MailHealth() }
         if let recipient = failure.refusedRecipient?.lowercased() {
             if refusedRecipients.contains(recipient) { return }

@@ -90,7 +90,7 @@ struct NoticeSender: Sendable {
                 DeliveryFailure(reason: "its worker failed")
             }
         queue.end(notice, with: failure, at: now)
-        if case .mail = notice.work { mailHealth.note(failure, at: now) }
+        if case .mail = notice.work { mailHealth.record(failure, at: now) }
         if case .post(_, let hook) = notice.work {
             hookFailures[hook.name]?.isFollowedBySuccess = true
             if let failure { hookFailures[hook.name] = HookFailure(failure.reason, at: now) }

@@ -55,7 +55,9 @@ struct PollSession: Sendable {
     }
 
     /// Call it for each entry whose frame is written.
-    mutating func note(_ entry: PushedEntry, push: UInt64) { entries.append((push, entry, false)) }
+    mutating func record(_ entry: PushedEntry, push: UInt64) {
+        entries.append((push, entry, false))
+    }
 
     /// Later answers have gaps in place of the frames with these texts.
     mutating func withdraw(_ texts: OutdatedTexts) {
@@ -111,15 +113,17 @@ struct PollSession: Sendable {
 
     /// - Parameter oldest: some frames from the first one on.
     private func present(_ oldest: ArraySlice<Bytes>, at now: WallTime) -> [Bytes] {
-        var notes = entries[...]
+        var records = entries[...]
         return oldest.map { frame in
-            guard Self.isEntry(frame), let note = notes.popFirst(),
-                note.isOutdated || note.entry.hasExpired(at: now)
+            guard Self.isEntry(frame), let record = records.popFirst(),
+                record.isOutdated || record.entry.hasExpired(at: now)
             else {
                 return frame
             }
-            return ServerFrame.gap(push: note.push, chat: note.entry.chat, head: note.entry.seq)
-                .encoded()
+            return ServerFrame.gap(
+                push: record.push, chat: record.entry.chat, head: record.entry.seq
+            )
+            .encoded()
         }
     }
 

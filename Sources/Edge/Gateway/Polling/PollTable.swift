@@ -36,8 +36,8 @@ struct PollTable: Sendable {
 
     func backlogBytes(of connection: ConnectionID) -> Int? { sessions[connection]?.backlogBytes }
 
-    mutating func note(_ entry: PushedEntry, push: UInt64, on connection: ConnectionID) {
-        sessions[connection]?.note(entry, push: push)
+    mutating func record(_ entry: PushedEntry, push: UInt64, on connection: ConnectionID) {
+        sessions[connection]?.record(entry, push: push)
     }
 
     mutating func withdraw(_ texts: OutdatedTexts, from connection: ConnectionID) {

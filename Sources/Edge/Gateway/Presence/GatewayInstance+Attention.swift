@@ -9,14 +9,14 @@ extension GatewayInstance {
     // MARK: - Signs
 
     /// Notes a frame when it arrives, so that one that has to wait cannot undo a later `front`.
-    mutating func noteSign(in frame: ClientFrame, on connection: ConnectionID) {
+    mutating func recordSign(in frame: ClientFrame, on connection: ConnectionID) {
         switch frame {
-        case .send, .typing(_, isOn: true): noteSign(on: connection, at: now.monotonic)
+        case .send, .typing(_, isOn: true): recordSign(on: connection, at: now.monotonic)
         case .mark(let mark):
-            if let read = mark.read { noteMark(mark.chat, read: read, on: connection) }
+            if let read = mark.read { recordMark(mark.chat, read: read, on: connection) }
         case .ping(_, front: true?):
             sockets[connection]?.attention.isInFront = true
-            noteSign(on: connection, at: now.monotonic)
+            recordSign(on: connection, at: now.monotonic)
         case .ping(_, front: false?): endSigns(on: connection)
         // Timers end typing and send heartbeats.
         case .typing, .ping, .hello, .get, .sync, .call, .watch, .signal, .unknown: break
@@ -24,43 +24,43 @@ extension GatewayInstance {
     }
 
     /// A call counts for all sessions of its device on this node.
-    mutating func noteSign(
+    mutating func recordSign(
         in type: any Operation.Type, _ request: OperationRequest
     ) throws(ErrorReport) {
         if type.postsMessage {
-            return noteMessage(by: request.user, request.identity.device)
+            return recordMessage(by: request.user, request.identity.device)
         }
         guard let mark = try type.mark(in: request), let read = mark.read ?? mark.threadRead else {
             return
         }
         for connection in sessions.connections(of: request.user)
         where isSession(connection, of: request.identity.device) {
-            noteMark(mark.chat, read: read, on: connection)
+            recordMark(mark.chat, read: read, on: connection)
         }
     }
 
-    mutating func noteMessage(by user: UserID, _ device: DeviceID) {
+    mutating func recordMessage(by user: UserID, _ device: DeviceID) {
         for connection in sessions.connections(of: user) where isSession(connection, of: device) {
-            noteSign(on: connection, at: now.monotonic)
+            recordSign(on: connection, at: now.monotonic)
         }
     }
 
     /// The user's `read` has moved. That is a sign on the sessions that asked for it.
-    mutating func noteMove(of user: UserID, in chat: ChatID, to read: SequenceNumber) {
+    mutating func recordMove(of user: UserID, in chat: ChatID, to read: SequenceNumber) {
         for connection in sessions.connections(of: user) {
             let sentAt = sockets.update(connection) { $0.attention.moved(chat, to: read) }
-            if let sentAt = sentAt ?? nil { noteSign(on: connection, at: sentAt) }
+            if let sentAt = sentAt ?? nil { recordSign(on: connection, at: sentAt) }
         }
     }
 
-    private mutating func noteMark(
+    private mutating func recordMark(
         _ chat: ChatID, read: SequenceNumber, on connection: ConnectionID
     ) {
         let now = now.monotonic
         sockets.update(connection) { $0.attention.marked(chat, read: read, at: now) }
     }
 
-    private mutating func noteSign(on connection: ConnectionID, at time: Instant) {
+    private mutating func recordSign(on connection: ConnectionID, at time: Instant) {
         connections.update(connection) { $0.lastSignAt = max($0.lastSignAt ?? time, time) }
     }
 
@@ -89,7 +89,7 @@ extension GatewayInstance {
     // MARK: - Probes
 
     /// A user is spared a notification if a session has had a recent sign of her, and still answers
-    /// a ping. `notePresent` follows for each such user, on whichever node.
+    /// a ping. `recordPresence` follows for each such user, on whichever node.
     public mutating func probe(
         _ users: [UserID], at now: Moment, into directives: inout [GatewayDirective]
     ) {
@@ -112,7 +112,8 @@ extension GatewayInstance {
     mutating func pingAnswered(on connection: ConnectionID) {
         guard hasRecentSign(connection), let user = sessions[connection]?.user else { return }
         for asking in presence.endProbes(of: user) {
-            directives.append(asking == node ? .notePresent(user) : .tell(asking, .present(user)))
+            directives.append(
+                asking == node ? .recordPresence(user) : .tell(asking, .present(user)))
         }
     }
 }

@@ -78,7 +78,7 @@ extension GatewayInstance {
         into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
-        gaps.note(update, of: user)
+        gaps.record(update, of: user)
         if case .friend(let other, _) = update {
             presence.checkWatches(of: user, for: other, in: sessions)
             presence.checkWatches(of: other, for: user, in: sessions)

@@ -100,11 +100,11 @@ struct MissedUpdates: Sendable {
         update(user, of: group) { $0.chatsWithEntries.insert(chat).inserted } ?? false
     }
 
-    mutating func noteMark(of user: UserID, in chat: ChatID, of group: ReplicaGroupID) {
+    mutating func recordMark(of user: UserID, in chat: ChatID, of group: ReplicaGroupID) {
         _ = update(user, of: group) { $0.chatsWithMarks.insert(chat) }
     }
 
-    mutating func noteUpdate(
+    mutating func recordUpdate(
         _ subject: UserUpdate.Subject, of user: UserID, in group: ReplicaGroupID
     ) {
         _ = update(user, of: group) { $0.subjects.insert(subject) }

@@ -148,7 +148,7 @@ struct StreamGaps: Sendable {
 
     /// Some groups did not answer with their part of a chat list. They are asked until they do.
     /// Returns whether there is anything new to ask.
-    mutating func noteMissing(in found: ListedChats, for sessions: SessionTable) -> Bool {
+    mutating func recordMissing(in found: ListedChats, for sessions: SessionTable) -> Bool {
         guard !found.missing.isEmpty, sessions.isPresent(found.user) else { return false }
         for part in found.missing { addMissed(found.user, of: part.group, since: part.index) }
         return true
@@ -209,17 +209,17 @@ struct StreamGaps: Sendable {
         return .gap(chat: chat, head: SequenceNumber(seq.rawValue - 1))
     }
 
-    mutating func noteRemoval(of user: UserID, from chat: ChatID, in group: ReplicaGroupID) {
+    mutating func recordRemoval(of user: UserID, from chat: ChatID, in group: ReplicaGroupID) {
         _ = missed.isFirstEntry(of: chat, in: group, for: user)
     }
 
-    mutating func noteMark(of user: UserID, in chat: ChatID, of group: ReplicaGroupID) {
-        if !missed.isEmpty { missed.noteMark(of: user, in: chat, of: group) }
+    mutating func recordMark(of user: UserID, in chat: ChatID, of group: ReplicaGroupID) {
+        if !missed.isEmpty { missed.recordMark(of: user, in: chat, of: group) }
     }
 
-    mutating func note(_ update: UserUpdate, of user: UserID) {
+    mutating func record(_ update: UserUpdate, of user: UserID) {
         guard !missed.isEmpty, let accounts = groups.accountsGroup(of: user) else { return }
-        missed.noteUpdate(update.subject, of: user, in: accounts)
+        missed.recordUpdate(update.subject, of: user, in: accounts)
     }
 
     // MARK: - Asking the groups

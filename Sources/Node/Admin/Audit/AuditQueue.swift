@@ -47,7 +47,7 @@ public struct AuditQueue: Sendable {
             batch.serial += 1
             batch.entries = Array(waiting.prefix(AuditBatch.entriesMaximum))
             waiting.removeFirst(batch.entries.count)
-            noteLoss()
+            recordLoss()
         }
         isProposing = true
         return batch
@@ -62,7 +62,7 @@ public struct AuditQueue: Sendable {
         }
     }
 
-    private mutating func noteLoss() {
+    private mutating func recordLoss() {
         guard let (count, time) = lost else { return }
         lost = nil
         let result = "failed: too many waited on \(batch.node)"

@@ -105,8 +105,8 @@ extension NodeInstance {
                     submit(request, for: .admin(connection), at: moment)
                 }
             case .tell(let request): submit(request, for: .unawaited, at: moment)
-            case .audit: note(steps.change, .done)
-            case .auditResult(let result): note(steps.change, result)
+            case .audit: record(steps.change, .done)
+            case .auditResult(let result): record(steps.change, result)
             case .survey(let next):
                 admin.call { $0.suspend(next, of: connection) }
                 gather(for: .operation(connection), at: moment)
@@ -117,7 +117,7 @@ extension NodeInstance {
                 admin.call { $0.suspend(next, of: connection) }
                 admin.call { $0.send(ObjectRequest(action, at: address), for: connection) }
             case .refuse(let status, let error):
-                note(steps.change, .failed(error.message))
+                record(steps.change, .failed(error.message))
                 respond(AdminAnswer(status: status, body: error.encoded()), toOperator: connection)
             case .run(let other): start(other, for: connection, at: moment)
             case .runSoon(let other): admin.call { $0.postpone(other, of: connection, at: now) }
@@ -162,7 +162,7 @@ extension NodeInstance {
         carryOutOrder(order, at: moment)
     }
 
-    private mutating func note(_ change: AuditedChange.Request?, _ result: AuditedChange.Result) {
+    private mutating func record(_ change: AuditedChange.Request?, _ result: AuditedChange.Result) {
         if let change { observations.append(.audit(AuditedChange(change, result))) }
     }
 
@@ -215,10 +215,10 @@ extension NodeInstance {
             switch directive {
             case .confirm(let group, let number):
                 submit(.counts(of: group), for: .backup(number, group), at: moment)
-            case .began: note(.backup, .begun)
-            case .noteCompletion(let connection):
+            case .began: record(.backup, .begun)
+            case .recordCompletion(let connection):
                 let time = agreed(moment).wall
-                carryOutOrder(.noteBackup(at: time, tables: tables, for: connection), at: moment)
+                carryOutOrder(.recordBackup(at: time, tables: tables, for: connection), at: moment)
             case .respond(let connection, let runs):
                 var status = BackupStatus(cluster: plan.cluster, tables: tables)
                 (status.captures, status.runs) = (backup.captures, runs)

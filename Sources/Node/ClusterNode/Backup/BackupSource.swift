@@ -34,7 +34,7 @@ package struct BackupSource: Sendable {
         case confirm(ReplicaGroupID, backup: UInt64)
         case began
         /// Write the time into the tables, and answer.
-        case noteCompletion(for: ConnectionID)
+        case recordCompletion(for: ConnectionID)
         /// Answer with the `captures` and these runs.
         case respond(to: ConnectionID, runs: [BackupStatus.File] = [])
         case answer(AdminAnswer, to: ConnectionID)
@@ -183,7 +183,7 @@ package struct BackupSource: Sendable {
             return directives.append(directive ?? .answer(.piece(.missing), to: connection))
         case .keep: endHold()
         case .end: end()
-        case .completed: return directives.append(.noteCompletion(for: connection))
+        case .completed: return directives.append(.recordCompletion(for: connection))
         }
         directives.append(.respond(to: connection, runs: runs))
     }
@@ -309,7 +309,7 @@ package struct BackupSource: Sendable {
     // MARK: The hold
 
     /// While it is true, no membership group may send or remove notes.
-    package var isHoldingNotes: Bool {
+    package var isHoldingCrossPartitionCommands: Bool {
         if isPlanted(.notesSentInHold) { return false }
         return holdsUntil != nil
     }

@@ -198,7 +198,7 @@ struct CoordinationServer: Sendable {
 
     /// The replica is new, or a snapshot has replaced its state.
     mutating func restored(_ replicas: ReplicaSet, at moment: Moment) {
-        noteProgress(of: replicas)
+        recordProgress(of: replicas)
         guard let machine = replicas.tree else { return }
         service.value.restored(
             through: appliedThrough, machine: machine, at: moment, into: &directives.waiting)
@@ -217,7 +217,7 @@ struct CoordinationServer: Sendable {
     @inline(never) mutating func applied(
         _ effects: [CoordinationEffect], by replicas: ReplicaSet, at moment: Moment
     ) {
-        noteProgress(of: replicas)
+        recordProgress(of: replicas)
         countRenewals(replicas, at: moment.monotonic)
         guard let machine = replicas.tree else { return }
         service.value.applied(
@@ -225,7 +225,7 @@ struct CoordinationServer: Sendable {
             into: &directives.waiting)
     }
 
-    private mutating func noteProgress(of replicas: ReplicaSet) {
+    private mutating func recordProgress(of replicas: ReplicaSet) {
         installationsCount = replicas.readCoordination { $0.installationsCount } ?? 0
         appliedThrough = replicas.applied(of: GroupNumbers.coordination)
     }
@@ -235,7 +235,7 @@ struct CoordinationServer: Sendable {
     /// This node has transferred the group's leadership.
     mutating func transferred(to node: NodeID) { nextLeader = node }
 
-    /// Forgets a leader whose link broke. `noteLeader` misses that if a new link replaces it.
+    /// Forgets a leader whose link broke. `recordLeader` misses that if a new link replaces it.
     mutating func peerLost(_ node: NodeID, replicas: ReplicaSet, at moment: Moment) {
         proposals.peerLost(node)
         if isPlanted(.brokenLinkGoesUnnoticed) { return }
@@ -246,7 +246,7 @@ struct CoordinationServer: Sendable {
     }
 
     /// Tells the service which node leads, and which format is in force.
-    @inline(never) mutating func noteLeader(
+    @inline(never) mutating func recordLeader(
         replicas: ReplicaSet, peers: PeerLinks, format: ClusterFormat, at moment: Moment
     ) -> CoordinationDirective? {
         service.value.format = format

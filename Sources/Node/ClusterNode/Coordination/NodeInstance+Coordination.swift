@@ -31,7 +31,7 @@ extension NodeInstance {
 
     mutating func coordinationTimeDidAdvance(at moment: Moment) {
         guard isReady else { return }
-        noteCoordinationLeader(at: moment)
+        recordCoordinationLeader(at: moment)
         if replicas.hasReplica(of: GroupNumbers.coordination) {
             carryOutSession(coordination?.advanceSession(to: moment.monotonic), at: moment)
         }
@@ -60,13 +60,13 @@ extension NodeInstance {
         case .nothing: break
         case nil: return
         }
-        noteCoordinationLeader(at: moment)
+        recordCoordinationLeader(at: moment)
         updateController(at: moment)
         answerTreeReads(at: moment)
     }
 
-    private mutating func noteCoordinationLeader(at moment: Moment) {
-        let directive = coordination?.noteLeader(
+    private mutating func recordCoordinationLeader(at moment: Moment) {
+        let directive = coordination?.recordLeader(
             replicas: replicas, peers: peers, format: storage.format, at: moment)
         carryOut(directive, at: moment)
     }
@@ -127,7 +127,7 @@ extension NodeInstance {
 
     mutating func coordinationPeerLost(_ node: NodeID, at moment: Moment) {
         coordination?.peerLost(node, replicas: replicas, at: moment)
-        noteCoordinationLeader(at: moment)
+        recordCoordinationLeader(at: moment)
     }
 
     /// The log has committed a command, or lost or refused it.

@@ -28,7 +28,7 @@ package struct SlowReads: Sendable {
     /// Call it once a second.
     mutating func check(at now: Instant) {
         if verdict.isClear { since = now }
-        verdict.note(wasSlow: slowChecksCount > 0, at: now)
+        verdict.record(wasSlow: slowChecksCount > 0, at: now)
         slowChecksCount = max(slowChecksCount - 1, 0)
     }
 

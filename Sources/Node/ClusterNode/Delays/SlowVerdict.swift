@@ -26,7 +26,7 @@ package struct SlowVerdict: Sendable {
     /// No recent second was slow.
     var isClear: Bool { !isSlow && points == 0 }
 
-    package mutating func note(wasSlow: Bool, at now: Instant) {
+    package mutating func record(wasSlow: Bool, at now: Instant) {
         points = min(max(points + (wasSlow ? Self.slowPoints : -1), 0), Self.pointsMaximum)
         if !isSlow, points == Self.pointsMaximum {
             let isRelapse = recoversAt.map { now - $0 < Self.relapseWindow } ?? false

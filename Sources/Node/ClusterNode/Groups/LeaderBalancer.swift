@@ -52,7 +52,7 @@ package struct LeaderBalancer: Sendable {
         with voters: [NodeID], of group: ReplicaGroupID, isBackedUp: Bool, at now: Instant
     ) {
         guard let delays else { return }
-        verdicts[group, default: SlowVerdict()].note(
+        verdicts[group, default: SlowVerdict()].record(
             wasSlow: isBackedUp || delays.isSlow(delays.own, in: group, among: voters), at: now)
     }
 

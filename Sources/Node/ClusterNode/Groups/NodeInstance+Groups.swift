@@ -49,7 +49,7 @@ extension NodeInstance {
             carryOutGroups(steps, at: moment)
         }
         let incoming = IncomingReplica.all(on: self) + IncomingReplica.toLaggingNodes(on: self)
-        reconciler.call { $0.arrivals.note(incoming, at: now) }
+        reconciler.call { $0.arrivals.record(incoming, at: now) }
         carryOutGroups(BalanceMarks(of: self, at: now).changes, at: moment)
         // The tables of a fenced node may be from before it got its groups.
         if !isFenced {

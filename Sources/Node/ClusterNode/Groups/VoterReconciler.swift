@@ -23,7 +23,7 @@ package struct VoterReconciler: Sendable {
 
         /// An earlier leader may have added the target of a move that is now taken back. A target
         /// counts once in a term, so this leader keeps it if an operator adds it as a learner.
-        mutating func note(avoided: [NodeID]) {
+        mutating func record(avoided: [NodeID]) {
             nodes.formUnion(avoided.filter { !self.avoided.contains($0) })
             self.avoided = avoided
         }
@@ -58,7 +58,7 @@ package struct VoterReconciler: Sendable {
         if let lost = Self.lostAssignment(of: group, voters: voters) { return [lost] }
         if newcomers[group.id]?.term != raft.term { newcomers[group.id] = Newcomers(in: raft.term) }
         if !group.isCoordinationGroup {
-            newcomers[group.id]?.note(avoided: group.assignment?.avoided ?? [])
+            newcomers[group.id]?.record(avoided: group.assignment?.avoided ?? [])
         }
         guard let assigned = group.assignment?.voters, assigned != voters else {
             let gone = raft.configuration.learners.first {

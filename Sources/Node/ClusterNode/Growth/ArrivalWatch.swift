@@ -68,7 +68,7 @@ struct ArrivalWatch: Sendable {
     private var known: [(replica: IncomingReplica, since: Instant)] = []
 
     /// Forgets all others.
-    mutating func note(_ incoming: [IncomingReplica], at now: Instant) {
+    mutating func record(_ incoming: [IncomingReplica], at now: Instant) {
         known = incoming.map { [known] replica in
             known.first { $0.replica == replica } ?? (replica, now)
         }

@@ -36,7 +36,7 @@ struct FileRepairs: Sendable {
         return finished
     }
 
-    mutating func note(_ observation: HistoryObservation, at time: WallTime) {
+    mutating func record(_ observation: HistoryObservation, at time: WallTime) {
         let file: FileName
         let text: String
         switch observation {

@@ -18,7 +18,7 @@ extension HistoryStore {
         // A new replica learns the era from its leader.
         for group in groups where format.has(.lastCopyOffers) && replicas.leader(of: group) != nil {
             let isFirstEra = replicas.raft(of: group)?.era == .first
-            note(hasOneHistory: isFirstEra && tables.recoveries[group] == nil, of: group)
+            record(hasOneHistory: isFirstEra && tables.recoveries[group] == nil, of: group)
         }
     }
 }

@@ -58,7 +58,7 @@ extension NodeInstance {
                 storage.log.renewFiles()
                 purge.runsWerePurged(removals: storage.awaitRemovals())
             case .observe(let observation):
-                repairs.note(observation, at: moment.wall)
+                repairs.record(observation, at: moment.wall)
                 directives.append(.observe(.history(observation)))
             }
         }
@@ -176,7 +176,7 @@ extension NodeInstance {
 
     private mutating func repair(_ damage: LogDamage, at moment: Moment) {
         guard let directive = repairs.begin(damage.file, storage: storage) else { return }
-        history.noteDamage(of: damage.file, damage.what)
+        history.recordDamage(of: damage.file, damage.what)
         switch directive {
         case .saveSnapshot(let group): drive(group, .snapshotDamaged, at: moment)
         case .saveMarks: rollback.saveAgain(at: moment.monotonic)
@@ -187,7 +187,7 @@ extension NodeInstance {
     /// - Parameter rewritten: a file that has just been written under its old name.
     mutating func finishRepairs(rewritten: FileName? = nil) {
         for file in repairs.finish(rewritten: rewritten, storage: storage) {
-            history.noteRepair(of: file)
+            history.recordRepair(of: file)
         }
     }
 }

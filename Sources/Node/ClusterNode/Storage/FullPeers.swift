@@ -9,7 +9,7 @@ struct FullPeers: Sendable {
 
     private var fullUntil = SortedMap<ReplicaGroupID, SortedMap<NodeID, Instant>>()
 
-    mutating func note(_ node: NodeID, in group: ReplicaGroupID, at now: Instant) {
+    mutating func record(_ node: NodeID, in group: ReplicaGroupID, at now: Instant) {
         fullUntil[group, default: SortedMap()][node] = now + Self.validity
     }
 

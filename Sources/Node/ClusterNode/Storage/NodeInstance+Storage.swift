@@ -209,8 +209,8 @@ extension NodeInstance {
         return full + peers.delays.table.hangingNodes
     }
 
-    mutating func noteFullPeer(_ node: NodeID, in group: ReplicaGroupID, at now: Instant) {
-        if replicas.isLeader(of: group) { storage.fullPeers.note(node, in: group, at: now) }
+    mutating func recordFullPeer(_ node: NodeID, in group: ReplicaGroupID, at now: Instant) {
+        if replicas.isLeader(of: group) { storage.fullPeers.record(node, in: group, at: now) }
     }
 
     /// As much of a message to a replica here as may be handled; nil if that is nothing.

@@ -229,7 +229,7 @@ package struct RollbackGuard: Sendable {
         _ report: LogReport, from node: NodeID, _ peer: Incarnation, own: Incarnation,
         hasActed: Bool, at now: Instant
     ) {
-        rolledBackPeers.note(report, from: node, peer, at: now)
+        rolledBackPeers.record(report, from: node, peer, at: now)
         let mayLeave = isAsking || phase == .numbering || takesPart && !hasActed
         if let remembered = report.ofReceiver, remembered.incarnation != own {
             var isBehind = isNew ? hasReplicas && remembered.mark.log > 0 : remembered.mark > began
@@ -247,7 +247,7 @@ package struct RollbackGuard: Sendable {
         // The first report to a new process may have been lost, and the next regular one could
         // come after its `answerTimeout`.
         if takesPart, !report.hasActed, heard[node]?.incarnation != peer { nextReport = now }
-        noteProcess(peer, of: node, by: report)
+        recordProcess(peer, of: node, by: report)
         if let known = heard[node], known.incarnation != peer, report.hasActed,
             known.mark > report.began
         {
@@ -258,12 +258,13 @@ package struct RollbackGuard: Sendable {
                 return save()
             }
         }
-        note(report.mark, of: node, by: peer, at: now)
+        record(report.mark, of: node, by: peer, at: now)
         awaited.remove(node)
         decideIfAllAnswered()
     }
 
-    private mutating func noteProcess(_ peer: Incarnation, of node: NodeID, by report: LogReport) {
+    private mutating func recordProcess(_ peer: Incarnation, of node: NodeID, by report: LogReport)
+    {
         let isAnother = heard[node]?.incarnation != peer
         if report.hasActed {
             if let before = beforeNewProcess.removeValue(forKey: node), isAnother {
@@ -286,7 +287,7 @@ package struct RollbackGuard: Sendable {
         saveAt = saveAt ?? now + Self.saveDelay
     }
 
-    private mutating func note(
+    private mutating func record(
         _ mark: LogMark, of node: NodeID, by peer: Incarnation, at now: Instant
     ) {
         let known = heard[node]

@@ -19,7 +19,7 @@ struct RolledBackPeers: Sendable {
 
     private var peers = SortedMap<NodeID, Peer>()
 
-    mutating func note(
+    mutating func record(
         _ report: LogReport, from node: NodeID, _ process: Incarnation, at now: Instant
     ) {
         guard !report.keptFor.isEmpty else { return peers[node] = nil }

@@ -115,7 +115,7 @@ enum TableOrder: Sendable {
     // MARK: The last backup
 
     /// Writes the time into `/rookery/backup`.
-    static func noteBackup(
+    static func recordBackup(
         at now: WallTime, tables: ClusterTables, for connection: ConnectionID
     ) -> TableOrder {
         .write(

@@ -9,8 +9,8 @@ public import MembershipWire
 /// a name must be unique among all accounts. No log entry can change two groups at once.
 ///
 /// The rule is that exactly one partition decides each fact, in one log entry. The same entry
-/// queues a `Note` for each other partition that must learn of the decision. A command therefore
-/// takes three steps:
+/// queues a `CrossPartitionCommand` for each other partition that must learn of the decision. A
+/// command therefore takes three steps:
 ///
 /// 1. The call reads the `UserFacts` of the users in other groups. They go into the log with the
 ///    command, because applying a command cannot ask another group.

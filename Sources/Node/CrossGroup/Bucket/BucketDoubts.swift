@@ -38,7 +38,7 @@ struct BucketDoubts: Sendable {
 
     mutating func adopt(_ part: AttachmentPart) { suspect = suspect ?? part }
 
-    mutating func note(_ batch: BucketBatch) {
+    mutating func record(_ batch: BucketBatch) {
         ownerFlaw = batch.ownerFlaw?.following(ownerFlaw)
         if let (part, flaw) = batch.flawed, batch.work.chore.verifies || flaw.kind == .expiring {
             (suspect, suspectFlaw) = (part, flaw.following(part == suspect ? suspectFlaw : nil))

@@ -172,9 +172,9 @@ struct BucketSchedule: Sendable {
 
     // MARK: Results
 
-    mutating func note(_ batch: BucketBatch, at now: Instant) {
+    mutating func record(_ batch: BucketBatch, at now: Instant) {
         let chore = batch.work.chore
-        if chore != .recopy { doubts.note(batch) }
+        if chore != .recopy { doubts.record(batch) }
         unreadable = batch.unreadable ?? unreadable
         var pass = self[chore]
         if batch.lastStarted != nil, !chore.verifies { pass.failure = batch.flawed?.flaw.cause }

@@ -134,7 +134,7 @@ public struct BucketUpkeep: Sendable {
             batch = current
             return
         }
-        schedules[current.group]?.note(current, at: now)
+        schedules[current.group]?.record(current, at: now)
         if current.work.chore == .cool, current.hasSucceeded, current.copiedCount > 0 {
             directives.append(.observe(current.group, .cooled(partsCount: current.copiedCount)))
         }

@@ -7,7 +7,7 @@ import MembershipWire
 ///
 ///     timeline ──a loss since the last agreement──▶ restating ──▶ agree ──▶ done
 ///
-/// Every request may be repeated. The `NoteDispatcher` delivers the notes.
+/// Every request may be repeated. The `CrossPartitionDispatcher` delivers the notes.
 package struct Restatement: Sendable {
     private enum Stage: Sendable {
         case timeline

@@ -73,7 +73,8 @@ struct MetricsPage {
         case .groupApplied: return byGroup(\.applied.rawValue)
         case .stateBytes: return byGroup { UInt64(clamping: replicas.stateBytes(of: $0.group)) }
         case .accounts: return .counts(serving.map { ($0.group.digits, $0.accounts ?? 0) })
-        case .notesWaiting: return .counts(serving.map { notesWaiting(in: $0.group, replicas) })
+        case .crossPartitionCommandsWaiting:
+            return .counts(serving.map { crossPartitionCommandsWaiting(in: $0.group, replicas) })
         case .logSegments: return .count(readings.segmentsCount)
         case .diskFreeBytes: return .count(readings.space?.freeBytes ?? 0)
         case .diskUsedBytes: return .count(readings.space?.usedBytes ?? 0)
@@ -111,8 +112,10 @@ struct MetricsPage {
     /// The replicas of membership groups. An ended one would count what its successors have.
     private var serving: [GroupStatus] { groups.filter { $0.kind == .membership && !$0.hasEnded } }
 
-    private func notesWaiting(in group: ReplicaGroupID, _ replicas: ReplicaSet) -> (String, Int) {
-        (group.digits, replicas.withMembership(of: group) { $0.notesCount } ?? 0)
+    private func crossPartitionCommandsWaiting(in group: ReplicaGroupID, _ replicas: ReplicaSet)
+        -> (String, Int)
+    {
+        (group.digits, replicas.withMembership(of: group) { $0.queuedCommandsCount } ?? 0)
     }
 }
 

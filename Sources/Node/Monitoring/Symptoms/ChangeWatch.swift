@@ -18,7 +18,7 @@ struct ChangeWatch: Sendable {
     private var known: [(change: RunningChange, since: Instant)] = []
 
     /// Forgets all others, and returns the symptoms of these with their ages.
-    mutating func note(_ changes: [RunningChange], at now: Instant) -> [Symptom] {
+    mutating func record(_ changes: [RunningChange], at now: Instant) -> [Symptom] {
         known = changes.map { [known] change in
             let earlier = known.first {
                 $0.change.symptom.node == change.symptom.node

@@ -29,7 +29,7 @@ package struct OverloadWatch: Sendable {
     ///   - gatewayCount: all that the node has shed since its start because it was behind.
     ///   - routerCount: all requests that it has refused because a leader had no room.
     ///   - isBehind: whether it cannot keep up with reading its own clients.
-    package mutating func note(
+    package mutating func record(
         shedByGateway gatewayCount: UInt64, byRouter routerCount: UInt64, isBehind: Bool
     ) {
         // The node may have been behind only between two samples.

@@ -11,7 +11,7 @@ struct SymptomAges: Sendable {
     /// Forgets all others, and returns these with their ages. A new one may have an age already.
     ///
     /// - Parameter lags: a symptom whose lag has shrunk begins anew.
-    mutating func note(_ seen: [Symptom], lags: [Symptom: Int], at now: Instant) -> [Symptom] {
+    mutating func record(_ seen: [Symptom], lags: [Symptom: Int], at now: Instant) -> [Symptom] {
         let earlier = self
         (onsets, self.lags) = ([:], lags)
         return seen.map { symptom in

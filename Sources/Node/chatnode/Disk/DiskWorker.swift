@@ -169,11 +169,11 @@ public struct DiskLane: ~Copyable {
             try open(name)
             try file?.synchronizeData()
         case .rename(let name, let other):
-            noteChanges(in: try folder.rename(name.text, to: other.text))
+            recordChanges(in: try folder.rename(name.text, to: other.text))
             didRename(name, to: other)
         case .remove(let name):
             if self.name == name { closeFile() }
-            noteChanges(in: try folder.remove(name.text))
+            recordChanges(in: try folder.remove(name.text))
         case .synchronizeDirectory:
             for subfolder in unsynced {
                 try subfolder.synchronize()
@@ -190,11 +190,11 @@ public struct DiskLane: ~Copyable {
     private mutating func create(_ name: FileName) throws(SystemCallFailure) -> OpenFile {
         let place = try folder.createFolder(for: name.text)
         if SegmentNames.isSpare(name) { return try InodeReserve(folder: place).create(name.text) }
-        noteChanges(in: [place])
+        recordChanges(in: [place])
         return try OpenFile(place.path(of: name.text), .replace)
     }
 
-    private mutating func noteChanges(in places: [Folder]) {
+    private mutating func recordChanges(in places: [Folder]) {
         for place in places where place != folder.top { unsynced.insert(place) }
     }
 

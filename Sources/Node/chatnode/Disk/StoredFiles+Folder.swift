@@ -16,7 +16,7 @@ extension StoredFiles {
             guard !ignored.contains(text), let name = FileName(text) else { continue }
             let returns = keptLog.map { LeftFiles.contains(name, under: $0) } ?? false
             if SegmentNames.isSpare(name) {
-                try noteSize(of: name, in: folder)
+                try recordSize(of: name, in: folder)
             } else if returns || SegmentNames.isLogFile(name) || name == LogMarks.file
                 || SnapshotFile.identify(name) != nil
             {
@@ -26,12 +26,13 @@ extension StoredFiles {
                 contents[name] = ""
             } else if !Folder(folder.path(of: text)).exists {
                 contents[name] = ""
-                if RunName.isHistory(name) { try noteSize(of: name, in: folder) }
+                if RunName.isHistory(name) { try recordSize(of: name, in: folder) }
             }
         }
     }
 
-    private mutating func noteSize(of name: FileName, in folder: Folder) throws(SystemCallFailure) {
+    private mutating func recordSize(of name: FileName, in folder: Folder) throws(SystemCallFailure)
+    {
         contents[name] = ""
         unreadBytes[name] = try OpenFile(folder.path(of: name.text), .read).byteCount
     }

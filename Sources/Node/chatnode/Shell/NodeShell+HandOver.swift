@@ -39,7 +39,7 @@ extension NodeShell {
             if let plain = outcome.plain { deliver(plain, from: connection) }
             if connection.releaseHeld() || connection.phase == .draining { markDirty(connection) }
             updateInterest(of: connection)
-            noteBacklog(of: connection)
+            recordBacklog(of: connection)
         }
     }
 

@@ -144,7 +144,7 @@ extension NodeShell {
     func flush(_ connection: ShellConnection) {
         let isDraining = connection.phase == .draining
         guard isDraining || connection.phase == .open else { return }
-        guard !connection.isHandedOver else { return noteBacklog(of: connection) }
+        guard !connection.isHandedOver else { return recordBacklog(of: connection) }
         do {
             if isDraining { connection.transport.tls?.end() }
             let count = try connection.transport.flush(using: buffer, isLast: isDraining)
@@ -154,10 +154,10 @@ extension NodeShell {
             return fail(connection, error)
         }
         updateInterest(of: connection)
-        noteBacklog(of: connection)
+        recordBacklog(of: connection)
     }
 
-    func noteBacklog(of connection: ShellConnection) {
+    func recordBacklog(of connection: ShellConnection) {
         if connection.backlogBytes != connection.reportedBacklog, connection.phase == .open,
             connection.port != .admin
         {

@@ -279,7 +279,7 @@ final class NodeShell {
             if messages.wakeUp.wait(timeout: end - SystemClock.instant()) { return true }
         }
         try poll.wait(timeout: waitingTime, into: &ready)
-        pace.notePoll(at: SystemClock.instant())
+        pace.recordPoll(at: SystemClock.instant())
         if ready.count == Self.eventsMaximum { pace.skipPause() }
         return false
     }
@@ -450,9 +450,9 @@ final class NodeShell {
         switch event {
         case .clientReceived(let connection, let bytes),
             .overdueClientReceived(let connection, let bytes):
-            pace.noteRead(from: connection)
-            pace.noteRead(bytes: bytes.count)
-        case .peerReceived(_, let bytes): pace.noteRead(bytes: bytes.count)
+            pace.recordRead(from: connection)
+            pace.recordRead(bytes: bytes.count)
+        case .peerReceived(_, let bytes): pace.recordRead(bytes: bytes.count)
         default: break
         }
         node.handle(event, at: SystemClock.now(), into: &directives)

@@ -27,7 +27,7 @@ public struct TurnPace {
 
     public init() {}
 
-    public mutating func noteRead(from connection: ConnectionID) {
+    public mutating func recordRead(from connection: ConnectionID) {
         // Ids of accepted connections are odd.
         let number = connection.rawValue / 2
         let (word, bit) = (Int(number / 64 % UInt64(seen.count)), UInt64(1) << (number % 64))
@@ -37,13 +37,13 @@ public struct TurnPace {
     }
 
     /// More may follow a large read, and a pause would limit the rate of that connection.
-    public mutating func noteRead(bytes: Int) { if bytes >= Self.largeReadBytes { skipPause() } }
+    public mutating func recordRead(bytes: Int) { if bytes >= Self.largeReadBytes { skipPause() } }
 
     /// The present turn leaves input unread, so the next one begins at once.
     public mutating func skipPause() { pauseEnd = nil }
 
     /// The node has looked at its sockets.
-    public mutating func notePoll(at now: Instant) {
+    public mutating func recordPoll(at now: Instant) {
         if windowEnd <= now {
             isPausing =
                 connectionsCount >= Self.connectionsMinimum && connectionsCount * 2 > readsCount

@@ -50,7 +50,7 @@ struct WhatsAppNotices {
 
     func isCreator(_ name: String) -> Bool { creator == Self.key(name) }
 
-    mutating func noteMessage(of name: String) { isPresent[Self.key(name)] = true }
+    mutating func recordMessage(of name: String) { isPresent[Self.key(name)] = true }
 
     /// - Parameter name: what an iPhone puts before a notice: its subject, or the group's title.
     mutating func follow(_ text: String, under name: String?) {

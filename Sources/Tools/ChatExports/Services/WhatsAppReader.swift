@@ -77,7 +77,7 @@ struct WhatsAppReader {
         chat.authors.insert(message.from)
         history.add(
             Person(external: message.from, displayName: name.withoutMarks, origin: item.origin))
-        notices.noteMessage(of: name)
+        notices.recordMessage(of: name)
     }
 
     /// Returns whether the line shows that its author is in the chat.

@@ -29,7 +29,7 @@ enum AccountsRun {
             people.append(try BenchCluster.decode(response, of: "token", IssuedToken.decode))
         }
         var last = before
-        func note(_ figure: String, count: Int) {
+        func record(_ figure: String, count: Int) {
             guard let earlier = last, let after = servers.usage() else { return }
             figures[figure] =
                 Double(after.residentBytes - earlier.residentBytes)
@@ -37,10 +37,10 @@ enum AccountsRun {
             figures["srv_peak_rss_mb"] = BenchReport.megabytes(after.residentBytesPeak)
             last = after
         }
-        note("account_bytes", count: settings.accounts)
+        record("account_bytes", count: settings.accounts)
         if people.count >= groupSize {
             try createGroups(of: people, settings, cluster)
-            note("membership_bytes", count: settings.accounts * settings.memberships)
+            record("membership_bytes", count: settings.accounts * settings.memberships)
         }
         figures["longest_turn_us"] = Double(try builder.longestTurnMicroseconds())
         return FigureLine(

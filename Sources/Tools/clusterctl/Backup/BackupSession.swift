@@ -123,12 +123,12 @@ struct BackupSession {
                 drop(answer.node, for: error)
             }
         }
-        for (node, status) in statuses { try note(status, of: node.id) }
+        for (node, status) in statuses { try record(status, of: node.id) }
         return statuses
     }
 
     /// Each answer of a node names its cluster and the groups that it knows.
-    mutating func note(_ status: BackupStatus, of node: NodeID) throws(ControlFailure) {
+    mutating func record(_ status: BackupStatus, of node: NodeID) throws(ControlFailure) {
         let cluster = endpoints.configuration.cluster
         guard status.cluster == cluster else {
             throw .usage(

@@ -68,7 +68,8 @@ struct BackupTransfer {
             guard var groups = try copyStates(of: layout, from: sources) else { continue }
             // A difference that two captures share does not come from their moments.
             // Those of notes have no numbers, so two holds that failed could give the same.
-            guard before.include(differences), differences.notes.isEmpty || session.wasHeld,
+            guard before.include(differences),
+                differences.crossPartition.isEmpty || session.wasHeld,
                 hasAttachments
             else {
                 setback =

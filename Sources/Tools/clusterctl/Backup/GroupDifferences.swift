@@ -5,14 +5,17 @@ struct GroupDifferences {
     private static let examplesMaximum = 10
 
     private var chats: [CutCheck.Mismatch] = []
-    private(set) var notes: [CutCheck.NoteMismatch] = []
+    private(set) var crossPartition: [CutCheck.CrossPartitionMismatch] = []
 
     init() {}
 
-    init(_ check: CutCheck) { (chats, notes) = (check.mismatches, check.noteMismatches) }
+    init(_ check: CutCheck) {
+        (chats, crossPartition) = (check.mismatches, check.crossPartitionMismatches)
+    }
 
     func include(_ other: GroupDifferences) -> Bool {
-        Set(chats).isSuperset(of: other.chats) && Set(notes).isSuperset(of: other.notes)
+        Set(chats).isSuperset(of: other.chats)
+            && Set(crossPartition).isSuperset(of: other.crossPartition)
     }
 
     /// For a backup that was kept, because its cluster had these differences too.
@@ -25,8 +28,10 @@ struct GroupDifferences {
                     + " \(chats.count) chats, such as \(some.joined(separator: " ")), and do so in"
                     + " the backup")
         }
-        if !notes.isEmpty {
-            let some = notes.prefix(Self.examplesMaximum).map { "\($0.sender) to \($0.receiver)" }
+        if !crossPartition.isEmpty {
+            let some = crossPartition.prefix(Self.examplesMaximum).map {
+                "\($0.sender) to \($0.receiver)"
+            }
             warnings.append(
                 "membership groups disagreed in the cluster itself on what they had told each"
                     + " other, as after a recovery, and do so in the backup: "

@@ -112,7 +112,7 @@ struct HistoryTransfer {
             else { continue }
             let holder: RunChoice.Holder = node.id == source.node.id ? .source : .otherNode
             let status = try target.files.access { try BackupStatus.decode(body) }
-            try session.note(status, of: node.id)
+            try session.record(status, of: node.id)
             for file in status.runs {
                 guard let name = FileName(file.name).flatMap(RunName.init) else {
                     throw .bad("\(node.id) calls \"\(file.name)\" a run")

@@ -41,7 +41,7 @@ struct UserExport {
         console.write(Self.line("end", JSONValue.object(totals).encoded()))
     }
 
-    private mutating func noteLoss(of what: String, _ console: inout some Console) {
+    private mutating func recordLoss(of what: String, _ console: inout some Console) {
         hasLosses = true
         console.writeError("the export lacks \(what)")
     }
@@ -52,7 +52,7 @@ struct UserExport {
         _ devices: DeviceList, to console: inout some Console
     ) throws(ControlFailure) {
         let account = try get("/v1/users/me")
-        noteAttachments([account["avatar"] ?? .null])
+        recordAttachments([account["avatar"] ?? .null])
         console.write(Self.line("account", .account, of: account))
         console.write(devices.encoded().line)
         console.write(Self.line("friends", .friends, of: try get("/v1/friends")))
@@ -71,7 +71,7 @@ struct UserExport {
         var cursor = ""
         while !console.hasFailed, let page = try calls.get("/v1/attachments?cursor=" + cursor) {
             for upload in page["attachments"]?.array ?? [] {
-                noteAttachments([upload["attachment"] ?? .null])
+                recordAttachments([upload["attachment"] ?? .null])
                 console.write(Self.line("upload", .upload, of: upload))
             }
             guard page["done"]?.bool != true else { return }
@@ -95,7 +95,7 @@ struct UserExport {
             }
             if page["unread_total"] == nil, hasAllChats {
                 hasAllChats = false
-                noteLoss(
+                recordLoss(
                     of: "the details of some chats: a message group cannot list them", &console)
             }
             for row in page["chats"]?.array ?? [] {
@@ -118,7 +118,8 @@ struct UserExport {
             case .page(let found): page = found
             case .unreadable(let chat, let lost):
                 let range = "\(lost.lowerBound) to \(lost.upperBound)"
-                noteLoss(of: "the entries \(range) of \(chat), which no replica can read", &console)
+                recordLoss(
+                    of: "the entries \(range) of \(chat), which no replica can read", &console)
                 cursor?.seq = SequenceNumber(lost.upperBound)
                 continue
             }
@@ -145,7 +146,7 @@ struct UserExport {
             console.write(Self.line("chat", JSONValue.object(row).encoded()))
         }
         console.write(Self.line("entry", .entry, of: entry))
-        noteAttachments(entry["attachments"]?.array ?? [])
+        recordAttachments(entry["attachments"]?.array ?? [])
         entriesCount += 1
     }
 
@@ -156,7 +157,7 @@ struct UserExport {
     // MARK: Files
 
     /// Other ids belong to the app, which has their files.
-    private mutating func noteAttachments(_ ids: [JSONValue]) {
+    private mutating func recordAttachments(_ ids: [JSONValue]) {
         attachments.formUnion(ids.compactMap { $0.string.flatMap { AttachmentID(text: $0) } })
     }
 
@@ -184,7 +185,7 @@ struct UserExport {
             _ = try folder.remove(draft)
         } catch { throw .bad("--files: \(error)") }
         if case .unreadable(let reason) = content {
-            noteLoss(of: "the file \(id.text): \(reason)", &console)
+            recordLoss(of: "the file \(id.text): \(reason)", &console)
             return nil
         }
         guard count == 0 else { throw .bad("\(id.text) was removed while it was saved: run again") }

@@ -49,7 +49,7 @@ struct UnreadModel {
     mutating func add(_ message: Message) {
         head = message.seq
         messages.append(message)
-        noteMentions(in: message)
+        recordMentions(in: message)
         guard let thread = message.thread else { return }
         for writer in messages.filter({ $0.seq == thread || $0.thread == thread }).map(\.author)
         where writer == message.author || members[writer]?.unfollowed.contains(thread) == false {
@@ -65,7 +65,7 @@ struct UnreadModel {
     }
 
     /// Call it when the newest entry is the message, or an edit of it.
-    mutating func noteMentions(in message: Message) {
+    mutating func recordMentions(in message: Message) {
         guard let thread = message.thread else { return }
         for (user, member) in members
         where message.mentions(user) && user != message.author && message.seq > member.joined {
@@ -76,7 +76,7 @@ struct UnreadModel {
         }
     }
 
-    mutating func note(_ mark: Mark) {
+    mutating func record(_ mark: Mark) {
         guard var member = members[mark.user.rawValue] else { return }
         member.read = max(member.read, min(mark.read?.rawValue ?? 0, head))
         let through = min(mark.threadRead?.rawValue ?? 0, head)
@@ -89,7 +89,7 @@ struct UnreadModel {
         members[mark.user.rawValue] = member
     }
 
-    mutating func note(_ following: Following) {
+    mutating func record(_ following: Following) {
         let (user, thread) = (following.user.rawValue, following.thread.rawValue)
         members[user]?.follow(thread, from: head + 1)
         guard !following.isOn else { return }

@@ -77,13 +77,13 @@ struct UnreadModelTests {
                     chat: TestGroup.chat, user: UserID(user), read: SequenceNumber(seq),
                     in: columns ?? (random.chance(0.6) ? .everything : .withoutReplies))
                 _ = try apply(.mark([mark]))
-                model.note(mark)
+                model.record(mark)
             case 16..<19: try amend()
             case 19, 20:
                 let following = Following(
                     chat: TestGroup.chat, user: UserID(user), thread: SequenceNumber(thread() ?? 0),
                     isOn: random.chance(0.5))
-                if try apply(.follow(following)) == .marked { model.note(following) }
+                if try apply(.follow(following)) == .marked { model.record(following) }
             case 21:
                 timerSeconds = random.chance(0.5) ? 0 : 60
                 try change(.settings(GroupSettings(expireSeconds: timerSeconds)))
@@ -107,7 +107,7 @@ struct UnreadModelTests {
             if first != nil { post.extras?.limitsSeenToColumn = random.chance(0.5) }
             guard let seq = try apply(.post(post)).posted?.seq.rawValue else { return }
             let isLimited = post.extras?.limitsSeenToColumn == true
-            model.note(
+            model.record(
                 Mark(
                     chat: post.chat, user: post.sender, read: post.seen,
                     in: isLimited ? .thread(first ?? 0) : .everything))
@@ -129,7 +129,7 @@ struct UnreadModelTests {
             guard seq > model.head else { return }
             (model.head, model.messages[place].named) = (seq, isEdit ? named : [])
             model.messages[place].isDeleted = !isEdit
-            model.noteMentions(in: model.messages[place])
+            model.recordMentions(in: model.messages[place])
         }
 
         private mutating func change(_ action: MembershipChange.Action) throws {

@@ -110,7 +110,7 @@ struct KnownHistoryTests {
         var leader = TestStore(files: files(9...10), flushes: 10)
         leader.pass(.seconds(2))
         var new = TestStore(files: replica(through: 8, flush: Self.abandoned).files)
-        new.store.note(hasOneHistory: true, of: Self.group)
+        new.store.record(hasOneHistory: true, of: Self.group)
         new.peer = [leader]
         new.store.expect(TestStore.flush(10), contents(through: 10), of: Self.group, at: new.now)
         new.pass(.seconds(10))

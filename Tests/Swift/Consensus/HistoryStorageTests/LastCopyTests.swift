@@ -104,7 +104,7 @@ struct LastCopyTests {
     @Test(arguments: [true, false])
     func `a kept run of unknown stamp is used only if there was no recovery`(hasOneHistory: Bool) {
         var leader = replica(without: Self.second)
-        leader.store.note(hasOneHistory: hasOneHistory, of: Self.group)
+        leader.store.record(hasOneHistory: hasOneHistory, of: Self.group)
         let former = formerReplica(offeringTo: [leader])
         #expect(former.files.keys == [Self.second.file])
         leader.peer = [former]
@@ -124,7 +124,7 @@ struct LastCopyTests {
     @Test(arguments: [true, false])
     func `a new replica keeps the last copy that its node has`(hasOneHistory: Bool) {
         var new = TestStore(files: replica().files)
-        new.store.note(hasOneHistory: hasOneHistory, of: Self.group)
+        new.store.record(hasOneHistory: hasOneHistory, of: Self.group)
         new.peer = [replica(without: Self.second)]
         new.expect(3)
         new.pass(.seconds(3))

@@ -34,7 +34,7 @@ struct Ledger {
     }
 
     /// Terms never go back, nor does a process's commit index.
-    mutating func note(_ instance: RaftInstance) {
+    mutating func record(_ instance: RaftInstance) {
         let node = instance.identity.member
         if instance.configurationIndex > instance.lastIndex {
             violations.append("\(node) follows a configuration that is not in its log")
@@ -60,7 +60,7 @@ struct Ledger {
     }
 
     /// Election safety and leader completeness.
-    mutating func note(leader instance: RaftInstance, of term: Term) {
+    mutating func record(leader instance: RaftInstance, of term: Term) {
         let node = instance.identity.node
         if let other = leaders[term], other != node {
             violations.append("\(node) and \(other) lead \(term)")
@@ -75,7 +75,7 @@ struct Ledger {
     }
 
     /// State machine safety; and committed entries are durable on a quorum.
-    mutating func note(
+    mutating func record(
         applied entry: LogEntry, holders: [RaftMember], among instances: [RaftInstance]
     ) {
         let offset = Int(entry.index.rawValue) - 1
@@ -165,7 +165,7 @@ struct Ledger {
 
     /// What is committed at an index is the same for all, and no quorum of one configuration misses
     /// all of the next one's (I12).
-    mutating func note(committed configuration: RaftConfiguration, at index: LogIndex) {
+    mutating func record(committed configuration: RaftConfiguration, at index: LogIndex) {
         if let known = configurations.first(where: { $0.index == index }) {
             if known.configuration != configuration {
                 violations.append("\(index) is \(configuration) and \(known.configuration)")

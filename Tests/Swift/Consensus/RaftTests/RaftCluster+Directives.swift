@@ -9,35 +9,35 @@ extension RaftCluster {
         switch directive {
         case .persist(let write):
             peers[place].operations.append(.write(write))
-            note(write, by: node)
+            record(write, by: node)
         case .send(let message, let receiver):
             checkDurable(message, of: place, to: receiver)
             wire.append(
                 Envelope(from: peers[place].member, to: receiver, content: .message(message)))
         case .apply(let entries):
             for entry in entries { apply(entry, on: place) }
-            note { "\(node) applies \(list(entries.map(\.index)))" }
+            record { "\(node) applies \(list(entries.map(\.index)))" }
         case .readReady(let reads, let index):
             peers[place].ready += reads
             for read in reads { ledger.readIsReady(read, at: index) }
-            note { "\(node) may answer \(list(reads)) at \(index)" }
+            record { "\(node) may answer \(list(reads)) at \(index)" }
         case .readRefused(let reads):
             peers[place].refused += reads
-            note { "\(node) refuses \(list(reads))" }
+            record { "\(node) refuses \(list(reads))" }
         case .sendSnapshot(let receiver):
             sendSnapshot(from: place, to: receiver)
         case .observe(let observation):
-            note { "\(node) \(describe(observation))" }
-            note(observation, of: place)
+            record { "\(node) \(describe(observation))" }
+            record(observation, of: place)
         }
     }
 
-    private mutating func note(_ observation: RaftObservation, of place: Int) {
+    private mutating func record(_ observation: RaftObservation, of place: Int) {
         switch observation {
         case .becameLeader(let term):
-            if let instance = peers[place].instance { ledger.note(leader: instance, of: term) }
+            if let instance = peers[place].instance { ledger.record(leader: instance, of: term) }
         case .configurationCommitted(let configuration, let index):
-            ledger.note(committed: configuration, at: index)
+            ledger.record(committed: configuration, at: index)
         case .diverged(let leader, let index):
             ledger.violations.append(
                 "\(peers[place].node) has another entry at \(index) than \(leader)")
@@ -65,7 +65,7 @@ extension RaftCluster {
         let holders =
             peers.filter { $0.disk.holds(entry) }.map(\.member)
             + lostReplicas.filter { $0.disk.holds(entry) }.map(\.member)
-        ledger.note(applied: entry, holders: holders, among: peers.compactMap(\.instance))
+        ledger.record(applied: entry, holders: holders, among: peers.compactMap(\.instance))
         ledger.check(digest: peers[place].digest, at: entry.index, on: peers[place].node)
     }
 

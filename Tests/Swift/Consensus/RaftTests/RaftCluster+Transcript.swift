@@ -3,13 +3,13 @@ import Base
 
 // What happened, one line each.
 extension RaftCluster {
-    mutating func note(_ line: () -> String) {
+    mutating func record(_ line: () -> String) {
         guard transcript != nil else { return }
         transcript?.append(line())
     }
 
-    mutating func note(_ envelope: Envelope, _ suffix: String) {
-        note {
+    mutating func record(_ envelope: Envelope, _ suffix: String) {
+        record {
             let what =
                 switch envelope.content {
                 case .message(let message): message.description
@@ -19,8 +19,8 @@ extension RaftCluster {
         }
     }
 
-    mutating func note(_ write: RaftWrite, by node: NodeID) {
-        note {
+    mutating func record(_ write: RaftWrite, by node: NodeID) {
+        record {
             var line = "\(node) writes \(write.token)"
             if let state = write.hardState {
                 line += " \(state.term) vote \(state.vote.map(\.description) ?? "nobody")"

@@ -135,7 +135,7 @@ struct RaftCluster {
         peers[place].disk = Disk(configuration: .empty)
         peers[place].isRemoved = false
         let member = peers[place].member
-        note { "\(member.node) returns empty as \(member)" }
+        record { "\(member.node) returns empty as \(member)" }
         start(place)
     }
 
@@ -149,7 +149,7 @@ struct RaftCluster {
         var directives: [RaftDirective] = []
         body(&instance, now, &directives)
         if checksInvariants { instance.checkInvariants() }
-        ledger.note(instance)
+        ledger.record(instance)
         peers[place].instance = instance
         for directive in directives { perform(directive, of: place) }
     }
@@ -193,7 +193,7 @@ struct RaftCluster {
         let place = Int(envelope.to.node.rawValue) - 1
         let isLost =
             cut.contains(envelope.link) || place >= peers.count || peers[place].instance == nil
-        note(envelope, isLost ? "   lost" : "")
+        record(envelope, isLost ? "   lost" : "")
         switch envelope.content {
         case .message(let message):
             if isLost { return }
@@ -214,7 +214,7 @@ struct RaftCluster {
 
     mutating func lose(at position: Int) {
         let envelope = wire.remove(at: position)
-        note(envelope, "   lost")
+        record(envelope, "   lost")
         if case .snapshot(let state) = envelope.content {
             snapshotDidEnd(from: envelope.from, to: envelope.to, state, succeeded: false)
         }

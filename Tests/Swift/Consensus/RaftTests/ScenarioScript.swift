@@ -34,7 +34,7 @@ struct ScenarioScript {
             for command in line.split(separator: ";") {
                 let words = command.split(separator: " ").map(String.init)
                 guard let verb = words.first else { continue }
-                runner.cluster.note { "> \(words.joined(separator: " "))" }
+                runner.cluster.record { "> \(words.joined(separator: " "))" }
                 guard try runner.perform(verb, Array(words.dropFirst())) else {
                     throw Failure(line: String(command))
                 }
@@ -81,7 +81,7 @@ struct ScenarioScript {
         case "propose":
             let outcome = cluster.propose(place, words.map { Bytes($0) })
             if case .refused(let refusal) = outcome {
-                cluster.note { "n\(place + 1) refuses: \(refusal)" }
+                cluster.record { "n\(place + 1) refuses: \(refusal)" }
             }
         case "read":
             guard let digits = words.first?.dropFirst(), let id = UInt64(digits) else {
@@ -118,13 +118,13 @@ struct ScenarioScript {
         case "transfer":
             let outcome = cluster.transfer(place, to: other)
             if case .refused(let refusal) = outcome {
-                cluster.note { "n\(place + 1) refuses: \(refusal)" }
+                cluster.record { "n\(place + 1) refuses: \(refusal)" }
             }
             return true
         default: return false
         }
         if case .refused(let refusal) = cluster.change(place, change) {
-            cluster.note { "n\(place + 1) refuses: \(refusal)" }
+            cluster.record { "n\(place + 1) refuses: \(refusal)" }
         }
         return true
     }
@@ -138,13 +138,13 @@ struct ScenarioScript {
 
     private mutating func show(_ place: Int) {
         guard let instance = cluster.peers[place].instance else {
-            cluster.note { "n\(place + 1) is down" }
+            cluster.record { "n\(place + 1) is down" }
             return
         }
         let terms = cluster.terms(place).map(String.init).joined(separator: " ")
         let dropped =
             instance.firstIndex == LogIndex(1) ? "" : "…\(instance.firstIndex.previous) "
-        cluster.note {
+        cluster.record {
             "n\(place + 1) \(instance.role) \(instance.term) log [\(dropped)\(terms)]"
                 + " commit \(instance.commitIndex) durable \(instance.durableIndex)"
         }

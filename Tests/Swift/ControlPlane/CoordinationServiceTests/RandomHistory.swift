@@ -79,7 +79,7 @@ struct RandomHistory {
 
     private mutating func send(_ request: ZooKeeperRequest, _ index: Int) {
         guard let connection = clients[index].connection else { return }
-        noteActivity(index)
+        recordActivity(index)
         let xid = ensemble.send(request, from: connection)
         if request != .ping {
             clients[index].sent.append(
@@ -90,7 +90,7 @@ struct RandomHistory {
         }
     }
 
-    private mutating func noteActivity(_ index: Int) {
+    private mutating func recordActivity(_ index: Int) {
         guard let connection = clients[index].connection else { return }
         let node = ensemble.clients[connection].node
         guard ensemble.nodes[node].knownLeader == ensemble.leader else { return }
@@ -114,7 +114,7 @@ struct RandomHistory {
                 session: clients[index].response?.session ?? .none,
                 password: clients[index].response?.password ?? ConnectResponse.noPassword),
             from: connection)
-        noteActivity(index)
+        recordActivity(index)
         if clients[index].response != nil { send(clients[index].setWatches, index) }
     }
 

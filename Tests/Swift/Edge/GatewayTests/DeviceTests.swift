@@ -130,7 +130,7 @@ import Testing
         #expect(try rig.response(on: client)?.status == 200)
     }
 
-    @Test func `the app of a device is noted with its new tokens`() throws {
+    @Test func `the app of a device is recorded with its new tokens`() throws {
         var rig = Rig()
         let hello =
             #"{"op":"hello","id":1,"client":{"name":"Harbor","version":"2"},"token":"#

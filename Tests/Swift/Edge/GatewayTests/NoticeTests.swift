@@ -110,12 +110,12 @@ struct NoticeTests {
 
     @Test func `a failure is a problem until a mail passes, unless the address is to blame`() {
         var health = MailHealth()
-        health.note(DeliveryFailure(reason: "no such user", refusedRecipient: "a@b"), at: start)
+        health.record(DeliveryFailure(reason: "no such user", refusedRecipient: "a@b"), at: start)
         #expect(health.problem(at: start) == nil)
-        health.note(DeliveryFailure(reason: "timed out"), at: start)
+        health.record(DeliveryFailure(reason: "timed out"), at: start)
         #expect(health.problem(at: start) == "the mail server takes no mail: timed out")
         #expect(health.problem(at: start + .seconds(3_600)) == nil)
-        health.note(nil, at: start)
+        health.record(nil, at: start)
         #expect(health.problem(at: start) == nil)
     }
 
@@ -124,7 +124,7 @@ struct NoticeTests {
         let refused: [String?] = ["a@x", "b@x", nil, "c@x", "C@x", "c@x", "d@x", "e@x", nil]
         let alerting = refused.filter { recipient in
             let failure = recipient.map { DeliveryFailure(reason: "550", refusedRecipient: $0) }
-            health.note(failure, at: start)
+            health.record(failure, at: start)
             return health.problem(at: start) != nil
         }
         #expect(alerting == ["e@x"])

@@ -130,7 +130,7 @@ struct Rig {
                 }
             case .ask(let request, let question): asked.append((request, question))
             case .work(let request, let work): works.append((request, work))
-            case .notePresent(let user): present.append(user)
+            case .recordPresence(let user): present.append(user)
             case .audit(let entry): audited.append(entry)
             case .observe(let observation): observations.append(observation)
             }

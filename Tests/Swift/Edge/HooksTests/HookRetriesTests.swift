@@ -16,7 +16,7 @@ struct HookRetriesTests {
         var now = Self.start
         var pauses: [Duration] = []
         for _ in 0..<11 {
-            _ = retries.note(Self.unreached, of: [Self.bad], sent: now, at: now)
+            _ = retries.record(Self.unreached, of: [Self.bad], sent: now, at: now)
             let next = retries.retryTime(of: Self.good)
             pauses.append(next - now)
             now = next
@@ -29,7 +29,7 @@ struct HookRetriesTests {
     func together() {
         var retries = HookRetries(.hook)
         for _ in 0..<8 {
-            _ = retries.note(Self.unreached, of: [Self.bad], sent: Self.start, at: Self.start)
+            _ = retries.record(Self.unreached, of: [Self.bad], sent: Self.start, at: Self.start)
         }
         #expect(retries.retryTime(of: Self.good) == Self.start + .seconds(1))
     }
@@ -38,7 +38,7 @@ struct HookRetriesTests {
     func halves() {
         var retries = HookRetries(.hook)
         let lanes = (1...8).map { HookEvent.Lane.chat(ChatID($0)) }
-        _ = retries.note(Self.refused, of: lanes, sent: Self.start, at: Self.start)
+        _ = retries.record(Self.refused, of: lanes, sent: Self.start, at: Self.start)
         #expect(retries.eventsMaximum(with: Self.bad) == 4)
         #expect(retries.retryTime(of: Self.bad) == Self.start)
     }
@@ -46,7 +46,7 @@ struct HookRetriesTests {
     @Test("an event that is refused alone delays only its own chat")
     func alone() {
         var retries = HookRetries(.hook)
-        _ = retries.note(Self.refused, of: [Self.bad], sent: Self.start, at: Self.start)
+        _ = retries.record(Self.refused, of: [Self.bad], sent: Self.start, at: Self.start)
         #expect(retries.retryTime(of: Self.bad) == Self.start + .seconds(1))
         #expect(retries.retryTime(of: Self.good) <= Self.start)
     }
@@ -62,10 +62,10 @@ struct HookRetriesTests {
         var (retries, failure) = (HookRetries(.hook), Self.refused)
         failure.delay = .seconds(900)
         let failed = Self.notification(chat: 1)
-        _ = retries.note(failure, of: [failed], sent: Self.start, at: Self.start)
+        _ = retries.record(failure, of: [failed], sent: Self.start, at: Self.start)
         #expect(retries.retryTime(of: Self.notification(chat: 2)) <= Self.start)
         #expect(retries.retryTime(of: Self.notification(chat: 1, seq: 3)) <= Self.start)
-        retries.noteSuccess(of: [Self.notification(chat: 2)], sent: Self.start, at: Self.start)
+        retries.recordSuccess(of: [Self.notification(chat: 2)], sent: Self.start, at: Self.start)
         #expect(retries.retryTime(of: failed) == Self.start + .seconds(900))
         #expect(retries.eventsMaximum(with: failed) == 1)
     }
@@ -75,7 +75,7 @@ struct HookRetriesTests {
         var retries = HookRetries(.service)
         let last = [Self.notification(chat: 33_000), Self.notification(chat: 1, device: 8)]
         for lane in (1..<33_000 as Range<UInt64>).map({ Self.notification(chat: $0) }) + last {
-            _ = retries.note(Self.refused, of: [lane], sent: Self.start, at: Self.start)
+            _ = retries.record(Self.refused, of: [lane], sent: Self.start, at: Self.start)
         }
         for lane in last { #expect(retries.retryTime(of: lane) > Self.start) }
     }
@@ -84,7 +84,7 @@ struct HookRetriesTests {
     func throttled() {
         var (retries, failure) = (HookRetries(.service), Self.refused)
         failure.deviceDelay = .seconds(60)
-        _ = retries.note(
+        _ = retries.record(
             failure, of: [Self.notification(chat: 1)], sent: Self.start, at: Self.start)
         #expect(retries.retryTime(of: Self.notification(chat: 2)) == Self.start + .seconds(60))
         #expect(retries.retryTime(of: Self.notification(chat: 1, device: 8)) <= Self.start)
@@ -94,7 +94,7 @@ struct HookRetriesTests {
     func oneDevice() {
         var retries = HookRetries(.hook)
         for chat: UInt64 in 1...20 {
-            _ = retries.note(
+            _ = retries.record(
                 Self.refused, of: [Self.notification(chat: chat)], sent: Self.start, at: Self.start)
         }
         #expect(retries.retryTime(of: Self.good) <= Self.start)
@@ -106,8 +106,8 @@ struct HookRetriesTests {
         var retries = HookRetries(.hook)
         var now = start
         while now - start < .seconds(7_200) {
-            if retries.note(refused, of: [lane], sent: now, at: now) { return now - start }
-            if othersPass { retries.noteSuccess(of: [good], sent: now, at: now) }
+            if retries.record(refused, of: [lane], sent: now, at: now) { return now - start }
+            if othersPass { retries.recordSuccess(of: [good], sent: now, at: now) }
             now = retries.retryTime(of: lane)
         }
         return nil

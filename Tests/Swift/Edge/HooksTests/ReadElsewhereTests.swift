@@ -7,11 +7,11 @@ struct ReadElsewhereTests {
     func leaveAfterManyNotifications() {
         var reads = ReadElsewhere()
         let (chat, now) = (ChatID(1), Instant(nanoseconds: 0))
-        for user in 1...UInt64(33_000) { reads.noteNotified(UserID(user), in: chat) }
+        for user in 1...UInt64(33_000) { reads.recordNotified(UserID(user), in: chat) }
 
-        reads.noteLeave(of: UserID(40_000), from: chat, seq: .zero, at: now)
+        reads.recordLeave(of: UserID(40_000), from: chat, seq: .zero, at: now)
         #expect(reads.nextDue == nil)
-        reads.noteLeave(of: UserID(32_000), from: chat, seq: .zero, at: now)
+        reads.recordLeave(of: UserID(32_000), from: chat, seq: .zero, at: now)
         #expect(reads.nextDue != nil)
     }
 }

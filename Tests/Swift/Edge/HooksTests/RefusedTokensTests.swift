@@ -19,7 +19,7 @@ private struct Requests {
 
     func refusing(_ device: PushDevice, _ seconds: ClosedRange<Int>) -> Requests {
         var next = self
-        let isDead = next.tokens.noteRefusal(
+        let isDead = next.tokens.recordRefusal(
             of: device, sent: time(seconds.lowerBound), at: time(seconds.upperBound))
         if isDead { next.dead.append(device) }
         return next
@@ -27,7 +27,7 @@ private struct Requests {
 
     func accepting(_ devices: [PushDevice], _ seconds: ClosedRange<Int>) -> Requests {
         var next = self
-        next.tokens.noteSuccess(
+        next.tokens.recordSuccess(
             for: devices, sent: time(seconds.lowerBound), at: time(seconds.upperBound))
         return next
     }
@@ -39,8 +39,10 @@ struct RefusedTokensTests {
 
     @Test func `each delivery of a service allows one removal`() {
         var tokens = RefusedServiceTokens()
-        let first = tokens.noteDelivery(to: good)?.device
-        let removals = (1...2).map { tokens.noteRefusal(of: receiver, reason: "why", at: time($0)) }
+        let first = tokens.recordDelivery(to: good)?.device
+        let removals = (1...2).map {
+            tokens.recordRefusal(of: receiver, reason: "why", at: time($0))
+        }
         #expect(first == nil && removals == [true, false])
         #expect(tokens.doubted?.reason == "why")
     }
@@ -48,8 +50,8 @@ struct RefusedTokensTests {
     @Test(arguments: [false, true])
     func `a later delivery ends the doubt, and removes another device's token`(isOwn: Bool) {
         var tokens = RefusedServiceTokens()
-        let isDead = tokens.noteRefusal(of: receiver, reason: "why", at: time(1))
-        let dead = tokens.noteDelivery(to: isOwn ? bad : good)?.device
+        let isDead = tokens.recordRefusal(of: receiver, reason: "why", at: time(1))
+        let dead = tokens.recordDelivery(to: isOwn ? bad : good)?.device
         #expect(!isDead && dead == (isOwn ? nil : bad))
         #expect(tokens.doubted?.reason == nil)
     }

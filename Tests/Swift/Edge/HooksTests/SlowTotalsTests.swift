@@ -71,21 +71,21 @@ struct SlowTotalsTests {
 
     @Test mutating func `follow the first silent event, and are part of later ones`() throws {
         for (read, expected): (UInt64, [Int64?]) in [(2, [nil, 7]), (3, [7])] {
-            noteRead(through: read, by: user)
+            recordRead(through: read, by: user)
             #expect(try badges() == expected)
         }
     }
 
     @Test mutating func `are in time if the nodes may defer them so long`() throws {
         dispatcher.queryDeferral = .seconds(2)
-        noteRead(through: 2, by: user)
+        recordRead(through: 2, by: user)
         #expect(try badges() == [7])
     }
 
     @Test(arguments: [0, 75], [1, PushRecipient.usersMaximum])
     mutating func `are deferred only for a batch with room`(deferralMilliseconds: Int, count: Int) {
         dispatcher.queryDeferral = .milliseconds(deferralMilliseconds)
-        for number in 1...count { noteRead(through: 2, by: UserID(UInt64(number))) }
+        for number in 1...count { recordRead(through: 2, by: UserID(UInt64(number))) }
         for _ in 0..<12 { tick() }
         var flags: [Bool] = []
         while case .ask(let id, let request)? = dispatcher.takeDirectives().first {
@@ -95,12 +95,12 @@ struct SlowTotalsTests {
         #expect(flags == [false, deferralMilliseconds > 0 && count == 1])
     }
 
-    private mutating func noteRead(through read: UInt64, by user: UserID) {
+    private mutating func recordRead(through read: UInt64, by user: UserID) {
         var left = UnreadCounts()
         left.messages = 1
         let mark = Mark(chat: chat, user: user, read: SequenceNumber(read))
         let change = AppliedChange.marked(mark, left: left, hasReceipt: true)
-        dispatcher.note(
+        dispatcher.record(
             [AppliedEffect(index: LogIndex(read), effect: change)], in: group, at: now.monotonic)
     }
 }

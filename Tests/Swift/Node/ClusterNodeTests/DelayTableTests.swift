@@ -125,7 +125,7 @@ import Testing
         var (verdict, changes) = (SlowVerdict(), [Int]())
         for second in 1...160 {
             let before = verdict.isSlow
-            verdict.note(wasSlow: !before, at: Instant(nanoseconds: 0) + .seconds(second))
+            verdict.record(wasSlow: !before, at: Instant(nanoseconds: 0) + .seconds(second))
             if verdict.isSlow != before { changes.append(second) }
         }
         #expect(changes == [5, 25, 30, 70, 75, 155, 160])
@@ -135,7 +135,7 @@ import Testing
     func spells(period: Int) {
         var verdict = SlowVerdict()
         for second in 1...60 {
-            verdict.note(
+            verdict.record(
                 wasSlow: second % period == 0, at: Instant(nanoseconds: 0) + .seconds(second))
         }
         #expect(verdict.isSlow == (period == 3))

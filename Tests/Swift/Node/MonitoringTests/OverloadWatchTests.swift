@@ -13,7 +13,7 @@ struct OverloadWatchTests {
     private mutating func pass(seconds: Int, shedding: UInt64 = 0, isBehind: Bool = false) {
         for _ in 0..<seconds {
             shedCount += shedding
-            watch.note(shedByGateway: 0, byRouter: shedCount, isBehind: isBehind)
+            watch.record(shedByGateway: 0, byRouter: shedCount, isBehind: isBehind)
         }
     }
 
@@ -32,7 +32,7 @@ struct OverloadWatchTests {
 
     @Test mutating func `blames the node for what its gateway has shed between the samples`() {
         for count in 1...10 as ClosedRange<UInt64> {
-            watch.note(shedByGateway: count, byRouter: 0, isBehind: false)
+            watch.record(shedByGateway: count, byRouter: 0, isBehind: false)
         }
         #expect(symptom?.node == NodeID(1))
     }

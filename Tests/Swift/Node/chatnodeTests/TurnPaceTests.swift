@@ -9,11 +9,11 @@ struct TurnPaceTests {
     /// The pace after one window in which so many connections were read so often.
     private func pace(connections: UInt64, reads: Int) -> TurnPace {
         var pace = TurnPace()
-        pace.notePoll(at: start)
+        pace.recordPoll(at: start)
         for number in 0..<connections {
-            for _ in 0..<reads { pace.noteRead(from: ConnectionID(2 * number + 1)) }
+            for _ in 0..<reads { pace.recordRead(from: ConnectionID(2 * number + 1)) }
         }
-        pace.notePoll(at: start + TurnPace.window)
+        pace.recordPoll(at: start + TurnPace.window)
         return pace
     }
 
@@ -21,16 +21,16 @@ struct TurnPaceTests {
     func messenger() {
         var pace = pace(connections: 400, reads: 1)
         #expect(pace.pauseEnd == start + TurnPace.window + TurnPace.interval)
-        pace.notePoll(at: start + TurnPace.window * 2)
+        pace.recordPoll(at: start + TurnPace.window * 2)
         #expect(pace.pauseEnd == nil)
     }
 
     @Test("A large read, such as a piece of a snapshot, is followed by no pause")
     func largeRead() {
         var pace = pace(connections: 400, reads: 1)
-        pace.noteRead(bytes: 200)
+        pace.recordRead(bytes: 200)
         #expect(pace.pauseEnd != nil)
-        pace.noteRead(bytes: TurnPace.largeReadBytes)
+        pace.recordRead(bytes: TurnPace.largeReadBytes)
         #expect(pace.pauseEnd == nil)
     }
 

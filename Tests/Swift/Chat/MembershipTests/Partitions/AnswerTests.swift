@@ -70,7 +70,7 @@ struct AnswerTests {
 
     /// A user may hear of the chat, and watch its other member, before that member's group knows
     /// the chat. The watch shows nothing until it is checked again.
-    @Test("to a new direct chat renews the watches of a member whose group hears of it by a note")
+    @Test("to a new direct chat renews the watches of a member told by a cross-partition command")
     func lateDirectChat() throws {
         var crowd = try Crowd(seed: 1, usersCount: 9)
         let first = try #require(crowd.users.min())

@@ -79,7 +79,7 @@ struct Crowd {
         let digests = try cluster.facts(of: newUsers)
         for parcel in cluster.parcels { try cluster.deliver(parcel) }
         cluster.parcels = []
-        #expect(cluster.notesCount == 0, "a late batch has an effect")
+        #expect(cluster.queuedCommandsCount == 0, "a late batch has an effect")
         #expect(try cluster.facts(of: newUsers) == digests, "a late batch has an effect")
     }
 
@@ -92,7 +92,7 @@ struct Crowd {
             let chats = cluster.groups[place].registry.machine.chatsInOutbox
             if let chat = values.element(of: chats) { try cluster.deliverChange(of: chat) }
         case 50..<250:
-            let receivers = cluster.groups[place].registry.machine.noteReceivers
+            let receivers = cluster.groups[place].registry.machine.crossPartitionReceivers
             guard let receiver = values.element(of: receivers).map(cluster.place),
                 let parcel = cluster.parcel(from: place, to: receiver)
             else { return }

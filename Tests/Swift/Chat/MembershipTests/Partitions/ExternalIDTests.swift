@@ -58,7 +58,7 @@ struct ExternalIDTests {
 
             #expect(try shop.open(id, by: user).isNew == true)
             let new = try shop.owner(of: id)
-            #expect(new != old && shop.cluster.notesCount == 0)
+            #expect(new != old && shop.cluster.queuedCommandsCount == 0)
             #expect(try shop.open(id, by: user).isNew == false)
             if number == 5 { try shop.cluster.split(0) }
             for place in shop.cluster.groups.indices { try shop.cluster.restart(place) }

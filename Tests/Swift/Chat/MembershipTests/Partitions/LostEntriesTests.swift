@@ -68,7 +68,7 @@ struct LostEntriesTests {
             let group = CreateGroup(actor: creator, title: "", members: users)
             _ = try cluster.run(.record(.createGroup(group)))
         }
-        #expect(cluster.notesCount > 4_096)
+        #expect(cluster.queuedCommandsCount > 4_096)
         try cluster.settle()
         recover(older, at: 1, in: &cluster)
         #expect(try restate(in: &cluster) == 2)

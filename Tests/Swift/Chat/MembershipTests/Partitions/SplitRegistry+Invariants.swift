@@ -36,7 +36,9 @@ extension SplitRegistry {
         try expectListsOfMembers(accounts)
         for account in accounts.values { try expectFriends(of: account, accounts) }
         for sender in machines {
-            let fits = machines.allSatisfy { sender.noteCut.agrees(with: $0.noteCut) }
+            let fits = machines.allSatisfy {
+                sender.crossPartitionCut.agrees(with: $0.crossPartitionCut)
+            }
             #expect(fits, "a backup would refuse these states")
         }
     }

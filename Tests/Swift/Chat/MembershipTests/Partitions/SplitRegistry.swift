@@ -17,7 +17,7 @@ struct SplitRegistry {
 
     /// A batch on its way. It may arrive late, often or never.
     struct Parcel {
-        let batch: NoteBatch
+        let batch: CrossPartitionBatch
         let sender: ReplicaGroupID
         let receiver: GroupShare
     }
@@ -60,7 +60,7 @@ struct SplitRegistry {
 
     var shares: [GroupShare] { groups.map(\.share) }
     var machines: [MembershipMachine] { groups.map(\.registry.machine) }
-    var notesCount: Int { machines.reduce(0) { $0 + Int($1.notesCount) } }
+    var queuedCommandsCount: Int { machines.reduce(0) { $0 + Int($1.queuedCommandsCount) } }
 
     func place(of group: ReplicaGroupID) -> Int? { groups.firstIndex { $0.share.group == group } }
 
@@ -128,7 +128,7 @@ struct SplitRegistry {
     /// Nil if no note waits.
     func parcel(from sender: Int, to receiver: Int) -> Parcel? {
         let share = groups[receiver].share
-        return groups[sender].registry.machine.notes(for: share.partitions).map {
+        return groups[sender].registry.machine.crossPartitionBatch(for: share.partitions).map {
             Parcel(batch: $0, sender: groups[sender].share.group, receiver: share)
         }
     }
@@ -160,9 +160,9 @@ struct SplitRegistry {
     mutating func settle() throws {
         for _ in 0..<1_000 {
             let chats = machines.flatMap(\.chatsInOutbox)
-            if notesCount == 0, chats.isEmpty { return }
+            if queuedCommandsCount == 0, chats.isEmpty { return }
             for chat in chats { try deliverChange(of: chat) }
-            for sender in groups.indices where machines[sender].notesCount > 0 {
+            for sender in groups.indices where machines[sender].queuedCommandsCount > 0 {
                 for receiver in groups.indices {
                     if let parcel = parcel(from: sender, to: receiver) { try deliver(parcel) }
                 }

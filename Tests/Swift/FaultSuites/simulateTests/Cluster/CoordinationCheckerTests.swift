@@ -104,7 +104,7 @@ struct CoordinationCheckerTests {
         var checker = StreamsAreWhole()
         var violations: [Violation] = []
         for sequence in sequences {
-            checker.note(try #require(Sample.write(Sample.set, sequence)), into: &violations)
+            checker.record(try #require(Sample.write(Sample.set, sequence)), into: &violations)
         }
         #expect(violations.count == count)
     }
@@ -116,7 +116,7 @@ struct CoordinationCheckerTests {
         let received = AnsweredCoordinationRequest(
             sent: PendingCoordinationRequest(xid: Xid(1), request: Sample.read, floor: .zero),
             session: Sample.session, zxid: Zxid(2), answer: try sample.right(2))
-        watches.note(received, sample.model)
+        watches.record(received, sample.model)
         var violations: [Violation] = []
         watches.check(asOf: Zxid(2), from: 0, sample.model, into: &violations)
         #expect(violations.isEmpty)

@@ -56,14 +56,14 @@ struct DeadlineCheckerTests {
     @Test("a majority is sound two seconds after the harm that it could not do without")
     func majority() {
         var harms = HarmLedger(nodes: 4)
-        harms.noteHarm(to: 0, at: at(30))
-        harms.noteHarm(to: 3, at: at(40))
+        harms.recordHarm(to: 0, at: at(30))
+        harms.recordHarm(to: 3, at: at(40))
         #expect(harms.majoritySoundSince(of: [0, 1, 2]) == .start)
-        harms.noteHarm(to: 1, at: at(10))
+        harms.recordHarm(to: 1, at: at(10))
         #expect(harms.majoritySoundSince(of: [0, 1, 2]) == at(12))
         #expect(harms.majoritySoundSince(of: [0, 1, 2, 3]) == at(32))
         #expect(harms.allSoundSince == at(42))
-        harms.noteNemesis(at: at(50))
+        harms.recordNemesis(at: at(50))
         #expect(harms.allSoundSince == at(52))
     }
 

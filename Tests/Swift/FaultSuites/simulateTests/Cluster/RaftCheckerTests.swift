@@ -147,7 +147,7 @@ struct RaftCheckerTests {
         var checker = RaftChecker(nodes: 2)
         var violations: [Violation] = []
         for (node, digest) in [(0, UInt64(7)), (1, 7), (1, 8)] {
-            checker.note(
+            checker.record(
                 digest: digest, of: ReplicaGroupID(1), at: LogIndex(3), on: node,
                 into: &violations)
         }
@@ -170,7 +170,7 @@ struct RaftCheckerTests {
             var checker = VotesOnce()
             var violations: [Violation] = []
             for (message, receiver) in messages {
-                checker.note(
+                checker.record(
                     message, group: ReplicaGroupID(1), from: 0, to: receiver, into: &violations)
             }
             #expect(violations.count == expected)

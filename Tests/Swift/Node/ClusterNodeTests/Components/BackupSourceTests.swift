@@ -41,7 +41,7 @@ struct BackupSourceTests {
                 switch directive {
                 case .confirm(let group, _): "confirm \(group)"
                 case .began: "began"
-                case .noteCompletion: "note completion"
+                case .recordCompletion: "note completion"
                 case .respond: "respond"
                 case .answer: "answer"
                 case .copy: "copy"
@@ -69,15 +69,15 @@ struct BackupSourceTests {
     }
 
     @Test("with several membership groups, the hold outlasts this node's own captures")
-    func holdsNotes() {
+    func holdsCrossPartitionCommands() {
         var scene = Scene()
         _ = scene.holds(1)
         scene.capture(ReplicaGroupID(100_000))
         #expect(scene.lines() == ["confirm g100000", "respond"])
-        #expect(scene.source.isHoldingNotes)
+        #expect(scene.source.isHoldingCrossPartitionCommands)
         scene.source.endHold()
         #expect(scene.lines() == ["remove c1"])
-        #expect(!scene.source.isHoldingNotes)
+        #expect(!scene.source.isHoldingCrossPartitionCommands)
     }
 
     @Test("a backup that falls silent gives up the outbox soon, and its states later")

@@ -57,11 +57,11 @@ struct BackupRecordTests {
         let group = ReplicaGroupID(100)
         let leader = try #require(cluster.leader(of: group))
         // A position counts the bytes of such notes.
-        var note = ByteWriter()
-        note.writeVarint(chat.rawValue)
-        note.writeVarint(UInt64(21))
+        var record = ByteWriter()
+        record.writeVarint(chat.rawValue)
+        record.writeVarint(UInt64(21))
         for skipped in [0, 1, 10, 19, 20, 99] {
-            let query = ErasureQuery(.messages, of: group, from: note.count * skipped)
+            let query = ErasureQuery(.messages, of: group, from: record.count * skipped)
             let call = AdminRoutes.erasures(query)
             let page = try ErasurePage.decode(try cluster.ask(call, at: leader).body)
             let numbers = page.erasures.map { erasure -> UInt64? in

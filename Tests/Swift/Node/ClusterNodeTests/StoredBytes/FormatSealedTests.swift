@@ -82,7 +82,7 @@ struct FormatSealedTests {
     }
 
     /// The user's half of the partitions lacks one of the chats, so a note waits there.
-    @Test("stocks, the count of notices and notes are read and written the same")
+    @Test("stocks, the count of notices and queued commands are read and written the same")
     func accounts() throws {
         var machine = MembershipMachine(group: ReplicaGroupID(1))
         var index: UInt64 = 0
@@ -109,7 +109,7 @@ struct FormatSealedTests {
         try apply(
             .keyPackages(
                 .store(of: Self.anna, by: logIn, oneTime: ["a"], lastResort: "b", Self.label)))
-        #expect((1..<4).contains(machine.notesCount))
+        #expect((1..<4).contains(machine.queuedCommandsCount))
         var recording = FormatRecording()
         try recording.add(snapshot: "divided", of: machine, in: successor)
         try recording.compare(with: "sealed-accounts.txt", of: .fourth)

@@ -64,7 +64,8 @@ enum LargestSamples {
     }
     /// Notes from two partitions to all others.
     private static let consequences = [Consequence](
-        repeating: .notes(from: PartitionID(1), to: PartitionID(2), first: .max, last: .max),
+        repeating: .crossPartitionCommands(
+            from: PartitionID(1), to: PartitionID(2), first: .max, last: .max),
         count: 2 * Int(Limits.partitionsCount))
 
     private static let keyPackage = GivenKeyPackage(

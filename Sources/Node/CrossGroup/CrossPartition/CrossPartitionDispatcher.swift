@@ -14,8 +14,8 @@ public import Placement
 /// - Each pair of groups has one batch and one removal in flight at most, and waits for no other
 ///   pair. New notes do not wait for a removal: their batch repeats the delivered ones.
 /// - While a backup holds the outboxes, the node does not call `takeRequests`. So no note is sent
-///   or removed while the groups are captured, and their states agree (see `NoteCut`).
-public struct NoteDispatcher: Sendable {
+///   or removed while the groups are captured, and their states agree (see `CrossPartitionCut`).
+public struct CrossPartitionDispatcher: Sendable {
     private struct Pair: Hashable, Sendable {
         let sender: ReplicaGroupID
         let receiver: ReplicaGroupID
@@ -57,7 +57,7 @@ public struct NoteDispatcher: Sendable {
         _ group: ReplicaGroupID, receivers: [PartitionID], _ accounts: PartitionMap
     ) {
         links[group] = SortedMap()
-        for partition in receivers { noted(partition, in: group, accounts) }
+        for partition in receivers { commandQueued(partition, in: group, accounts) }
     }
 
     /// The next leader, or the group's successors, send what is left.
@@ -69,14 +69,14 @@ public struct NoteDispatcher: Sendable {
     ) {
         guard replicas.end(of: group) == nil else { return stop(group) }
         guard links[group] == nil, replicas.isCaughtUpLeader(of: group) else { return }
-        let receivers = replicas.withMembership(of: group) { $0.noteReceivers }
+        let receivers = replicas.withMembership(of: group) { $0.crossPartitionReceivers }
         begin(group, receivers: receivers ?? [], accounts)
     }
 
     // MARK: Sending
 
     /// The group has queued a note for the partition.
-    public mutating func noted(
+    public mutating func commandQueued(
         _ partition: PartitionID, in group: ReplicaGroupID, _ accounts: PartitionMap
     ) {
         guard links[group] != nil else { return }
@@ -106,9 +106,10 @@ public struct NoteDispatcher: Sendable {
 
     /// Report the response to each request to `answered`.
     ///
-    /// - Parameter notes: reads the oldest notes of a group for some partitions.
+    /// - Parameter readBatch: reads the oldest notes of a group for some partitions.
     public mutating func takeRequests(
-        _ accounts: PartitionMap, notes: (ReplicaGroupID, PartitionRange) -> NoteBatch?
+        _ accounts: PartitionMap,
+        readBatch: (ReplicaGroupID, PartitionRange) -> CrossPartitionBatch?
     ) -> [(id: RequestID, request: ClusterRequest)] {
         shares.follow(accounts)
         var requests: [(id: RequestID, request: ClusterRequest)] = []
@@ -125,7 +126,7 @@ public struct NoteDispatcher: Sendable {
                 continue
             }
             link.isDue = false
-            if link.batch == nil, let batch = notes(pair.sender, link.partitions),
+            if link.batch == nil, let batch = readBatch(pair.sender, link.partitions),
                 batch.last > link.delivered
             {
                 let id = number(for: pair, through: batch.last)
@@ -184,7 +185,9 @@ public struct NoteDispatcher: Sendable {
 
 extension ReplicaSet {
     /// The oldest notes of a membership group that wait for these partitions.
-    public func notes(of group: ReplicaGroupID, for partitions: PartitionRange) -> NoteBatch? {
-        withMembership(of: group) { $0.notes(for: partitions) }
+    public func crossPartitionBatch(of group: ReplicaGroupID, for partitions: PartitionRange)
+        -> CrossPartitionBatch?
+    {
+        withMembership(of: group) { $0.crossPartitionBatch(for: partitions) }
     }
 }

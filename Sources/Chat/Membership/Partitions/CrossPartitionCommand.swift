@@ -5,13 +5,13 @@ internal import MembershipWire
 /// What one partition tells another about a decision (see `AccountCall`).
 ///
 /// If both partitions are in one group, the note is applied in the same command. Otherwise it waits
-/// in the sender's `NoteQueue`. A receiver cannot refuse a note, because the decision is committed.
-/// If a note no longer fits, the receiver sends another one that undoes the decision: for example,
-/// a deleted account leaves the group chat that has just added it.
+/// in the sender's `CrossPartitionQueue`. A receiver cannot refuse a note, because the decision is
+/// committed. If a note no longer fits, the receiver sends another one that undoes the decision:
+/// for example, a deleted account leaves the group chat that has just added it.
 ///
 /// A "pair" is two users. The partition of the one with the smaller id decides their friendship and
 /// whether they have a direct chat.
-enum Note: Hashable, Sendable {
+enum CrossPartitionCommand: Hashable, Sendable {
     // From a chat to a member.
 
     /// `peer` is the other member of a direct chat. With `sender`, the chat may be a request.
@@ -145,7 +145,7 @@ extension WritingRight: ByteCodable {
 
 extension MemberMarks: ByteCodable {}
 
-extension Note: ByteCodable {
+extension CrossPartitionCommand: ByteCodable {
     /// The first bytes of each `dropPush` of this key.
     static func startOfDrop(of key: UniqueKey) -> [UInt8] {
         let pointer = Pointer.claim

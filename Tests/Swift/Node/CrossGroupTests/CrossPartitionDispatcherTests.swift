@@ -14,7 +14,7 @@ private struct Accounts {
     static let time = WallTime(milliseconds: 1_800_000_000_000)
 
     var map = PartitionMap.firstAccounts
-    var notes = NoteDispatcher()
+    var dispatcher = CrossPartitionDispatcher()
     var now = Instant(nanoseconds: 0)
     var machines = [GroupNumbers.membership: MembershipMachine(group: GroupNumbers.membership)]
     private var index: UInt64 = 0
@@ -38,7 +38,7 @@ private struct Accounts {
     }
 
     var groups: [ReplicaGroupID] { map.membershipGroups }
-    var waitingCount: Int { groups.reduce(0) { $0 + (machines[$1]?.notesCount ?? 0) } }
+    var waitingCount: Int { groups.reduce(0) { $0 + (machines[$1]?.queuedCommandsCount ?? 0) } }
 
     mutating func split(at place: Int) throws {
         let parent = map.shares[place]
@@ -50,11 +50,11 @@ private struct Accounts {
         ]
         let state = try #require(machines[parent.group])
         map = map.succeeded(by: successors)
-        notes.stop(parent.group)
+        dispatcher.stop(parent.group)
         for share in successors {
             let machine = state.successor(share)
             machines[share.group] = machine
-            notes.begin(share.group, receivers: machine.noteReceivers, map)
+            dispatcher.begin(share.group, receivers: machine.crossPartitionReceivers, map)
         }
     }
 
@@ -63,7 +63,9 @@ private struct Accounts {
         var effects: [MembershipEffect] = []
         let position = AppliedPosition(index: LogIndex(index), time: Self.time, rules: Self.rules())
         let reply = machines[group]?.apply(command, at: position, into: &effects)
-        for case .noted(let partition) in effects { notes.noted(partition, in: group, map) }
+        for case .commandQueued(let partition) in effects {
+            dispatcher.commandQueued(partition, in: group, map)
+        }
         return .membership(try MembershipReply(decoding: try #require(reply)))
     }
 
@@ -118,14 +120,16 @@ private struct Accounts {
     mutating func take() -> [Request] {
         var taken: [Request] = []
         let machines = machines
-        while notes.hasWork { taken += notes.takeRequests(map) { machines[$0]?.notes(for: $1) } }
+        while dispatcher.hasWork {
+            taken += dispatcher.takeRequests(map) { machines[$0]?.crossPartitionBatch(for: $1) }
+        }
         return taken
     }
 
     mutating func answer(_ requests: [Request]) throws {
         for (id, request) in requests {
             let response = try response(to: request)
-            notes.answered(response, to: id, map, at: now)
+            dispatcher.answered(response, to: id, map, at: now)
         }
     }
 
@@ -141,9 +145,9 @@ private func summary(_ requests: [Accounts.Request]) -> (to: [ReplicaGroupID], r
     return (receivers, requests.count - receivers.count)
 }
 
-@Suite("Notes between membership groups")
-struct NoteDispatcherTests {
-    @Test("a block is answered when its notes are applied, and with timeout if they never are")
+@Suite("Cross-partition commands between membership groups")
+struct CrossPartitionDispatcherTests {
+    @Test("a block is answered when its commands are applied, and with timeout if they never are")
     func callWaits() throws {
         var accounts = try Accounts()
         var requests = AccountRequests<Int>(timeout: .seconds(10))
@@ -183,17 +187,18 @@ struct NoteDispatcherTests {
         try accounts.record(accounts.block(inGroupAt: 1))
         let batches = accounts.take()
         let failing = try #require(batches.first)
-        accounts.notes.answered(.failed(.noQuorum), to: failing.id, accounts.map, at: accounts.now)
+        accounts.dispatcher.answered(
+            .failed(.noQuorum), to: failing.id, accounts.map, at: accounts.now)
         try accounts.record(accounts.block(inGroupAt: 2))
         let other = accounts.take()
         #expect(summary(other) == ([accounts.groups[2]], 0))
         try accounts.answer(other)
-        accounts.notes.timeDidAdvance(to: accounts.now + .milliseconds(250))
+        accounts.dispatcher.timeDidAdvance(to: accounts.now + .milliseconds(250))
         try accounts.deliverAll()
-        #expect(accounts.waitingCount == 0 && accounts.notes.nextDeadline == nil)
+        #expect(accounts.waitingCount == 0 && accounts.dispatcher.nextDeadline == nil)
     }
 
-    @Test("notes arrive at once although the sender or the receiver splits", arguments: [0, 1])
+    @Test("commands arrive at once although the sender or the receiver splits", arguments: [0, 1])
     func split(at place: Int) throws {
         var accounts = try Accounts()
         try accounts.record(accounts.block())

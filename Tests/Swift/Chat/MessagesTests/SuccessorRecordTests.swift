@@ -4,8 +4,8 @@ import MessageWire
 import Messages
 import Testing
 
-@Suite("The notes of deletions and edits in a split")
-struct SuccessorNoteTests {
+@Suite("The records of deletions and edits in a split")
+struct SuccessorRecordTests {
     static let formats = [ClusterFormat.fifth, .sixth]
     /// The half with the chat, and the other one.
     private static let (own, other): (PartitionRange, PartitionRange) =
@@ -13,7 +13,7 @@ struct SuccessorNoteTests {
         ? (0..<512, 512..<1_024) : (512..<1_024, 0..<512)
 
     @Test(arguments: formats)
-    func `a successor purges what its parent has noted`(format: ClusterFormat) throws {
+    func `a successor purges what its parent has recorded`(format: ClusterFormat) throws {
         var group = try Self.parent(in: format)
         group.machine = group.machine.successor(
             GroupShare(group.machine.group, partitions: Self.own))
@@ -34,7 +34,7 @@ struct SuccessorNoteTests {
     }
 
     @Test(arguments: formats)
-    func `the weight of a half has the notes that it would get, and no texts`(
+    func `the weight of a half has the records that it would get, and no texts`(
         format: ClusterFormat
     ) throws {
         var group = try Self.parent(in: format)

@@ -13,13 +13,13 @@ internal import MembershipWire
 /// Queues and numbers by group would be simpler, but a split replaces the group at either end while
 /// notes wait. Partitions outlive splits. So both ends of a note are partitions, successors go on
 /// with their parent's numbers, and a split only divides the queues.
-struct NoteQueue: Sendable {
-    private static let batchNotesMaximum = 1_024
+struct CrossPartitionQueue: Sendable {
+    private static let batchCommandsMaximum = 1_024
     /// A batch of one note may be larger, because a note can carry a command of nearly full size.
     private static let batchBytes = 128 << 10
 
     /// By receiver. Each is ascending, and none is empty.
-    private(set) var queues: SortedMap<PartitionID, [SentNote]> = SortedMap()
+    private(set) var queues: SortedMap<PartitionID, [SentCrossPartitionCommand]> = SortedMap()
     private(set) var count = 0
     private(set) var lastNumber: UInt64 = 0
     /// For each sending partition, the highest number among its notes that this group has applied.
@@ -34,35 +34,37 @@ struct NoteQueue: Sendable {
     init() {}
 
     /// Returns the note's number.
-    mutating func append(_ note: Note, from sender: PartitionID, to receiver: PartitionID) -> UInt64
-    {
+    mutating func append(
+        _ command: CrossPartitionCommand, from sender: PartitionID, to receiver: PartitionID
+    ) -> UInt64 {
         lastNumber &+= 1
         count += 1
         queues[receiver, default: []].append(
-            SentNote(sender: sender, number: lastNumber, body: note.encoded().detached()))
+            SentCrossPartitionCommand(
+                sender: sender, number: lastNumber, body: command.encoded().detached()))
         return lastNumber
     }
 
-    func batch(for receivers: PartitionRange) -> NoteBatch? {
-        var oldest: [SentNote] = []
+    func batch(for receivers: PartitionRange) -> CrossPartitionBatch? {
+        var oldest: [SentCrossPartitionCommand] = []
         for place in places(of: receivers) {
-            oldest += queues.values[place].prefix(Self.batchNotesMaximum)
+            oldest += queues.values[place].prefix(Self.batchCommandsMaximum)
         }
         oldest.sort { $0.number < $1.number }
         var bytes = 0
-        let taken = oldest.prefix(Self.batchNotesMaximum).prefix { note in
-            defer { bytes += note.body.count }
-            return bytes == 0 || bytes + note.body.count <= Self.batchBytes
+        let taken = oldest.prefix(Self.batchCommandsMaximum).prefix { sent in
+            defer { bytes += sent.body.count }
+            return bytes == 0 || bytes + sent.body.count <= Self.batchBytes
         }
-        return taken.isEmpty ? nil : NoteBatch(notes: Array(taken))
+        return taken.isEmpty ? nil : CrossPartitionBatch(commands: Array(taken))
     }
 
     mutating func remove(for receivers: PartitionRange, through last: UInt64) {
         for receiver in Array(queues.keys[places(of: receivers)]) {
             let queue = queues[receiver] ?? []
             let end = queue.indices.lowerBound { queue[$0].number <= last }
-            for note in queue[..<end] where note.number > removed[note.sender]?.number ?? 0 {
-                removed[note.sender] = (receiver, note.number)
+            for sent in queue[..<end] where sent.number > removed[sent.sender]?.number ?? 0 {
+                removed[sent.sender] = (receiver, sent.number)
             }
             count -= end
             queues[receiver] = end < queue.count ? Array(queue[end...]) : nil
@@ -75,7 +77,7 @@ struct NoteQueue: Sendable {
     }
 
     /// Forgets which notes were removed for these receivers. They may have lost notes that they had
-    /// applied, and the check of a backup (`NoteCut`) must not expect those.
+    /// applied, and the check of a backup (`CrossPartitionCut`) must not expect those.
     mutating func forgetRemoved(for receivers: PartitionRange) {
         for sender in removed.filter({ receivers.contains($0.value.receiver) }).map(\.key) {
             removed[sender] = nil
@@ -96,8 +98,8 @@ struct NoteQueue: Sendable {
     /// number, so `mayMissBlock` would not notice it. Therefore each successor uses up one number,
     /// and records it as applied for each partition of its sibling. All facts from the parent have
     /// a lower number, so the call reads them again.
-    func kept(by partitions: PartitionRange, of parent: PartitionRange) -> NoteQueue {
-        var kept = NoteQueue()
+    func kept(by partitions: PartitionRange, of parent: PartitionRange) -> CrossPartitionQueue {
+        var kept = CrossPartitionQueue()
         (kept.lastNumber, kept.applied) = (lastNumber &+ 1, applied)
         for sibling in parent where !partitions.contains(sibling) {
             kept.applied[PartitionID(sibling)] = kept.lastNumber
@@ -115,24 +117,24 @@ struct NoteQueue: Sendable {
 }
 
 /// The numbers of a group's notes at one moment, for the check of a backup.
-public struct NoteCut: Sendable {
+public struct CrossPartitionCut: Sendable {
     let partitions: PartitionRange
-    let notes: NoteQueue
+    let queue: CrossPartitionQueue
 
     /// Whether the two states fit together: this group has sent every note that the receiver has
     /// applied, and the receiver has applied every note that this group has removed.
-    public func agrees(with receiver: NoteCut) -> Bool {
-        receiver.notes.applied.allSatisfy {
-            !partitions.contains($0.key) || $0.value <= notes.lastNumber
+    public func agrees(with receiver: CrossPartitionCut) -> Bool {
+        receiver.queue.applied.allSatisfy {
+            !partitions.contains($0.key) || $0.value <= queue.lastNumber
         }
-            && notes.removed.allSatisfy { sender, last in
+            && queue.removed.allSatisfy { sender, last in
                 !receiver.partitions.contains(last.receiver)
-                    || last.number <= receiver.notes.applied[sender] ?? 0
+                    || last.number <= receiver.queue.applied[sender] ?? 0
             }
     }
 }
 
-extension NoteQueue: ByteCodable {
+extension CrossPartitionQueue: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.write(lastNumber, queues.keys, queues.values, applied.keys, applied.values)
         writer.writeList(removed.keys) { $0.write($1) }
@@ -140,12 +142,13 @@ extension NoteQueue: ByteCodable {
     }
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
-        let (receivers, waiting): ([PartitionID], [[SentNote]])
+        let (receivers, waiting): ([PartitionID], [[SentCrossPartitionCommand]])
         let (senders, numbers): ([PartitionID], [UInt64])
         (lastNumber, receivers, waiting, senders, numbers) = try reader.readFields()
         for (receiver, queue) in zip(receivers, waiting) where !queue.isEmpty {
             queues[receiver] = queue.map {
-                SentNote(sender: $0.sender, number: $0.number, body: $0.body.detached())
+                SentCrossPartitionCommand(
+                    sender: $0.sender, number: $0.number, body: $0.body.detached())
             }
             count += queue.count
         }
@@ -156,7 +159,7 @@ extension NoteQueue: ByteCodable {
     }
 }
 
-extension NoteQueue {
+extension CrossPartitionQueue {
     func checkInvariants() {
         let waiting = queues.values.reduce(0) { $0 + $1.count }
         invariant(count == waiting, "the queue counts \(count) of \(waiting) notes")

@@ -66,12 +66,12 @@ private struct Halves {
     }
 
     mutating func deliver() throws {
-        let batch = try #require(sender.notes(for: receiver.partitions))
+        let batch = try #require(sender.crossPartitionBatch(for: receiver.partitions))
         try apply(.partition(.receive(batch)), at: to)
     }
 
     mutating func remove() throws {
-        let batch = try #require(sender.notes(for: receiver.partitions))
+        let batch = try #require(sender.crossPartitionBatch(for: receiver.partitions))
         try apply(.partition(.remove(receiver.partitions, through: batch.last)), at: from)
     }
 
@@ -83,12 +83,12 @@ private struct Halves {
             let state = CapturedState(of: machine, at: LogIndex(50), time: now, rules: rules)
             _ = try check.add(machine.group, at: state.index, state: state.encode())
         }
-        return check.noteMismatches.map { [$0.sender, $0.receiver] }
+        return check.crossPartitionMismatches.map { [$0.sender, $0.receiver] }
     }
 }
 
-struct NoteCutTests {
-    @Test("a note that its sender keeps may have arrived or not")
+struct CrossPartitionCutTests {
+    @Test("a command that its sender keeps may have arrived or not")
     func inFlight() throws {
         var groups = try Halves()
         #expect(try Halves.mismatches(groups.sender, groups.receiver).isEmpty)
@@ -96,7 +96,7 @@ struct NoteCutTests {
         #expect(try Halves.mismatches(groups.sender, groups.receiver).isEmpty)
     }
 
-    @Test("a note that was removed after its receiver was captured is found")
+    @Test("a command that was removed after its receiver was captured is found")
     func lost() throws {
         var groups = try Halves()
         let before = groups.receiver

@@ -1,10 +1,10 @@
 public import Base
 
 /// A note on its way. Its number is higher than that of every earlier note of its sender.
-public struct SentNote: Hashable, Sendable {
+public struct SentCrossPartitionCommand: Hashable, Sendable {
     public let sender: PartitionID
     public let number: UInt64
-    /// The encoded `Note`.
+    /// The encoded `CrossPartitionCommand`.
     public let body: Bytes
 
     public init(sender: PartitionID, number: UInt64, body: Bytes) {
@@ -15,17 +15,17 @@ public struct SentNote: Hashable, Sendable {
 }
 
 /// The oldest notes that one group has for another, in the order of their numbers.
-public struct NoteBatch: Hashable, Sendable {
-    public let notes: [SentNote]
+public struct CrossPartitionBatch: Hashable, Sendable {
+    public let commands: [SentCrossPartitionCommand]
 
-    public init(notes: [SentNote]) {
-        self.notes = notes
+    public init(commands: [SentCrossPartitionCommand]) {
+        self.commands = commands
     }
 
-    public var last: UInt64 { notes.last?.number ?? 0 }
+    public var last: UInt64 { commands.last?.number ?? 0 }
 }
 
-extension SentNote: ByteCodable {
+extension SentCrossPartitionCommand: ByteCodable {
     public func encode(into writer: inout ByteWriter) { writer.write(sender, number, body) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -35,11 +35,11 @@ extension SentNote: ByteCodable {
     }
 }
 
-extension NoteBatch: ByteCodable {
-    public func encode(into writer: inout ByteWriter) { writer.write(list: notes) }
+extension CrossPartitionBatch: ByteCodable {
+    public func encode(into writer: inout ByteWriter) { writer.write(list: commands) }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
-        notes = try reader.readList()
+        commands = try reader.readList()
     }
 }
 

@@ -16,33 +16,40 @@ extension MembershipMachine {
     }
 
     /// The notes that wait for other groups.
-    public var notesCount: Int { notes.count }
+    public var queuedCommandsCount: Int { crossPartitionQueue.count }
 
     /// The partitions for which notes wait, ascending.
-    public var noteReceivers: [PartitionID] { notes.queues.keys }
+    public var crossPartitionReceivers: [PartitionID] { crossPartitionQueue.queues.keys }
 
     /// The oldest notes for the group that has exactly these partitions; nil if none waits.
-    public func notes(for receivers: PartitionRange) -> NoteBatch? { notes.batch(for: receivers) }
+    public func crossPartitionBatch(for receivers: PartitionRange) -> CrossPartitionBatch? {
+        crossPartitionQueue.batch(for: receivers)
+    }
 
-    public var noteCut: NoteCut { NoteCut(partitions: partitions, notes: notes) }
+    public var crossPartitionCut: CrossPartitionCut {
+        CrossPartitionCut(partitions: partitions, queue: crossPartitionQueue)
+    }
 
     /// Applies the note at once and returns its reply if the receiver is in this group. Otherwise
     /// it queues the note and returns `recorded`.
     @discardableResult
-    mutating func send(_ note: Note, into effects: inout [MembershipEffect]) -> MembershipReply {
-        enqueue(note) ? .recorded : take(note, into: &effects)
+    mutating func send(_ command: CrossPartitionCommand, into effects: inout [MembershipEffect])
+        -> MembershipReply
+    {
+        enqueue(command) ? .recorded : take(command, into: &effects)
     }
 
     /// Sends a note only if it is for another group, and returns whether it is.
     @discardableResult
-    mutating func enqueue(_ note: Note) -> Bool {
+    mutating func enqueue(_ command: CrossPartitionCommand) -> Bool {
         guard isDivided else { return false }
-        let (origin, receiver) = note.ends
+        let (origin, receiver) = command.ends
         guard !partitions.contains(receiver) else { return false }
         let own = origin.flatMap { partitions.contains($0) ? $0 : nil }
         let sender = own ?? PartitionID(partitions.lowerBound)
-        let number = notes.append(note, from: sender, to: receiver)
-        consequences.append(.notes(from: sender, to: receiver, first: number, last: number))
+        let number = crossPartitionQueue.append(command, from: sender, to: receiver)
+        consequences.append(
+            .crossPartitionCommands(from: sender, to: receiver, first: number, last: number))
         return true
     }
 
@@ -52,7 +59,7 @@ extension MembershipMachine {
         switch command {
         case .receive(let batch): return receive(batch, into: &effects)
         case .remove(let receivers, let last):
-            notes.remove(for: receivers, through: last)
+            crossPartitionQueue.remove(for: receivers, through: last)
             return .recorded
         case .restate(let receivers, let position):
             return .restated(next: restate(towards: receivers, from: position))
@@ -79,7 +86,7 @@ extension MembershipMachine {
         var reply = carryOut(command, into: &effects)
         guard isDivided, command.partition != nil else { return reply }
         reply = checkingFacts(of: command, reply)
-        if notes.count > 0 { awaitEarlierNotes(of: command, reply) }
+        if crossPartitionQueue.count > 0 { awaitEarlierCommands(of: command, reply) }
         if case .pending(let chat, let version, _) = reply {
             // The leader holds the reply until this change is in force.
             consequences.removeAll { $0 == .change(chat, version: version) }
@@ -99,22 +106,24 @@ extension MembershipMachine {
     }
 
     /// A repeated call sends no notes, so it waits for those that the first one may have left.
-    private mutating func awaitEarlierNotes(of command: MembershipCommand, _ reply: MembershipReply)
-    {
+    private mutating func awaitEarlierCommands(
+        of command: MembershipCommand, _ reply: MembershipReply
+    ) {
         if case .partition = reply { return }
         var senders = command.partition.map { [$0] } ?? []
         if case .pending(let chat, _, _) = reply { senders.append(.inAccounts(chat)) }
         if case .settled(let chat, _, _, _) = reply { senders.append(.inAccounts(chat)) }
         var receivers = command.questions.map { PartitionID.inAccounts($0.user) }
-        if command.isErasure || command.deletesChat { receivers = noteReceivers }
+        if command.isErasure || command.deletesChat { receivers = crossPartitionReceivers }
         for receiver in receivers {
-            let queue = notes.queues[receiver] ?? []
+            let queue = crossPartitionQueue.queues[receiver] ?? []
             for sender in senders {
                 guard let first = queue.first(where: { $0.sender == sender }),
                     let last = queue.last(where: { $0.sender == sender })
                 else { continue }
                 consequences.append(
-                    .notes(from: sender, to: receiver, first: first.number, last: last.number))
+                    .crossPartitionCommands(
+                        from: sender, to: receiver, first: first.number, last: last.number))
             }
         }
     }
@@ -124,18 +133,23 @@ extension MembershipMachine {
         var merged: [Consequence] = []
         var places: [UInt32: Int] = [:]
         for consequence in consequences {
-            guard case .notes(let sender, let receiver, let first, let last) = consequence else {
+            guard
+                case .crossPartitionCommands(let sender, let receiver, let first, let last) =
+                    consequence
+            else {
                 merged.append(consequence)
                 continue
             }
             let ends = UInt32(sender.rawValue) << 16 | UInt32(receiver.rawValue)
-            if let place = places[ends], case .notes(_, _, let low, let high) = merged[place] {
-                merged[place] = .notes(
+            if let place = places[ends],
+                case .crossPartitionCommands(_, _, let low, let high) = merged[place]
+            {
+                merged[place] = .crossPartitionCommands(
                     from: sender, to: receiver, first: min(first, low), last: max(last, high))
             } else {
                 places[ends] = merged.count
                 merged.append(consequence)
-                effects.append(.noted(receiver))
+                effects.append(.commandQueued(receiver))
             }
         }
         consequences.removeAll()
@@ -143,30 +157,31 @@ extension MembershipMachine {
     }
 
     private mutating func receive(
-        _ batch: NoteBatch, into effects: inout [MembershipEffect]
+        _ batch: CrossPartitionBatch, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard isDivided else { return .refused(.undecodable) }
         trails.forget(at: accountsAge)
-        for sent in batch.notes {
-            let isNew = sent.number > notes.applied[sent.sender] ?? 0
+        for sent in batch.commands {
+            let isNew = sent.number > crossPartitionQueue.applied[sent.sender] ?? 0
             var applies = isNew
             if isPlanted(.noteAppliedTwice) { applies = true }
             guard applies else { continue }
-            let note: Note
+            let command: CrossPartitionCommand
             do throws(DecodeFailure) {
-                note = try Note(decoding: sent.body)
+                command = try CrossPartitionCommand(decoding: sent.body)
             } catch {
                 return .refused(.undecodable)
             }
-            if isNew { notes.applied[sent.sender] = sent.number }
-            let receiver = note.ends.receiver
+            if isNew { crossPartitionQueue.applied[sent.sender] = sent.number }
+            let receiver = command.ends.receiver
             guard partitions.contains(receiver) else { continue }
-            let reply = take(note, into: &effects)
+            let reply = take(command, into: &effects)
             if case .pending(let chat, let version, _) = reply {
                 consequences.append(.change(chat, version: version))
             }
             let begun = takeConsequences(into: &effects)
-            let isCarrier = if case .claimed = note { reply != .partition(.claimed) } else { false }
+            let isCarrier =
+                if case .claimed = command { reply != .partition(.claimed) } else { false }
             guard isNew, isCarrier || !begun.isEmpty else { continue }
             let trail = Trails.Trail(
                 receiver: receiver, number: sent.number, age: accountsAge, consequences: begun,
@@ -177,9 +192,9 @@ extension MembershipMachine {
     }
 
     private mutating func take(
-        _ note: Note, into effects: inout [MembershipEffect]
+        _ command: CrossPartitionCommand, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
-        switch note {
+        switch command {
         case .list(let chat, let user, let peer, let sender):
             list(chat, for: user, peer: peer, sender: sender, into: &effects)
         case .unlist(let chat, let user): unlist(chat, for: user, into: &effects)
