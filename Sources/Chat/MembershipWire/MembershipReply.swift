@@ -27,7 +27,7 @@ public enum MembershipReply: Hashable, Sendable {
     /// Only an `AccountCall` gets it.
     indirect case partition(PartitionReply)
     /// Where restating goes on; nil when it is done.
-    case restated(next: UInt64?)
+    case resynchronised(next: UInt64?)
     case keyPackagesLeft(KeyPackageCount)
     /// Ascending by user and device.
     case keyPackages([GivenKeyPackage])
@@ -44,7 +44,7 @@ public enum MembershipReply: Hashable, Sendable {
         case .loggedIn(_, _, let index): index
         case .opened(let logIn): logIn.revokedAt
         case .partition(.after(_, let reply)), .noticed(_, let reply): reply.revocation
-        case .invited, .partition, .restated, .keyPackagesLeft, .keyPackages: nil
+        case .invited, .partition, .resynchronised, .keyPackagesLeft, .keyPackages: nil
         case .registered, .deviceOpened, .pending, .settled, .recorded, .refused, .refreshed,
             .stored, .unfinished:
             nil
@@ -105,7 +105,7 @@ extension MembershipReply: ByteCodable {
         case .stored(let version): writer.write(tag: 9, version)
         case .unfinished: writer.write(tag: 10)
         case .partition(let reply): writer.write(tag: Self.partitionTag, reply)
-        case .restated(let next): writer.write(tag: 97, next)
+        case .resynchronised(let next): writer.write(tag: 97, next)
         case .keyPackagesLeft(let count): writer.write(tag: 98, count)
         case .keyPackages(let given): writer.write(tag: 99, given)
         case .opened(let logIn): writer.write(tag: 100, logIn)
@@ -129,7 +129,7 @@ extension MembershipReply: ByteCodable {
         case 9: self = .stored(version: try reader.read())
         case 10: self = .unfinished
         case Self.partitionTag: self = .partition(try reader.read())
-        case 97: self = .restated(next: try UInt64?(from: &reader))
+        case 97: self = .resynchronised(next: try UInt64?(from: &reader))
         case 98: self = .keyPackagesLeft(try reader.read())
         case 99: self = .keyPackages(try reader.readList())
         case 100: self = .opened(try reader.read())

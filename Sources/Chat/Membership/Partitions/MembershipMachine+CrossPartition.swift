@@ -61,8 +61,8 @@ extension MembershipMachine {
         case .remove(let receivers, let last):
             crossPartitionQueue.remove(for: receivers, through: last)
             return .recorded
-        case .restate(let receivers, let position):
-            return .restated(next: restate(towards: receivers, from: position))
+        case .resynchronise(let receivers, let position):
+            return .resynchronised(next: resynchronise(towards: receivers, from: position))
         case .informed(let command, let context):
             self.context = context
             defer { self.context = CallContext() }

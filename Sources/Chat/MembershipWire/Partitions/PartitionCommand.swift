@@ -7,7 +7,7 @@ public enum PartitionCommand: Hashable, Sendable {
     /// The group with these partitions has applied the notes up to this number.
     case remove(PartitionRange, through: UInt64)
     /// Tells these partitions again what they should know, after one side has lost entries.
-    case restate(towards: PartitionRange, from: UInt64)
+    case resynchronise(towards: PartitionRange, from: UInt64)
     /// A command together with what its call has learned from other groups.
     case informed(MembershipCommand, CallContext)
     /// Changes nothing. The reply names this change, so that its caller waits for it.
@@ -61,7 +61,7 @@ extension PartitionCommand: ByteCodable {
         case .receive(let batch): writer.write(tag: 0, batch)
         case .remove(let range, let last):
             writer.write(tag: 1, range.lowerBound, range.upperBound, last)
-        case .restate(let range, let position):
+        case .resynchronise(let range, let position):
             writer.write(tag: 2, range.lowerBound, range.upperBound, position)
         case .informed(let command, let context): writer.write(tag: 3, command, context)
         case .awaitChange(let chat): writer.write(tag: 4, chat)
@@ -74,7 +74,7 @@ extension PartitionCommand: ByteCodable {
         switch try reader.read(UInt8.self) {
         case 0: self = .receive(try reader.read())
         case 1: self = .remove(try reader.readPartitions(), through: try reader.read())
-        case 2: self = .restate(towards: try reader.readPartitions(), from: try reader.read())
+        case 2: self = .resynchronise(towards: try reader.readPartitions(), from: try reader.read())
         case 3:
             try reader.refuseNesting(of: MembershipCommand.partitionTag)
             self = try reader.readCase(Self.informed)

@@ -9,7 +9,7 @@ import Settings
 /// Makes the groups agree again after a restore or a recovery (see `Timeline`). It works for each
 /// membership group that this node leads, with one request at a time for each.
 ///
-/// Each new leader and each recovery in the tables begins a `Restatement` for every other
+/// Each new leader and each recovery in the tables begins a `Resynchronisation` for every other
 /// membership group, and a `ChatComparison` for every message group. A split begins them for the
 /// successors. Each first asks for the other group's timeline, and nearly always ends there,
 /// because nothing was lost. When a repair is done, the membership group records the timelines of
@@ -71,12 +71,12 @@ private struct Round: Sendable {
 
     /// The work with one other group.
     private enum Job: Sendable {
-        case restatement(Restatement)
+        case resynchronisation(Resynchronisation)
         case comparison(ChatComparison)
 
         var other: ReplicaGroupID {
             switch self {
-            case .restatement(let restatement): restatement.receiver.group
+            case .resynchronisation(let resynchronisation): resynchronisation.receiver.group
             case .comparison(let comparison): comparison.group
             }
         }
@@ -85,7 +85,8 @@ private struct Round: Sendable {
             _ accounts: borrowing MembershipMachine, _ partitions: PartitionMap
         ) -> ClusterRequest? {
             switch self {
-            case .restatement(let restatement): return restatement.request(of: accounts.group)
+            case .resynchronisation(let resynchronisation):
+                return resynchronisation.request(of: accounts.group)
             case .comparison(var comparison):
                 defer { self = .comparison(comparison) }
                 return comparison.request(accounts, partitions)
@@ -96,9 +97,9 @@ private struct Round: Sendable {
             _ response: ClusterResponse, _ accounts: borrowing MembershipMachine
         ) -> Bool {
             switch self {
-            case .restatement(var restatement):
-                defer { self = .restatement(restatement) }
-                return restatement.take(response, accounts)
+            case .resynchronisation(var resynchronisation):
+                defer { self = .resynchronisation(resynchronisation) }
+                return resynchronisation.take(response, accounts)
             case .comparison(var comparison):
                 defer { self = .comparison(comparison) }
                 return comparison.take(response, accounts)
@@ -143,7 +144,7 @@ private struct Round: Sendable {
         let (known, present) = (Set(others + [group]), Set(serving))
         jobs.removeAll { !present.contains($0.other) }
         for share in tables.accounts.shares where !known.contains(share.group) {
-            jobs.append(.restatement(Restatement(to: share)))
+            jobs.append(.resynchronisation(Resynchronisation(to: share)))
         }
         for other in tables.partitions.messageGroups where !known.contains(other) {
             jobs.append(.comparison(ChatComparison(of: other)))

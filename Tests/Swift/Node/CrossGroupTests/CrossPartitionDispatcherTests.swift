@@ -210,16 +210,16 @@ struct CrossPartitionDispatcherTests {
         #expect(accounts.waitingCount == 0)
     }
 
-    @Test("a group restates its facts once after another was recovered, and not otherwise")
-    func restates() throws {
+    @Test("a group resynchronises its facts once after another was recovered, and not otherwise")
+    func resynchronises() throws {
         var accounts = try Accounts()
         let (sender, receiver) = (accounts.groups[0], accounts.map.shares[1])
         func requestsCount() throws -> Int {
-            var (restatement, count) = (Restatement(to: receiver), 0)
-            while count < 20, let request = restatement.request(of: sender) {
+            var (resynchronisation, count) = (Resynchronisation(to: receiver), 0)
+            while count < 20, let request = resynchronisation.request(of: sender) {
                 let response = try accounts.response(to: request)
                 let machine = try #require(accounts.machines[sender])
-                _ = restatement.take(response, machine)
+                _ = resynchronisation.take(response, machine)
                 count += 1
             }
             return count

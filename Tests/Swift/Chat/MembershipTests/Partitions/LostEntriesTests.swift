@@ -9,20 +9,20 @@ import Testing
 @Suite("A membership group that loses entries")
 struct LostEntriesTests {
     /// Each group tells each other one its facts, where that is due. Returns how many did.
-    private func restate(in cluster: inout SplitRegistry) throws -> Int {
+    private func resynchronise(in cluster: inout SplitRegistry) throws -> Int {
         var count = 0
         for sender in cluster.groups.indices {
             for other in cluster.groups where other.share != cluster.shares[sender] {
                 let answer = try other.registry.ask(.partition(.timeline))
                 guard case .timeline(let timeline?) = answer,
-                    cluster.machines[sender].mustRestate(to: other.share.group, in: timeline)
+                    cluster.machines[sender].mustResynchronise(to: other.share.group, in: timeline)
                 else { continue }
                 var position: UInt64? = 0
                 while let from = position {
-                    let command = PartitionCommand.restate(
+                    let command = PartitionCommand.resynchronise(
                         towards: other.share.partitions, from: from)
                     let reply = try cluster.apply(.partition(command), at: sender).decision
-                    guard case .restated(let next) = reply else {
+                    guard case .resynchronised(let next) = reply else {
                         throw SplitRegistry.Unexpected(outcome: .reply(reply))
                     }
                     position = next
@@ -36,20 +36,20 @@ struct LostEntriesTests {
     }
 
     @Test(
-        "agrees with the others again when they have restated", .needsOptimizer,
+        "agrees with the others again when they have resynchronised", .needsOptimizer,
         arguments: partitionSeeds, [ClusterFormat.third, .fourth])
-    func restated(seed: UInt64, format: ClusterFormat) throws {
+    func resynchronised(seed: UInt64, format: ClusterFormat) throws {
         var crowd = try Crowd(seed: seed)
         crowd.groupsMaximum = 3
         try crowd.run(100) { $0.call(in: format) }
-        #expect(try restate(in: &crowd.cluster) == 0)
+        #expect(try resynchronise(in: &crowd.cluster) == 0)
         let place = crowd.values.random.below(3)
         if seed.isMultiple(of: 2) { try crowd.abandonCalls(10) }
         let older = crowd.cluster.groups[place].registry
         try crowd.run(80) { $0.call(in: format) }
         recover(older, at: place, in: &crowd.cluster)
-        #expect(try restate(in: &crowd.cluster) == 4)
-        #expect(try restate(in: &crowd.cluster) == 0)
+        #expect(try resynchronise(in: &crowd.cluster) == 4)
+        #expect(try resynchronise(in: &crowd.cluster) == 0)
         try crowd.cluster.expectInvariants(among: crowd.newUsers)
         try crowd.cluster.expectNoClaims(asking: crowd.users[0])
         // `Crowd` would notice a lost id that is given again.
@@ -71,7 +71,7 @@ struct LostEntriesTests {
         #expect(cluster.queuedCommandsCount > 4_096)
         try cluster.settle()
         recover(older, at: 1, in: &cluster)
-        #expect(try restate(in: &cluster) == 2)
+        #expect(try resynchronise(in: &cluster) == 2)
         for user in users {
             let answer = try cluster.lookUp(.chatList(user: user, since: .zero))
             guard case .chatList(let list) = answer else {

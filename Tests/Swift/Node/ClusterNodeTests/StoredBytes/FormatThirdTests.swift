@@ -24,7 +24,8 @@ struct FormatThirdTests {
 
     /// `partition-history.txt` has those that only groups and calls can make.
     private static let partitionCommands: [PartitionCommand] = [
-        .remove(128..<256, through: 60), .restate(towards: 256..<512, from: 61), .countErasure,
+        .remove(128..<256, through: 60), .resynchronise(towards: 256..<512, from: 61),
+        .countErasure,
     ]
 
     @Test("cases are read and written the same")
@@ -59,7 +60,7 @@ struct FormatThirdTests {
             FormatValues.consentQueries + [.partition(.timeline)])
         try recording.add(
             cases: "accountReply", except: [100, 101],
-            [MembershipReply.partition(.again), .restated(next: 62)]
+            [MembershipReply.partition(.again), .resynchronised(next: 62)]
                 + FormatValues.keyPackageReplies)
         try recording.add(
             cases: "messageCommand", except: [128, 129],

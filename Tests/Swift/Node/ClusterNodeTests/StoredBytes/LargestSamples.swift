@@ -293,7 +293,7 @@ enum LargestSamples {
     ]
 
     static let accountReplies: [MembershipReply] = [
-        .partition(.after(consequences, .partition(.search(chats)))), .restated(next: .max),
+        .partition(.after(consequences, .partition(.search(chats)))), .resynchronised(next: .max),
         .app(.loggedIn(user, DeviceID(.max), generation: .max, revokedAt: LogIndex(.max))),
         .registered(user), .deviceOpened(DeviceID(.max)), opened, .noticed(notice, opened),
         .pending(chat: chat, version: .max, isNew: true), .invited(invite.secret),

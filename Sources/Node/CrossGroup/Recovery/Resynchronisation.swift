@@ -8,10 +8,10 @@ import MembershipWire
 ///     timeline ──a loss since the last agreement──▶ restating ──▶ agree ──▶ done
 ///
 /// Every request may be repeated. The `CrossPartitionDispatcher` delivers the notes.
-package struct Restatement: Sendable {
+package struct Resynchronisation: Sendable {
     private enum Stage: Sendable {
         case timeline
-        case restating(from: UInt64, Timeline)
+        case resynchronising(from: UInt64, Timeline)
         case agree(Timeline)
         case done
     }
@@ -25,8 +25,8 @@ package struct Restatement: Sendable {
     package func request(of sender: ReplicaGroupID) -> ClusterRequest? {
         switch stage {
         case .timeline: .lookUpIn(.partition(.timeline), receiver.group)
-        case .restating(let place, _):
-            .recordIn(.partition(.restate(towards: receiver.partitions, from: place)), sender)
+        case .resynchronising(let place, _):
+            .recordIn(.partition(.resynchronise(towards: receiver.partitions, from: place)), sender)
         case .agree(let timeline): .recordIn(.timeline(.agree(receiver.group, timeline)), sender)
         case .done: nil
         }
@@ -38,12 +38,14 @@ package struct Restatement: Sendable {
     ) -> Bool {
         switch (stage, response) {
         case (.timeline, .found(.timeline(let timeline?))):
-            let isDue = sender.mustRestate(to: receiver.group, in: timeline)
-            stage = isDue ? .restating(from: 0, timeline) : .done
-        case (.restating(let place, let timeline), .membership(let reply)):
+            let isDue = sender.mustResynchronise(to: receiver.group, in: timeline)
+            stage = isDue ? .resynchronising(from: 0, timeline) : .done
+        case (.resynchronising(let place, let timeline), .membership(let reply)):
             // The position does not advance while too many notes wait.
-            guard case .restated(let next) = reply.decision, next != place else { return false }
-            stage = next.map { .restating(from: $0, timeline) } ?? .agree(timeline)
+            guard case .resynchronised(let next) = reply.decision, next != place else {
+                return false
+            }
+            stage = next.map { .resynchronising(from: $0, timeline) } ?? .agree(timeline)
         case (.agree, .membership(let reply)) where reply.decision == .recorded: stage = .done
         default: return false
         }

@@ -10,13 +10,13 @@ extension MembershipMachine {
 
     /// One command stops when it has sent this many notes or read this many rows. It does nothing
     /// while this many notes wait for the receivers.
-    private static let restatedMaximum = 4_096
+    private static let resynchronisedMaximum = 4_096
 
     /// Whether this group must restate its facts to another membership group, which is in the
     /// timeline `other`. Only a recovery calls for that: a restore takes all groups from one
     /// consistent backup. If both groups have the same timeline, it began before the split that
     /// separated them, so they have nothing to restate.
-    public func mustRestate(to group: ReplicaGroupID, in other: Timeline) -> Bool {
+    public func mustResynchronise(to group: ReplicaGroupID, in other: Timeline) -> Bool {
         guard let own = restores.timeline, own.id != other.id,
             own.cause == .recovery || other.cause == .recovery
         else { return false }
@@ -26,11 +26,12 @@ extension MembershipMachine {
     /// Returns the next position; nil at the end. A position names a `Table`, and the number of its
     /// rows that are left. Rows are read backwards, because the last pointer takes the place of a
     /// removed one.
-    mutating func restate(towards receivers: PartitionRange, from position: UInt64) -> UInt64? {
+    mutating func resynchronise(towards receivers: PartitionRange, from position: UInt64) -> UInt64?
+    {
         let waiting = crossPartitionQueue.queues.reduce(0) {
             $0 + (receivers.contains($1.key) ? $1.value.count : 0)
         }
-        guard waiting < Self.restatedMaximum else { return position }
+        guard waiting < Self.resynchronisedMaximum else { return position }
         if position == 0 { crossPartitionQueue.forgetRemoved(for: receivers) }
         let table = position == 0 ? .users : Table(rawValue: position >> 32)
         guard let table else { return nil }
@@ -38,7 +39,8 @@ extension MembershipMachine {
             table == .users ? users.count : table == .chats ? chats.count : pointers.rows.count
         var left = position == 0 ? count : min(count, Int(UInt32(truncatingIfNeeded: position)))
         let (end, full) = (
-            max(0, left - Self.restatedMaximum), crossPartitionQueue.count + Self.restatedMaximum
+            max(0, left - Self.resynchronisedMaximum),
+            crossPartitionQueue.count + Self.resynchronisedMaximum
         )
         while left > end, crossPartitionQueue.count < full {
             left -= 1
