@@ -6,7 +6,7 @@ extension ClusterRequest {
     /// Deletes the messages of a chat that a recovered membership group has lost.
     ///
     /// Such a chat has no outbox, so the change goes directly to the message group. It skips the
-    /// version with which `ChatComparison` may be removing the members.
+    /// version with which `ChatReconciliation` may be removing the members.
     public static func deleteLostChat(_ chat: ChatID, after version: UInt64, by actor: UserID)
         -> ClusterRequest
     {

@@ -20,7 +20,7 @@ extension MembershipMachine {
         guard let own = restores.timeline, own.id != other.id,
             own.cause == .recovery || other.cause == .recovery
         else { return false }
-        return mustCompare(with: group, in: other)
+        return mustReconcile(with: group, in: other)
     }
 
     /// Returns the next position; nil at the end. A position names a `Table`, and the number of its

@@ -16,7 +16,7 @@ extension MembershipMachine {
     }
 
     /// Whether one of the two groups has lost entries since their chats were compared.
-    public func mustCompare(with group: ReplicaGroupID, in other: Timeline) -> Bool {
+    public func mustReconcile(with group: ReplicaGroupID, in other: Timeline) -> Bool {
         guard let own = restores.timeline, own.followsLoss || other.followsLoss else {
             return false
         }

@@ -10,8 +10,8 @@ import Settings
 /// membership group that this node leads, with one request at a time for each.
 ///
 /// Each new leader and each recovery in the tables begins a `Resynchronisation` for every other
-/// membership group, and a `ChatComparison` for every message group. A split begins them for the
-/// successors. Each first asks for the other group's timeline, and nearly always ends there,
+/// membership group, and a `ChatReconciliation` for every message group. A split begins them for
+/// the successors. Each first asks for the other group's timeline, and nearly always ends there,
 /// because nothing was lost. When a repair is done, the membership group records the timelines of
 /// both groups. So a leader that takes over repeats only the repairs that were not finished. It
 /// repeats these from their beginning, because their progress is kept only in the leader's memory.
@@ -72,12 +72,12 @@ private struct Round: Sendable {
     /// The work with one other group.
     private enum Job: Sendable {
         case resynchronisation(Resynchronisation)
-        case comparison(ChatComparison)
+        case reconciliation(ChatReconciliation)
 
         var other: ReplicaGroupID {
             switch self {
             case .resynchronisation(let resynchronisation): resynchronisation.receiver.group
-            case .comparison(let comparison): comparison.group
+            case .reconciliation(let reconciliation): reconciliation.group
             }
         }
 
@@ -87,9 +87,9 @@ private struct Round: Sendable {
             switch self {
             case .resynchronisation(let resynchronisation):
                 return resynchronisation.request(of: accounts.group)
-            case .comparison(var comparison):
-                defer { self = .comparison(comparison) }
-                return comparison.request(accounts, partitions)
+            case .reconciliation(var reconciliation):
+                defer { self = .reconciliation(reconciliation) }
+                return reconciliation.request(accounts, partitions)
             }
         }
 
@@ -100,9 +100,9 @@ private struct Round: Sendable {
             case .resynchronisation(var resynchronisation):
                 defer { self = .resynchronisation(resynchronisation) }
                 return resynchronisation.take(response, accounts)
-            case .comparison(var comparison):
-                defer { self = .comparison(comparison) }
-                return comparison.take(response, accounts)
+            case .reconciliation(var reconciliation):
+                defer { self = .reconciliation(reconciliation) }
+                return reconciliation.take(response, accounts)
             }
         }
     }
@@ -147,7 +147,7 @@ private struct Round: Sendable {
             jobs.append(.resynchronisation(Resynchronisation(to: share)))
         }
         for other in tables.partitions.messageGroups where !known.contains(other) {
-            jobs.append(.comparison(ChatComparison(of: other)))
+            jobs.append(.reconciliation(ChatReconciliation(of: other)))
         }
         others = serving
     }

@@ -71,12 +71,13 @@ private struct Groups {
 
     /// Returns the number of requests.
     @discardableResult
-    mutating func compare() throws -> Int {
-        var (comparison, count) = (ChatComparison(of: messages.group), 0)
-        while count < 100, let request = comparison.request(accounts, .balanced(shardsCount: 1)) {
+    mutating func reconcile() throws -> Int {
+        var (reconciliation, count) = (ChatReconciliation(of: messages.group), 0)
+        while count < 100, let request = reconciliation.request(accounts, .balanced(shardsCount: 1))
+        {
             count += 1
             let response = try response(to: request)
-            _ = comparison.take(response, accounts)
+            _ = reconciliation.take(response, accounts)
         }
         return count
     }
@@ -116,8 +117,8 @@ private struct Groups {
     }
 }
 
-@Suite("The comparison of chats after a loss")
-struct ChatComparisonTests {
+@Suite("The reconciliation of chats after a loss")
+struct ChatReconciliationTests {
     /// One change of each kind, and a chat with a block.
     private func changeEverything(_ groups: inout Groups) throws {
         let (anna, chat) = (Groups.anna, Groups.chat)
@@ -140,7 +141,7 @@ struct ChatComparisonTests {
     func healthy() throws {
         var groups = try Groups()
         try changeEverything(&groups)
-        #expect(try groups.compare() == 1)
+        #expect(try groups.reconcile() == 1)
         try groups.expectAgreement(chatsCount: 2)
     }
 
@@ -155,10 +156,10 @@ struct ChatComparisonTests {
         groups.messages.follow(Groups.rules(2, .recovery))
         try groups.add(5)
         #expect(try groups.members() == [1, 2])
-        try groups.compare()
+        try groups.reconcile()
         #expect(try groups.members() == [1, 3, 4, 5])
         try groups.expectAgreement(chatsCount: 2)
-        #expect(try groups.compare() == 1)
+        #expect(try groups.reconcile() == 1)
         try groups.add(2)
         #expect(try groups.members() == [1, 2, 3, 4, 5])
     }
@@ -173,7 +174,7 @@ struct ChatComparisonTests {
         groups.accounts.follow(Groups.rules(2, .recovery))
         try groups.add(5)
         #expect(try groups.members() == [1, 3, 4])
-        try groups.compare()
+        try groups.reconcile()
         #expect(try groups.members() == [1, 2, 5])
         try groups.expectAgreement(chatsCount: 2)
         #expect(try groups.ask(.members(chat: ChatID(2), user: Groups.anna)) == .refused(.notFound))
@@ -189,7 +190,7 @@ struct ChatComparisonTests {
         groups.accounts = earlier
         groups.accounts.follow(Groups.rules(2, .recovery))
         try groups.add(4)
-        try groups.compare()
+        try groups.reconcile()
         #expect(try groups.members() == [1, 2, 4])
     }
 
@@ -204,7 +205,7 @@ struct ChatComparisonTests {
         }
         groups.messages = earlier
         groups.messages.follow(Groups.rules(2, .recovery))
-        try groups.compare()
+        try groups.reconcile()
         #expect(try groups.members() == [1])
         try groups.expectAgreement(chatsCount: 300)
     }

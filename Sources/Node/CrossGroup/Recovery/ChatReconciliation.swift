@@ -14,7 +14,7 @@ import Placement
 /// The membership group is the truth. A chat that differs, or that the message group lacks, gets a
 /// repair through the outbox. A chat that only the message group has loses all its members. Every
 /// request may be repeated.
-package struct ChatComparison: Sendable {
+package struct ChatReconciliation: Sendable {
     private enum Stage: Sendable {
         /// Asks only for the group's timeline.
         case timeline
@@ -78,7 +78,7 @@ package struct ChatComparison: Sendable {
         guard let present = found.timeline else { return false }
         guard present == timeline else {
             // This is the first answer, or the group was recovered again.
-            let isDue = accounts.mustCompare(with: group, in: present)
+            let isDue = accounts.mustReconcile(with: group, in: present)
             (timeline, stage) = isDue ? (present, .theirs(after: nil)) : (nil, .done)
             return true
         }
