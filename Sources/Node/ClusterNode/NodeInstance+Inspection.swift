@@ -108,13 +108,13 @@ extension NodeInstance {
         replicas.withMachine(of: group) { $0.bucket } ?? nil
     }
 
-    /// Slow, like `doomedParts`.
+    /// Slow, like `partsPendingDeletion`.
     public func coldParts(of group: ReplicaGroupID) -> [AttachmentPart] {
         replicas.withMachine(of: group) { $0.coldParts } ?? []
     }
 
-    public func doomedParts(of group: ReplicaGroupID) -> [AttachmentPart] {
-        replicas.withMachine(of: group) { $0.doomedParts } ?? []
+    public func partsPendingDeletion(of group: ReplicaGroupID) -> [AttachmentPart] {
+        replicas.withMachine(of: group) { $0.partsPendingDeletion } ?? []
     }
 
     public func standing(of part: AttachmentPart, in group: ReplicaGroupID) -> PartStanding? {

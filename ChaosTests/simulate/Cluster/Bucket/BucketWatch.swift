@@ -19,7 +19,7 @@ struct BucketWatch: Sendable {
     /// The parts that a node has tried to write.
     var written: Set<AttachmentPart> = []
     /// The parts that an applied command has doomed. A recovery may have revived them since.
-    var doomed: Set<AttachmentPart> = []
+    var pendingDeletion: Set<AttachmentPart> = []
     var firstDeletions: [AttachmentPart: WorldTime] = [:]
     /// The parts that have been cold.
     var cooled: Set<AttachmentPart> = []
@@ -64,10 +64,10 @@ extension SimulatedCluster {
     /// *OnlyOwnerChangesPrefix* and *OnlyDoomedIsDeleted*.
     mutating func check(_ request: ObjectRequest, from node: Int) {
         // A batch begins with a request, and may outlast the replica that has chosen its parts.
-        let doomed = nodes[node].process.readFirst { process in
-            process.groups.flatMap { process.doomedParts(of: $0) }
+        let pendingDeletion = nodes[node].process.readFirst { process in
+            process.groups.flatMap { process.partsPendingDeletion(of: $0) }
         }
-        bucketWatch.doomed.formUnion(doomed ?? [])
+        bucketWatch.pendingDeletion.formUnion(pendingDeletion ?? [])
         switch request.action {
         case .read, .list, .writeIfAbsent(ObjectRequest.ownerKey, _): return
         case .write, .writeIfAbsent:
@@ -75,7 +75,7 @@ extension SimulatedCluster {
         case .delete(let key):
             tally.count("OnlyDoomedIsDeleted")
             guard let part = AttachmentPart(objectKey: key),
-                bucketWatch.doomed.contains(part) || hasEndedBeforeOff(part, on: node)
+                bucketWatch.pendingDeletion.contains(part) || hasEndedBeforeOff(part, on: node)
             else {
                 let text = "n\(node + 1) asks to \(request.text)"
                 return violations.append(Violation("OnlyDoomedIsDeleted", text))

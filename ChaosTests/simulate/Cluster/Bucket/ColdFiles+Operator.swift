@@ -150,7 +150,7 @@ extension ColdFiles {
         if let part = cluster.missingObjects(of: parts).first {
             return Violation("ColdPartsAreInBucket", "\(part.file) has no object")
         }
-        guard bucket.doomedCount + bucket.deletedCount == 0 else {
+        guard bucket.pendingDeletionCount + bucket.deletedCount == 0 else {
             return Violation("EndedFilesLeaveBucket", "\(parts.group) has \(bucket)")
         }
         for file in parts.cold.map(\.file) {
@@ -190,7 +190,7 @@ extension ColdFiles {
     /// its object, so the loss of any other is not accepted.
     private mutating func acceptLoss(in groups: [GroupParts]) {
         for part in groups.flatMap(cluster.missingObjects)
-        where cluster.isRestored && cluster.bucketWatch.doomed.contains(part) {
+        where cluster.isRestored && cluster.bucketWatch.pendingDeletion.contains(part) {
             cluster.recordLine("operator accepts the loss of \(part.file)")
             send(Request(AdminRoutes.repairPart(PartRepair(part, bytes: nil))))
             cluster.count(.revivedPartsGivenUp)

@@ -23,7 +23,7 @@ public enum BucketCommand: Hashable, Sendable {
         /// Ends the attachments of these cold parts, whose objects are lost.
         case lose([AttachmentPart])
         /// Has the leader delete these stray objects.
-        case doom([AttachmentPart])
+        case markForDeletion([AttachmentPart])
     }
 
     /// The most parts that a sender puts into one command, query or answer.
@@ -66,7 +66,7 @@ extension BucketCommand.Step: ByteCodable {
         case .returned(let replica): writer.write(tag: 5, replica.rawValue)
         case .finish: writer.write(tag: 6)
         case .lose(let parts): writer.write(tag: 7, parts)
-        case .doom(let parts): writer.write(tag: 8, parts)
+        case .markForDeletion(let parts): writer.write(tag: 8, parts)
         case .recopy: writer.write(tag: 9)
         }
     }
@@ -81,7 +81,7 @@ extension BucketCommand.Step: ByteCodable {
         case 5: self = .returned(ReplicaID(try reader.read(UInt64.self)))
         case 6: self = .finish
         case 7: self = .lose(try reader.readList())
-        case 8: self = .doom(try reader.readList())
+        case 8: self = .markForDeletion(try reader.readList())
         case 9: self = .recopy
         case let tag: throw reader.unknown("bucket step", tag: tag)
         }

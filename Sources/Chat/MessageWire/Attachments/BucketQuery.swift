@@ -37,7 +37,7 @@ public enum PartStanding: UInt8, Hashable, Sendable, ByteCodable {
     /// The part is on the disks, and may have been copied already.
     case local
     /// The attachment has ended, and the leader still has to delete the object once or twice.
-    case doomed
+    case pendingDeletion
     /// The group has no such part, and can never get it.
     case stray
     /// The part belongs to a later seal or another group, or the group has no bucket.
@@ -56,7 +56,7 @@ public struct BucketSummary: Hashable, Sendable {
     public var coldBytes = 0
     public var localBytes = 0
     /// The objects that wait for their first deletion.
-    public var doomedCount = 0
+    public var pendingDeletionCount = 0
     /// The objects that wait for their second deletion.
     public var deletedCount = 0
 
@@ -115,16 +115,17 @@ extension PartCursor: ByteCodable {
 extension BucketSummary: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(address, epoch, isLeaving, isClaimed)
-        writer.write(Int64(coldBytes), Int64(localBytes), Int64(doomedCount), Int64(deletedCount))
+        writer.write(
+            Int64(coldBytes), Int64(localBytes), Int64(pendingDeletionCount), Int64(deletedCount))
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         (address, epoch, isLeaving, isClaimed) = try reader.readFields()
-        let (cold, local, doomed, deleted): (Int64, Int64, Int64, Int64) = try reader.readFields()
+        let (cold, local, pending, deleted): (Int64, Int64, Int64, Int64) = try reader.readFields()
         try reader.expect(
-            [cold, local, doomed, deleted].allSatisfy { (0..<1 << 52).contains($0) },
+            [cold, local, pending, deleted].allSatisfy { (0..<1 << 52).contains($0) },
             "the sizes of a bucket")
         (coldBytes, localBytes) = (Int(cold), Int(local))
-        (doomedCount, deletedCount) = (Int(doomed), Int(deleted))
+        (pendingDeletionCount, deletedCount) = (Int(pending), Int(deleted))
     }
 }

@@ -16,7 +16,7 @@ public struct BucketLedger: Sendable {
     public internal(set) var local = TimedParts()
     public internal(set) var copied = TimedParts()
     /// The objects that wait for their first deletion. Their times are zero.
-    public internal(set) var doomed = TimedParts()
+    public internal(set) var pendingDeletion = TimedParts()
     /// Objects with the times of their first deletion.
     public internal(set) var deleted = TimedParts()
     /// Whether the next seal cools the copied parts. While the group leaves the bucket, the first
@@ -39,7 +39,9 @@ public struct BucketLedger: Sendable {
     var localBytes: Int { local.bytesCount + copied.bytesCount }
 
     /// About its size in a snapshot.
-    var bytesEstimate: Int { 44 * (local.count + copied.count + doomed.count + deleted.count) }
+    var bytesEstimate: Int {
+        44 * (local.count + copied.count + pendingDeletion.count + deleted.count)
+    }
 
     /// - Parameter part: a living one.
     public func isCold(_ part: AttachmentPart) -> Bool {
@@ -55,7 +57,7 @@ public struct BucketLedger: Sendable {
     mutating func recordEnd(of part: AttachmentPart, nextFlush: UInt64) {
         local.remove(part)
         copied.remove(part)
-        if part.flush < nextFlush { doomed.insert(part, at: .zero) }
+        if part.flush < nextFlush { pendingDeletion.insert(part, at: .zero) }
     }
 
     mutating func distrustCopies() {
@@ -67,7 +69,9 @@ public struct BucketLedger: Sendable {
     func keeping(_ partitions: PartitionRange) -> BucketLedger {
         var kept = self
         (kept.local, kept.copied) = (local.keeping(partitions), copied.keeping(partitions))
-        (kept.doomed, kept.deleted) = (doomed.keeping(partitions), deleted.keeping(partitions))
+        (kept.pendingDeletion, kept.deleted) = (
+            pendingDeletion.keeping(partitions), deleted.keeping(partitions)
+        )
         kept.returned = []
         return kept
     }
@@ -76,13 +80,13 @@ public struct BucketLedger: Sendable {
 extension BucketLedger: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(address, epoch, isClaimed, isFlushOrdered, isLeaving, returnFlush)
-        writer.write(local, copied, doomed, deleted, returned.map(\.rawValue))
+        writer.write(local, copied, pendingDeletion, deleted, returned.map(\.rawValue))
     }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         (address, epoch, isClaimed, isFlushOrdered, isLeaving, returnFlush) =
             try reader.readFields()
-        (local, copied, doomed, deleted) = try reader.readFields()
+        (local, copied, pendingDeletion, deleted) = try reader.readFields()
         returned = try reader.readList(of: UInt64.self).map(ReplicaID.init(rawValue:))
     }
 }

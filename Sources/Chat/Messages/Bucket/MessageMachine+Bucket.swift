@@ -12,7 +12,9 @@ extension MessageMachine {
         (summary.isLeaving, summary.isClaimed) = (ledger.isLeaving, ledger.isClaimed)
         summary.localBytes = ledger.localBytes
         summary.coldBytes = attachments.storedBytes - ledger.localBytes
-        (summary.doomedCount, summary.deletedCount) = (ledger.doomed.count, ledger.deleted.count)
+        (summary.pendingDeletionCount, summary.deletedCount) = (
+            ledger.pendingDeletion.count, ledger.deleted.count
+        )
         return summary
     }
 
@@ -27,8 +29,8 @@ extension MessageMachine {
     }
 
     /// The objects that wait for their first or second deletion.
-    public var doomedParts: [AttachmentPart] {
-        attachments.bucket.map { ($0.doomed.all + $0.deleted.all).sorted() } ?? []
+    public var partsPendingDeletion: [AttachmentPart] {
+        attachments.bucket.map { ($0.pendingDeletion.all + $0.deleted.all).sorted() } ?? []
     }
 
     /// - Parameter part: a living one.
@@ -39,7 +41,9 @@ extension MessageMachine {
             return .unknown
         }
         if !ledger.isCold(part) { return .local }
-        if ledger.doomed.contains(part) || ledger.deleted.contains(part) { return .doomed }
+        if ledger.pendingDeletion.contains(part) || ledger.deleted.contains(part) {
+            return .pendingDeletion
+        }
         if attachments.records[part.attachment]?.parts.contains(part) == true { return .cold }
         return part.flush <= lastFlush.number ? .stray : .unknown
     }
@@ -111,7 +115,7 @@ extension MessageMachine {
         case .cool:
             if attachments.bucket?.isLeaving == false { attachments.bucket?.isFlushOrdered = true }
         case .deleted(let parts):
-            for part in parts where attachments.bucket?.doomed.remove(part) != nil {
+            for part in parts where attachments.bucket?.pendingDeletion.remove(part) != nil {
                 attachments.bucket?.deleted.insert(part, at: time)
             }
         case .forget(let parts): for part in parts { attachments.bucket?.deleted.remove(part) }
@@ -124,9 +128,9 @@ extension MessageMachine {
             for part in parts where standing(of: part) == .cold {
                 attachments.remove(part.attachment, flush: flush + 1)
             }
-        case .doom(let parts):
+        case .markForDeletion(let parts):
             for part in parts where standing(of: part) == .stray {
-                attachments.bucket?.doomed.insert(part, at: .zero)
+                attachments.bucket?.pendingDeletion.insert(part, at: .zero)
             }
         }
     }
@@ -192,7 +196,7 @@ extension MessageMachine {
         let listed = (ledger.local.all + ledger.copied.all).sorted()
         invariant(listed == attachments.parts { !isCold($0) }, "a local part has no record")
         let wrong = attachments.parts { part in
-            ledger.doomed.contains(part) || ledger.deleted.contains(part)
+            ledger.pendingDeletion.contains(part) || ledger.deleted.contains(part)
                 || part.flush > lastFlush.number && !ledger.local.contains(part)
         }
         invariant(wrong.isEmpty, "\(wrong) are doomed while they live, or copied before their seal")

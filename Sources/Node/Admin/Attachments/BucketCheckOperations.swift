@@ -87,14 +87,14 @@ struct FindStandings: AdminOperation {
                 case .cold: found.cold.append(part)
                 case .stray: found.stray.append(part)
                 case .unknown: found.unknown.append(part)
-                case .local, .doomed: break
+                case .local, .pendingDeletion: break
                 }
             }
             guard input.deletesStrays, !found.stray.isEmpty else { return [respond(found)] }
             return [input.subjects[0].ask(.summary(dueBy: WallTime(milliseconds: 0)))]
         case .summary(let bucket, _):
             guard let bucket else { return [.refusing("the bucket has been turned off")] }
-            return [input.subjects[0].propose(.doom(found.stray), in: bucket)]
+            return [input.subjects[0].propose(.markForDeletion(found.stray), in: bucket)]
         case .coldParts, nil: return response == .message(.marked) ? [.audit, respond(found)] : nil
         }
     }

@@ -68,7 +68,7 @@ extension NodeInstance {
     mutating func reportPurgeIfFinished() {
         guard purge.isWaiting else { return }
         let groups = replicas.groups.map { group in
-            (group, replicas.withMachine(of: group) { $0.bucket?.doomedCount ?? 0 } ?? 0)
+            (group, replicas.withMachine(of: group) { $0.bucket?.pendingDeletionCount ?? 0 } ?? 0)
         }
         if purge.finish(groups) { observations.append(.history(.purged)) }
     }

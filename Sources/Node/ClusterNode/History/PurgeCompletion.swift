@@ -29,9 +29,11 @@ package struct PurgeCompletion: Sendable {
     }
 
     /// Returns true once, when the purge may be reported.
-    package mutating func finish(_ groups: [(id: ReplicaGroupID, doomedCount: Int)]) -> Bool {
+    package mutating func finish(_ groups: [(id: ReplicaGroupID, pendingDeletionCount: Int)])
+        -> Bool
+    {
         guard let before = finished else { return false }
-        let now = groups.filter { $0.doomedCount == 0 || before.contains($0.id) }.map(\.id)
+        let now = groups.filter { $0.pendingDeletionCount == 0 || before.contains($0.id) }.map(\.id)
         finished = now.count == groups.count && removals == nil ? nil : now
         return finished == nil
     }

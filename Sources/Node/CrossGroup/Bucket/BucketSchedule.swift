@@ -100,7 +100,8 @@ struct BucketSchedule: Sendable {
         case .claim: return []
         case .recopy: return needsRecopy ? [] : nil
         case .delete:
-            return continuePass(of: chore, ledger.doomed, restingUntil: now.monotonic) { _, _ in
+            return continuePass(of: chore, ledger.pendingDeletion, restingUntil: now.monotonic) {
+                _, _ in
                 true
             }
         case .deleteAgain:

@@ -51,7 +51,7 @@ extension BucketStatus.Group {
     public init(_ group: ReplicaGroupID, _ summary: BucketSummary?, waitingBytes: UInt64) {
         self.init(group, address: summary?.address)
         guard let summary else { return }
-        (isLeaving, deletionsCount) = (summary.isLeaving, UInt64(summary.doomedCount))
+        (isLeaving, deletionsCount) = (summary.isLeaving, UInt64(summary.pendingDeletionCount))
         (coldBytes, localBytes) = (UInt64(summary.coldBytes), UInt64(summary.localBytes))
         self.waitingBytes = waitingBytes
     }

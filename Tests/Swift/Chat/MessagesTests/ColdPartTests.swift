@@ -93,7 +93,7 @@ struct ColdPartTests {
         }
     }
 
-    @Test mutating func `neither copies nor dooms a part without a flush`() throws {
+    @Test mutating func `neither copies a part without a flush nor marks it for deletion`() throws {
         try group.upload(AttachmentID(5), by: 1)
         let open = AttachmentPart(
             group: parts[0].group, flush: parts[0].flush + 1, attachment: AttachmentID(5),
@@ -102,22 +102,24 @@ struct ColdPartTests {
         try take(.copied([open]))
         #expect(group.machine.bucketLedger?.local.contains(open) == true)
         try delete(open)
-        try take(.doom([open]))
-        #expect(group.machine.doomedParts.isEmpty)
+        try take(.markForDeletion([open]))
+        #expect(group.machine.partsPendingDeletion.isEmpty)
         try flush()
-        try take(.doom([open] + parts))
-        #expect(group.machine.doomedParts == [open])
+        try take(.markForDeletion([open] + parts))
+        #expect(group.machine.partsPendingDeletion == [open])
     }
 
-    @Test mutating func `dooms cold, copied and local parts until their second deletion`() throws {
+    @Test mutating func `keeps cold, copied and local parts pending until their second deletion`()
+        throws
+    {
         try cool([parts[0]])
         try take(.copied([parts[1]]))
         for part in parts[..<3] { try delete(part) }
         try take(.forget(parts), .copied([parts[2]]))
-        #expect(group.machine.bucket?.doomedCount == 3)
+        #expect(group.machine.bucket?.pendingDeletionCount == 3)
         try take(.deleted(parts))
-        #expect(group.machine.bucket?.doomedCount == 0)
-        #expect(standings == [.doomed, .doomed, .doomed, .local])
+        #expect(group.machine.bucket?.pendingDeletionCount == 0)
+        #expect(standings == [.pendingDeletion, .pendingDeletion, .pendingDeletion, .local])
         try take(.forget(parts))
         #expect(standings == [.stray, .stray, .stray, .local])
     }
@@ -125,7 +127,7 @@ struct ColdPartTests {
     @Test mutating func `accepts the loss only of cold parts`() throws {
         try cool([parts[0]])
         try take(.lose(parts))
-        #expect(standings == [.doomed, .local, .local, .local])
+        #expect(standings == [.pendingDeletion, .local, .local, .local])
     }
 
     @Test mutating func `needs all parts again when it leaves, and cools no more`() throws {
@@ -172,7 +174,7 @@ struct ColdPartTests {
             group.machine.successor(GroupShare(ReplicaGroupID(1_000), partitions: $0))
         }
         #expect(halves.flatMap(\.coldParts) == [parts[0]])
-        #expect(halves.flatMap(\.doomedParts) == [parts[1]])
+        #expect(halves.flatMap(\.partsPendingDeletion) == [parts[1]])
         for half in halves {
             half.checkInvariants()
             #expect(half.bucket?.isLeaving == true && half.bucketLedger?.returned == [])
@@ -219,7 +221,7 @@ struct ColdPartTests {
         try CodecCheck.storedBytes(BucketCommand.step(.cool, epoch: 7), "02020700000000000000")
         let steps: [BucketCommand.Step] = [
             .claimed, .copied(parts), .cool, .deleted(parts), .forget(parts),
-            .returned(ReplicaID(1)), .finish, .lose(parts), .doom(parts), .recopy,
+            .returned(ReplicaID(1)), .finish, .lose(parts), .markForDeletion(parts), .recopy,
         ]
         #expect(steps.map { Int($0.encoded()[0]) } == Array(steps.indices))
     }
@@ -247,7 +249,7 @@ struct ColdPartTests {
         let ledger = try BucketLedger(decoding: bytes)
         #expect(ledger.encoded() == bytes && ledger.address == "a" && ledger.epoch == 7)
         #expect(ledger.isLeaving && !ledger.isFlushOrdered && ledger.returnFlush == 9)
-        let found = [ledger.local, ledger.copied, ledger.doomed, ledger.deleted]
+        let found = [ledger.local, ledger.copied, ledger.pendingDeletion, ledger.deleted]
         for (list, part) in zip(found, parts) { #expect(list.contains(part)) }
     }
 

@@ -255,11 +255,11 @@ struct BucketUpkeepTests {
         #expect(objects[part.objectKey] != nil)
         mayDelete = true
         pass(seconds: 1)
-        #expect(objects[part.objectKey] == nil && machine.bucket?.doomedCount == 0)
+        #expect(objects[part.objectKey] == nil && machine.bucket?.pendingDeletionCount == 0)
         pass(seconds: 195)
         objects[part.objectKey] = Self.content
         pass(seconds: 70)
-        #expect(objects.count == 100 && machine.doomedParts.isEmpty)
+        #expect(objects.count == 100 && machine.partsPendingDeletion.isEmpty)
     }
 
     @Test mutating func `stops a batch of deletions when a backup begins`() throws {

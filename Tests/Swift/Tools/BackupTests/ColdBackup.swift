@@ -52,7 +52,7 @@ struct ColdBackup {
             order(.bucket(.turnOff))
             apply(machine.flushCommand(stamp: 7))
         }
-        try #require(machine.doomedParts == [parts[2]])
+        try #require(machine.partsPendingDeletion == [parts[2]])
         let state = CapturedState(of: machine, at: index, time: time, rules: Self.rules).encode()
         var cut = CutCheck(of: try #require(BackupGroups([Self.share])))
         let group = try cut.add(Self.share.group, at: index, state: state)

@@ -33,13 +33,14 @@ struct ColdRestoreTests {
     }
 
     @Test(
-        "with a new prefix, cold parts stay cold and nothing is doomed", arguments: [false, true])
+        "with a new prefix, cold parts stay cold and none is pending deletion",
+        arguments: [false, true])
     func intoPrefix(isLeaving: Bool) throws {
         let backup = try ColdBackup(isLeaving: isLeaving)
         let (plan, _, machine) = try restore(backup, files: newAddress)
         let (bucket, cold) = (try #require(machine.bucket), backup.cold.map(\.part))
         #expect(bucket.address == newAddress && !bucket.isClaimed && !bucket.isLeaving)
-        #expect(machine.doomedParts.isEmpty)
+        #expect(machine.partsPendingDeletion.isEmpty)
         #expect(machine.coldParts == cold && backup.cut.coldParts == cold)
         #expect(plan.localParts(of: backup.manifest.groups[0]) == [backup.local])
     }

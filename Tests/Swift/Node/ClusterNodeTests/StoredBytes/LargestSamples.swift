@@ -381,7 +381,7 @@ enum LargestSamples {
             }),
         .change(MembershipChange(chat: chat, version: .max, actor: user, action: .repair(image))),
         .attachment(.append(file, by: user, offset: .max, part, chunkEnd: .max)),
-        .attachment(.bucket(.step(.doom(parts), epoch: .max))),
+        .attachment(.bucket(.step(.markForDeletion(parts), epoch: .max))),
         .attachment(.release(claims, madeBefore: WallTime(milliseconds: .max))), .erase(user),
         .purge,
         post(after: entry.clientID, extras: extras),
