@@ -10,7 +10,7 @@ extension MessageMachine {
     /// The entries of all seals without a run, the oldest first. Only the first of them can pack
     /// its rows, because each seal's rows build on those of the seal before.
     public var unwrittenFlushes: [any PendingFlush] {
-        chats.unwritten.map { PendingMessageFlush($0, over: chats.sheets) }
+        chats.unwritten.map { PendingMessageFlush($0, over: chats.packedPartitions) }
     }
 
     /// Nil unless the part is in memory, because it is no file yet.

@@ -13,15 +13,18 @@ extension MessageMachine {
     /// It encodes the state of these partitions, so call it on a worker.
     public func weight(of partitions: PartitionRange) -> Weight {
         let flush = lastFlush.next(stamp: 0)
-        var (sheets, entriesCount) = (chats.sheets, 0)
+        var (packedPartitions, entriesCount) = (chats.packedPartitions, 0)
         for partition in partitions.map(Int.init) {
             let changes = chats.unwritten.map { $0.partitions[partition] } + [chats.open[partition]]
-            let sheet = changes.reduce(sheets[partition]) { $0.updated(with: $1, by: flush.number) }
-            for chat in sheet.ids { entriesCount += Int(sheet.chat(chat)?.head.rawValue ?? 0) }
-            sheets[partition] = sheet
+            let packed = changes.reduce(packedPartitions[partition]) {
+                $0.updated(with: $1, by: flush.number)
+            }
+            for chat in packed.ids { entriesCount += Int(packed.chat(chat)?.head.rawValue ?? 0) }
+            packedPartitions[partition] = packed
         }
         let flushed = MessageSnapshot(
-            applied: applied, hooks: hooks, appendix: appendix, lastFlush: flush, sheets: sheets)
+            applied: applied, hooks: hooks, appendix: appendix, lastFlush: flush,
+            packedPartitions: packedPartitions)
         let state = SuccessorSnapshot(parent: flushed, partitions: partitions, rules: rules)
         let files = attachments.keeping(partitions)
         return Weight(

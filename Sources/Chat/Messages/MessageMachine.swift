@@ -74,7 +74,8 @@ public struct MessageMachine: ReplicatedMachine {
         applied = snapshot.applied
         hooks = snapshot.hooks
         chats = ChatTable(
-            open: snapshot.open ?? [], sheets: snapshot.sheets, lastFlush: snapshot.lastFlush)
+            open: snapshot.open ?? [], packedPartitions: snapshot.packedPartitions,
+            lastFlush: snapshot.lastFlush)
         (attachments, uses) = (snapshot.appendix.attachments, snapshot.appendix.uses)
         (chats.erasures, stamps) = (snapshot.appendix.erasures, snapshot.appendix.stamps)
         rules.erased = chats.erasures.users
@@ -152,7 +153,7 @@ public struct MessageMachine: ReplicatedMachine {
     private var currentSnapshot: MessageSnapshot {
         MessageSnapshot(
             applied: applied, hooks: hooks, appendix: appendix, lastFlush: chats.lastFlush,
-            sheets: chats.sheets, unwritten: chats.unwritten, open: chats.open)
+            packedPartitions: chats.packedPartitions, unwritten: chats.unwritten, open: chats.open)
     }
 
     var appendix: Appendix {
@@ -201,7 +202,7 @@ public struct MessageMachine: ReplicatedMachine {
     }
 
     public var pendingFlush: (any PendingFlush)? {
-        chats.unwritten.first.map { PendingMessageFlush($0, over: chats.sheets) }
+        chats.unwritten.first.map { PendingMessageFlush($0, over: chats.packedPartitions) }
     }
 
     public mutating func adopt(rows: any Sendable) -> AdoptedFlush {
@@ -212,7 +213,7 @@ public struct MessageMachine: ReplicatedMachine {
         attachments.flushWasWritten(table.flush.number)
         let snapshot = MessageSnapshot(
             applied: table.applied, hooks: table.hooks, appendix: table.appendix,
-            lastFlush: table.flush, sheets: rows.sheets)
+            lastFlush: table.flush, packedPartitions: rows.packedPartitions)
         var adopted = AdoptedFlush(
             snapshot: snapshot, rowBytes: rows.bytesCount + table.appendix.bytesEstimate,
             released: released)

@@ -43,7 +43,7 @@ struct MessageSnapshot: MachineSnapshot {
     let hooks: HookPositions
     let appendix: Appendix
     let lastFlush: HistoryFlush
-    let sheets: [Sheet]
+    let packedPartitions: [PackedPartition]
     /// Tables that the sheets do not contain yet. The bytes are the same as if they did.
     var unwritten: ArraySlice<HeldTable> = []
     var open: [MessagePartition]?
@@ -58,12 +58,12 @@ struct MessageSnapshot: MachineSnapshot {
     func encode(into writer: inout ByteWriter) {
         // Slightly more than the final size, so that the buffer seldom has to grow.
         let estimate =
-            sheets.reduce(1 << 13) { $0 + $1.bytes.count }
+            packedPartitions.reduce(1 << 13) { $0 + $1.bytes.count }
             + (open ?? []).reduce(0) { $0 + $1.encodedBytesEstimate }
         writer.expect(estimate + appendix.bytesEstimate)
         let version = version()
         encodeHeader(as: version, into: &writer)
-        for partition in sheets.indices { encode(partition, as: version, into: &writer) }
+        for partition in packedPartitions.indices { encode(partition, as: version, into: &writer) }
     }
 
     /// A hash of the same bytes that needs memory for one partition only.
@@ -72,7 +72,7 @@ struct MessageSnapshot: MachineSnapshot {
         let version = version()
         encodeHeader(as: version, into: &writer)
         var digest = XXH64.hash(writer.take())
-        for partition in sheets.indices {
+        for partition in packedPartitions.indices {
             encode(partition, as: version, into: &writer)
             digest = XXH64.hash(writer.take(), seed: digest)
         }
@@ -103,19 +103,19 @@ struct MessageSnapshot: MachineSnapshot {
         // Most partitions of a small group are empty.
         if open?[partition].chats.isEmpty ?? true, unwritten.isEmpty {
             guard version.hasRows else { return writer.write(UInt32(0)) }
-            writer.writeVarint(count: sheets[partition].bytes.count)
-            writer.writeRaw(sheets[partition].bytes)
+            writer.writeVarint(count: packedPartitions[partition].bytes.count)
+            writer.writeRaw(packedPartitions[partition].bytes)
             return writer.writeVarint(count: 0)
         }
         let chats = open?[partition] ?? MessagePartition()
         guard version.hasRows else {
             return writer.writeList(chats.sortedSlots) { chats.chats[$1].encode(into: &$0) }
         }
-        let sheet = unwritten.reduce(sheets[partition]) {
+        let packed = unwritten.reduce(packedPartitions[partition]) {
             $0.updated(with: $1.partitions[partition], by: $1.flush.number)
         }
-        writer.writeVarint(count: sheet.bytes.count)
-        writer.writeRaw(sheet.bytes)
+        writer.writeVarint(count: packed.bytes.count)
+        writer.writeRaw(packed.bytes)
         writer.writeVarint(count: chats.chats.count)
         for slot in chats.sortedSlots { chats.chats[slot].encodeOpen(into: &writer) }
     }
@@ -154,7 +154,7 @@ extension MessageSnapshot {
             appendix.stamps = FlushStamps(values, through: lastFlush.number)
         }
         self.appendix = appendix
-        var (sheets, open) = ([Sheet](), [MessagePartition]())
+        var (packedPartitions, open) = ([PackedPartition](), [MessagePartition]())
         for id in (0..<Limits.partitionsCount).map(PartitionID.init(rawValue:)) {
             let hasRows = version.hasRows
             let rows = hasRows ? try reader.readRaw(try reader.readVarintCount()) : Bytes()
@@ -170,10 +170,12 @@ extension MessageSnapshot {
                 partition.insert(chat)
             }
             open.append(partition)
-            sheets.append(
-                try Sheet(rows, of: id) { if partition.slot(of: $0.chat) == nil { visit($0) } })
+            packedPartitions.append(
+                try PackedPartition(rows, of: id) {
+                    if partition.slot(of: $0.chat) == nil { visit($0) }
+                })
         }
-        (self.sheets, self.open) = (sheets, open)
+        (self.packedPartitions, self.open) = (packedPartitions, open)
         try reader.expectEnd()
     }
 }

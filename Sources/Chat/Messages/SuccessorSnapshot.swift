@@ -11,9 +11,9 @@ struct SuccessorSnapshot: MachineSnapshot {
 
     func encode(into writer: inout ByteWriter) {
         invariant(parent.unwritten.isEmpty, "a successor begins before the runs are written")
-        var (sheets, open) = (parent.sheets, parent.open)
-        for partition in sheets.indices where !partitions.contains(UInt16(partition)) {
-            sheets[partition] = Sheet()
+        var (packedPartitions, open) = (parent.packedPartitions, parent.open)
+        for partition in packedPartitions.indices where !partitions.contains(UInt16(partition)) {
+            packedPartitions[partition] = PackedPartition()
             open?[partition] = MessagePartition()
         }
         let erasures = parent.appendix.erasures
@@ -24,7 +24,7 @@ struct SuccessorSnapshot: MachineSnapshot {
             stamps: parent.appendix.stamps)
         MessageSnapshot(
             applied: parent.applied, hooks: parent.hooks.keeping(partitions), appendix: appendix,
-            lastFlush: parent.lastFlush, sheets: sheets, open: open
+            lastFlush: parent.lastFlush, packedPartitions: packedPartitions, open: open
         ).encode(into: &writer)
     }
 }

@@ -16,7 +16,8 @@ struct ChatTable: Sendable {
     private var isFirstAdopted = false
     /// What is left of the last table that nothing needs; see `freeForgottenChat`.
     private var forgotten: [MessagePartition] = []
-    private(set) var sheets = Array(repeating: Sheet(), count: Int(Limits.partitionsCount))
+    private(set) var packedPartitions = Array(
+        repeating: PackedPartition(), count: Int(Limits.partitionsCount))
     private(set) var lastFlush = HistoryFlush.none
     var erasures = Erasures()
     var lists = KeptLists()
@@ -35,11 +36,11 @@ struct ChatTable: Sendable {
 
     init() {}
 
-    init(open: [MessagePartition], sheets: [Sheet], lastFlush: HistoryFlush) {
+    init(open: [MessagePartition], packedPartitions: [PackedPartition], lastFlush: HistoryFlush) {
         self.open = open
-        self.sheets = sheets
+        self.packedPartitions = packedPartitions
         self.lastFlush = lastFlush
-        rowBytes = sheets.reduce(0) { $0 + $1.bytesCount }
+        rowBytes = packedPartitions.reduce(0) { $0 + $1.bytesCount }
         openChatsBytes = open.reduce(0) { $1.chats.reduce($0) { $0 + $1.bytesEstimate } }
     }
 
@@ -134,11 +135,15 @@ struct ChatTable: Sendable {
             let table = held.removeFirst()
             (forgotten, forgottenThrough) = (table.partitions, table.applied.index)
         }
-        defer { (sheets, rowBytes, isFirstAdopted) = (rows.sheets, rows.bytesCount, true) }
+        defer {
+            (packedPartitions, rowBytes, isFirstAdopted) = (
+                rows.packedPartitions, rows.bytesCount, true
+            )
+        }
         let table = held[0]
         // They have the bytes of the parts, which are files now.
         (held[0].appendix, held[0].changes) = (Appendix(), FlushChanges())
-        return (table, released: (rest, sheets))
+        return (table, released: (rest, packedPartitions))
     }
 
     // MARK: Reading
@@ -153,13 +158,14 @@ struct ChatTable: Sendable {
     /// All chats of a partition, ascending.
     func ids(in partition: Int) -> [ChatID] {
         let unpacked = held.map { $0.partitions[partition] } + [open[partition]]
-        return Set(sheets[partition].ids + unpacked.flatMap { $0.chats.map(\.chat) }).sorted()
+        return Set(packedPartitions[partition].ids + unpacked.flatMap { $0.chats.map(\.chat) })
+            .sorted()
     }
 
     /// All chats, by partition.
     var allIDs: [ChatID] {
         open.indices.filter { partition in
-            sheets[partition].bytesCount > 0 || !open[partition].chats.isEmpty
+            packedPartitions[partition].bytesCount > 0 || !open[partition].chats.isEmpty
                 || held.contains { !$0.partitions[partition].chats.isEmpty }
         }.flatMap(ids(in:))
     }
@@ -169,7 +175,7 @@ struct ChatTable: Sendable {
             guard let slot = table.partitions[partition].slot(of: chat) else { continue }
             return table.partitions[partition].chats[slot].flushed(by: table.flush.number)
         }
-        return sheets[partition].chat(chat)
+        return packedPartitions[partition].chat(chat)
     }
 
     /// Lends the chat if it is open or held: a copy costs more than most reads. Its entries are
@@ -180,7 +186,7 @@ struct ChatTable: Sendable {
     ) -> Result? {
         let partition = Self.partition(of: chat)
         if let result = withUnpacked(chat, in: partition, body) { return result }
-        return sheets[partition].chat(chat).flatMap { lend(flushed: $0, to: body) }
+        return packedPartitions[partition].chat(chat).flatMap { lend(flushed: $0, to: body) }
     }
 
     private func lend<Result>(
@@ -212,7 +218,7 @@ struct ChatTable: Sendable {
             guard let member = state.memberIndex(of: user) else { return nil }
             return state.summary(for: member)
         }
-        return unpacked ?? sheets[partition].summary(of: chat, for: user)
+        return unpacked ?? packedPartitions[partition].summary(of: chat, for: user)
     }
 
     /// Nil if the chat does not exist or `user` is no member. It unpacks no row.
@@ -225,7 +231,7 @@ struct ChatTable: Sendable {
                 kind: state.kind)
         }
         if let unpacked { return unpacked }
-        guard let span = sheets[partition].readableSpan(of: chat, for: user) else {
+        guard let span = packedPartitions[partition].readableSpan(of: chat, for: user) else {
             return nil
         }
         let flushed = ChatHistory(

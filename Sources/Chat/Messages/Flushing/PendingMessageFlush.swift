@@ -10,8 +10,8 @@ struct HeldTable: Sendable {
     let partitions: [MessagePartition]
 }
 
-extension [Sheet] {
-    func updated(with table: HeldTable) -> [Sheet] {
+extension [PackedPartition] {
+    func updated(with table: HeldTable) -> [PackedPartition] {
         zip(self, table.partitions).map { $0.updated(with: $1, by: table.flush.number) }
     }
 }
@@ -19,7 +19,7 @@ extension [Sheet] {
 /// A held table on its way into a run and into the sheets.
 struct PendingMessageFlush: PendingFlush {
     struct Rows: Sendable {
-        let sheets: [Sheet]
+        let packedPartitions: [PackedPartition]
         let bytesCount: Int
     }
 
@@ -27,7 +27,7 @@ struct PendingMessageFlush: PendingFlush {
 
     private let table: HeldTable
     /// As of the seal before.
-    private let sheets: [Sheet]
+    private let packedPartitions: [PackedPartition]
     /// The chats and indexes that remain, ascending. The worker sorts them at its first step.
     private var places: ArraySlice<Place>?
     /// Of the first of them, if some of its entries are done.
@@ -35,9 +35,9 @@ struct PendingMessageFlush: PendingFlush {
     /// What remains of the index that was taken from them last.
     private var index: ArraySlice<EntryChunk> = []
 
-    init(_ table: HeldTable, over sheets: [Sheet]) {
+    init(_ table: HeldTable, over packedPartitions: [PackedPartition]) {
         self.table = table
-        self.sheets = sheets
+        self.packedPartitions = packedPartitions
     }
 
     var flush: HistoryFlush { table.flush }
@@ -73,7 +73,9 @@ struct PendingMessageFlush: PendingFlush {
     }
 
     func packRows() -> any Sendable {
-        let sheets = sheets.updated(with: table)
-        return Rows(sheets: sheets, bytesCount: sheets.reduce(0) { $0 + $1.bytesCount })
+        let packedPartitions = packedPartitions.updated(with: table)
+        return Rows(
+            packedPartitions: packedPartitions,
+            bytesCount: packedPartitions.reduce(0) { $0 + $1.bytesCount })
     }
 }

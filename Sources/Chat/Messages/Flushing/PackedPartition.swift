@@ -1,7 +1,7 @@
 internal import Base
 
 /// The packed rows of one partition as of a seal, ascending by chat. It never changes.
-struct Sheet: Sendable {
+struct PackedPartition: Sendable {
     /// To unpack a larger chat for each query would take a good part of a turn.
     private static let packedMembersMaximum = 256
 
@@ -77,16 +77,16 @@ struct Sheet: Sendable {
     }
 
     /// This sheet with the rows of the chats that `flush` has taken.
-    func updated(with changed: MessagePartition, by flush: UInt64) -> Sheet {
+    func updated(with changed: MessagePartition, by flush: UInt64) -> PackedPartition {
         guard !changed.chats.isEmpty else { return self }
-        var sheet = Sheet()
-        sheet.unpacked = unpacked
-        sheet.starts.reserveCapacity(starts.count)
+        var packed = PackedPartition()
+        packed.unpacked = unpacked
+        packed.starts.reserveCapacity(starts.count)
         var writer = ByteWriter(reserving: bytes.count + 128 * changed.chats.count)
         var next = 0
         func copyRows(upTo end: Int) {
             let shift = writer.count - start(of: next)
-            for row in next..<end { sheet.starts.append(UInt32(start(of: row) + shift)) }
+            for row in next..<end { packed.starts.append(UInt32(start(of: row) + shift)) }
             writer.writeRaw(bytes.slice(start(of: next)..<start(of: end)))
             next = end
         }
@@ -94,14 +94,14 @@ struct Sheet: Sendable {
             let state = changed.chats[slot].flushed(by: flush)
             copyRows(upTo: lowerBound(of: state.chat, from: next))
             if next < starts.count, chat(at: next) == state.chat { next += 1 }
-            sheet.starts.append(UInt32(writer.count))
+            packed.starts.append(UInt32(writer.count))
             state.packRow(into: &writer)
-            sheet.unpacked[state.chat] =
+            packed.unpacked[state.chat] =
                 state.members.count > Self.packedMembersMaximum ? state : nil
         }
         copyRows(upTo: starts.count)
-        sheet.bytes = writer.take().detached()
-        return sheet
+        packed.bytes = writer.take().detached()
+        return packed
     }
 
     private func start(of row: Int) -> Int { row < starts.count ? Int(starts[row]) : bytes.count }
