@@ -42,7 +42,7 @@ extension MessageCommand: ByteCodable {
     public static let followingPostTag: UInt8 = 3
     private static let attachmentTag: UInt8 = 9
     /// This tag stands before the tag of a post with `limitsSeenToColumn`.
-    private static let seenInColumnTag: UInt8 = 128
+    private static let seenInReadScopeTag: UInt8 = 128
     /// This tag stands before all other tags of a post with `hasDerivedID`.
     private static let derivedIDTag: UInt8 = 251
 
@@ -57,7 +57,7 @@ extension MessageCommand: ByteCodable {
         case .post(let post):
             if post.hasDerivedID { writer.write(Self.derivedIDTag) }
             if let extras = post.extras {
-                if extras.limitsSeenToColumn { writer.write(Self.seenInColumnTag) }
+                if extras.limitsSeenToColumn { writer.write(Self.seenInReadScopeTag) }
                 writer.write(tag: extras.hasExtendedFields ? 96 : 7, post, post.follows, extras)
                 guard extras.hasExtendedFields else { return }
                 return writer.write(
@@ -96,7 +96,7 @@ extension MessageCommand: ByteCodable {
         case 237: self = try reader.readCase(Self.moveHook)
         case let tag where tag == 7 || tag == 96:
             self = .post(try Self.readPost(withExtras: tag, from: &reader))
-        case Self.seenInColumnTag:
+        case Self.seenInReadScopeTag:
             var post = try Self.readPost(withExtras: try reader.read(), from: &reader)
             post.extras?.limitsSeenToColumn = true
             self = .post(post)

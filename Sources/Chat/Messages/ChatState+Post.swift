@@ -202,7 +202,7 @@ extension ChatState {
         recordClientID(
             MessageKey(sender: post.sender, id: post.clientID), of: member, rules, into: &effects)
         guard let seen = post.seen else { return nil }
-        let mark = Mark(chat: chat, user: post.sender, read: seen, in: post.seenColumns)
+        let mark = Mark(chat: chat, user: post.sender, read: seen, in: post.seenReadScopes)
         return raise(member, to: mark, at: position.index, under: rules, knowing: findings)
     }
 

@@ -54,14 +54,14 @@ extension CountedChat {
 
     func isUnread(_ message: Message, in view: View) -> Certainty {
         guard let member = members[view.reader],
-            message.seq > position(of: member, in: message.column).read
+            message.seq > position(of: member, in: message.readScope).read
         else { return .no }
         let despiteBlocks = max(
             message.concernsWithoutFirstMention[view.reader],
-            message.column.map { hearsAuthor(of: $0, in: view) } ?? .yes)
+            message.readScope.map { hearsAuthor(of: $0, in: view) } ?? .yes)
         let counts = min(
             message.concerns[view.reader], despiteBlocks, isPresent(message, to: member, in: view))
-        let mayBeRead = message.column.map(unsettled[view.reader].contains) == true
+        let mayBeRead = message.readScope.map(unsettled[view.reader].contains) == true
         return min(counts, mayBeRead || isCrowded(view.reader, message) ? .maybe : .yes)
     }
 
@@ -71,7 +71,7 @@ extension CountedChat {
 
     /// Whether a late copy of her call may take the place of the message's thread.
     private func isCrowded(_ reader: Int, _ message: Message) -> Bool {
-        message.column != nil && !unsettled[reader].isEmpty
+        message.readScope != nil && !unsettled[reader].isEmpty
             && members[reader]?.threads.count ?? 0 > Readers.threadPositionsMaximum
     }
 
@@ -83,14 +83,14 @@ extension CountedChat {
     }
 
     /// - Parameters:
-    ///   - column: a thread, or nil for the main column.
+    ///   - readScope: a thread, or nil for the main column.
     ///   - hasMore: whether the answer may count all older messages as one.
-    func tally(of column: SequenceNumber?, in view: View, hasMore: Bool) -> Tally {
+    func tally(of readScope: SequenceNumber?, in view: View, hasMore: Bool) -> Tally {
         guard let member = members[view.reader] else { return Tally() }
-        let (position, newestOlder) = (position(of: member, in: column), newestOlder)
+        let (position, newestOlder) = (position(of: member, in: readScope), newestOlder)
         let later = messages[index(of: position.read.next)...]
         var (tally, older) = (Tally(), CountBounds())
-        for message in later where message.column == column {
+        for message in later where message.readScope == readScope {
             let counts = isUnread(message, in: view)
             tally.mentions.add(min(counts, message.mentions[view.reader]))
             guard message.seq > newestOlder else {
@@ -101,10 +101,10 @@ extension CountedChat {
             if message.seq > member.main.read { tally.afterRead.add(counts) }
         }
         let left = later.prefix { $0.seq <= newestOlder }
-        older.highest = UInt64(olderMaximum(among: left, of: column, after: position, in: view))
+        older.highest = UInt64(olderMaximum(among: left, of: readScope, after: position, in: view))
         if hasMore { older.lowest = min(older.lowest, 1) }
         tally.unread = tally.unread + older
-        tally.afterRead.lowest += column == nil ? older.lowest : 0
+        tally.afterRead.lowest += readScope == nil ? older.lowest : 0
         tally.afterRead.highest += older.highest
         tally.hasOlder = older.highest > 0
         return tally
@@ -113,7 +113,7 @@ extension CountedChat {
     /// Of the messages that have left the recent list, the chat knows only how many were unread,
     /// their last end, and their author if they have one.
     private func olderMaximum(
-        among left: ArraySlice<Message>, of column: SequenceNumber?, after position: Position,
+        among left: ArraySlice<Message>, of readScope: SequenceNumber?, after position: Position,
         in view: View
     ) -> Int {
         guard let member = members[view.reader] else { return 0 }
@@ -121,11 +121,11 @@ extension CountedChat {
         // After a mark or a clearing among them, all messages that follow it may count. A thread
         // does not know which entries are messages.
         let following =
-            column == nil
+            readScope == nil
             ? left.count { $0.seq > passed }
             : Int(max(newestOlder, passed).rawValue - passed.rawValue)
         func isRecorded(_ message: Message) -> Bool {
-            message.column == column && message.concerns[view.reader] != .no
+            message.readScope == readScope && message.concerns[view.reader] != .no
         }
         if position.isRough { return min(following, messages.count(where: isRecorded)) }
         let recorded = left.filter(isRecorded)
@@ -177,7 +177,7 @@ extension CountedChat {
                 && message.draft.thread.map { member.threads[$0] != nil } == true
         }
         let unread = messages.last {
-            $0.column != nil && isUnread($0, in: view) == .yes
+            $0.readScope != nil && isUnread($0, in: view) == .yes
         }
         let highest = blocked == .yes ? older.time : latest[0].time
         return max(lowest, unread?.time ?? lowest)...max(highest, reply?.time ?? highest)

@@ -20,7 +20,7 @@ struct CountedChat {
         var isImport = false
         /// The message that it deletes.
         var target: SequenceNumber?
-        var seen: (seq: SequenceNumber, columns: ThreadFilter)?
+        var seen: (seq: SequenceNumber, readScopes: ThreadFilter)?
         /// Whether each reader had blocked the author, as far as the node has learnt it.
         var blockers: [Certainty] = []
     }
@@ -38,7 +38,7 @@ struct CountedChat {
         var mentions = [Certainty](repeating: .no, count: Readers.count)
 
         /// The thread whose position reads it; nil for the main position.
-        var column: SequenceNumber? { draft.thread }
+        var readScope: SequenceNumber? { draft.thread }
         var canBeUnread: Bool { !draft.isCommit && !draft.isImport }
     }
 
@@ -133,7 +133,7 @@ struct CountedChat {
     static let importID = "import"
 
     private mutating func append(_ draft: Draft) {
-        if let (seq, columns) = draft.seen { mark(seq, in: columns, by: draft.author) }
+        if let (seq, readScopes) = draft.seen { mark(seq, in: readScopes, by: draft.author) }
         if let target = draft.target { return messages[index(of: target)].isDeleted = true }
         let expires = expireSeconds > 0 && !draft.isCommit
         var message = Message(
@@ -142,7 +142,7 @@ struct CountedChat {
         for reader in readers where message.canBeUnread { address(&message, to: reader) }
         messages.append(message)
         if draft.thread == nil, !draft.isCommit { recordActivity(of: draft.author) }
-        guard let first = message.column, message.canBeUnread else { return }
+        guard let first = message.readScope, message.canBeUnread else { return }
         for reader in readers where reader == draft.author || message.concerns[reader] != .no {
             let isCertain = reader == draft.author || message.concerns[reader] == .yes
             makeRoom(for: first, of: reader, after: draft.author)
@@ -163,7 +163,7 @@ struct CountedChat {
         }
         guard reader != draft.author else { return }
         message.mentions[reader] = draft.mentionsAll ? isHeard : isNamed
-        guard let first = message.column else { return message.concerns[reader] = .yes }
+        guard let first = message.readScope else { return message.concerns[reader] = .yes }
         recordFirstMention(of: reader, in: first)
         let otherwise = max(follows(first, reader), message.mentions[reader])
         message.concernsWithoutFirstMention[reader] = otherwise
@@ -185,11 +185,11 @@ struct CountedChat {
 
     // MARK: Positions
 
-    mutating func mark(_ seq: SequenceNumber, in columns: ThreadFilter, by reader: Int) {
+    mutating func mark(_ seq: SequenceNumber, in readScopes: ThreadFilter, by reader: Int) {
         guard var member = members[reader] else { return }
         let moved = Position(read: seq, isRough: seq < newestOlder)
         func raise(_ position: inout Position) { if seq > position.read { position = moved } }
-        switch columns {
+        switch readScopes {
         case .everything:
             raise(&member.main)
             raise(&member.allThreads)
@@ -198,15 +198,15 @@ struct CountedChat {
             if seq > first { raise(&member.threads[first, default: Thread()].position) }
         }
         members[reader] = member
-        guard case .replies(let first) = columns else { return }
+        guard case .replies(let first) = readScopes else { return }
         // The mark is not stored if all her positions are worth more.
         if makeRoom(for: first, of: reader) { members[reader]?.threads[first]?.mayBeDropped = true }
     }
 
     /// Her position in a thread, or with nil in the main column.
-    func position(of member: Member, in column: SequenceNumber?) -> Position {
-        guard let column else { return member.main }
-        let own = member.threads[column]?.position ?? Position()
+    func position(of member: Member, in readScope: SequenceNumber?) -> Position {
+        guard let readScope else { return member.main }
+        let own = member.threads[readScope]?.position ?? Position()
         return own.read > member.allThreads.read ? own : member.allThreads
     }
 
@@ -269,7 +269,7 @@ struct CountedChat {
         let waiting = member.threads.map { thread, state in
             let read = position(of: member, in: thread).read
             let replies = messages.indices[index(of: read.next)...].filter {
-                messages[$0].column == thread && messages[$0].concerns[reader] != .no
+                messages[$0].readScope == thread && messages[$0].concerns[reader] != .no
             }
             return (thread: thread, lastUse: state.lastUse, replies: replies)
         }

@@ -212,15 +212,15 @@ extension Readers {
 
     /// A thread that has lost its position falls back to that of all threads.
     private func isPosition(
-        _ seq: SequenceNumber, in column: SequenceNumber?, of reader: Int, _ chat: CountedChat
+        _ seq: SequenceNumber, in readScope: SequenceNumber?, of reader: Int, _ chat: CountedChat
     ) -> Bool {
         guard let member = chat.members[reader] else { return false }
-        let read = chat.position(of: member, in: column).read
-        guard let column else { return seq == read }
+        let read = chat.position(of: member, in: readScope).read
+        guard let readScope else { return seq == read }
         let mayFall =
-            member.threads[column]?.mayBeDropped == true || !chat.unsettled[reader].isEmpty
+            member.threads[readScope]?.mayBeDropped == true || !chat.unsettled[reader].isEmpty
         return seq >= (mayFall ? member.allThreads.read : read)
-            && (seq <= read || chat.unsettled[reader].contains(column))
+            && (seq <= read || chat.unsettled[reader].contains(readScope))
     }
 
     private mutating func checkReceipts(of chat: Int, for reader: Int) throws(Violation) {

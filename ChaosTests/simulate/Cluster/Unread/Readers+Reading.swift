@@ -22,13 +22,13 @@ extension Readers {
     }
 
     mutating func mark(
-        _ seq: SequenceNumber, in columns: ThreadFilter, of chat: Int, by reader: Int
+        _ seq: SequenceNumber, in readScopes: ThreadFilter, of chat: Int, by reader: Int
     ) throws(Violation) {
         var marks = MarksRequest(read: seq)
-        marks.threads = columns
+        marks.threads = readScopes
         let route = APIRoute("PUT", Bytes(chats[chat].path + "/marks"))
         try expect(Request(route, body: marks.encoded()), by: reader)
-        chats[chat].mark(seq, in: columns, by: reader)
+        chats[chat].mark(seq, in: readScopes, by: reader)
     }
 
     /// As a client without threads does, also if only replies are left.
@@ -41,7 +41,7 @@ extension Readers {
     }
 
     /// As a client with threads does: it marks each column that the lists name.
-    mutating func readColumns(of chat: Int, by reader: Int) throws(Violation) {
+    mutating func readEachScope(of chat: Int, by reader: Int) throws(Violation) {
         for row in try threads(of: reader, filter: "&unread=true&chat=\(chats[chat].id.digits)")
             .rows
         {

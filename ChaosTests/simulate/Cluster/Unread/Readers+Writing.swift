@@ -110,9 +110,9 @@ extension Readers {
             body.set("mentions", to: .array(draft.named.map { .text(people[$0].user.digits) }))
         }
         if draft.mentionsAll { body.set("mention_all", to: true) }
-        if let (seq, columns) = draft.seen {
+        if let (seq, readScopes) = draft.seen {
             body.set("seen", to: .number(of: seq))
-            if columns != .everything { body.set("threads", to: false) }
+            if readScopes != .everything { body.set("threads", to: false) }
         }
         return .object(body)
     }
@@ -187,7 +187,7 @@ extension Readers {
             // The import passes the threads too if she had read them all.
             let isPlain = known.members[member]?.allThreads.read.next == seq
             let passed = known.messages.first {
-                (isPlain || $0.column == nil) && known.isUnread($0, in: view) == .yes
+                (isPlain || $0.readScope == nil) && known.isUnread($0, in: view) == .yes
             }
             if let passed { throw wrong("an import has read \(passed.seq)", in: chat, for: member) }
             chats[chat].mark(seq, in: isPlain ? .everything : .withoutReplies, by: member)

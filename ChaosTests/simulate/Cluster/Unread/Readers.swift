@@ -69,7 +69,7 @@ struct Readers: Caller {
         for reader in people.indices {
             try checkList(of: reader)
             for chat in chats.indices where chats[chat].members[reader] != nil {
-                try readColumns(of: chat, by: reader)
+                try readEachScope(of: chat, by: reader)
             }
         }
         try returnFromArchive()
@@ -128,7 +128,7 @@ struct Readers: Caller {
         case 54..<61: try deleteMessage(in: chat)
         case 61..<73: try mark(chat, by: reader)
         case 73..<75: try readAtOnce(chat, by: reader)
-        case 75..<77: try readColumns(of: chat, by: reader)
+        case 75..<77: try readEachScope(of: chat, by: reader)
         case 77..<82: try changeFollowing(in: chat, by: reader)
         case 82..<88: try changeBlock(by: reader)
         case 88..<91: try setTimer(of: chat, to: random.choice(of: [0, 0, 0, 1, 1, 2]))

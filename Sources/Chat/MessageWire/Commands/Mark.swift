@@ -20,17 +20,17 @@ public struct Mark: Hashable, Sendable {
     public var read: SequenceNumber?
     public var threads = Threads.likeRead
 
-    /// - Parameter columns: where the user has read up to `read`.
+    /// - Parameter readScopes: where the user has read up to `read`.
     public init(
         chat: ChatID, user: UserID, delivered: SequenceNumber? = nil, read: SequenceNumber? = nil,
-        in columns: ThreadFilter = .everything
+        in readScopes: ThreadFilter = .everything
     ) {
         self.chat = chat
         self.user = user
         self.delivered = delivered
         self.read = read
         guard let read else { return }
-        switch columns {
+        switch readScopes {
         case .everything: break
         case .withoutReplies: threads = .unchanged
         case .replies(let first): (self.read, threads) = (nil, .one(first, through: read))

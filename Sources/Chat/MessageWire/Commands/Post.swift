@@ -50,7 +50,7 @@ public struct Post: Hashable, Sendable {
     public var isChanged: Bool { extras?.isChanged == true }
 
     /// The columns in which `seen` counts.
-    public var seenColumns: ThreadFilter {
+    public var seenReadScopes: ThreadFilter {
         guard let extras, extras.limitsSeenToColumn else { return .everything }
         return extras.thread.map(ThreadFilter.replies) ?? .withoutReplies
     }

@@ -117,9 +117,9 @@ extension ChatState {
         for member in members.indices
         where recent == nil || concerns(of: member, under: rules).unreadMessages.counts.total == 0 {
             // She may not have seen the replies in the threads of others.
-            let columns: ThreadFilter =
+            let readScopes: ThreadFilter =
                 members[member].threadsRead == before ? .everything : .withoutReplies
-            let mark = Mark(chat: chat, user: members[member].user, read: head, in: columns)
+            let mark = Mark(chat: chat, user: members[member].user, read: head, in: readScopes)
             _ = raise(member, to: mark, at: index, under: rules, knowing: Findings())
         }
     }

@@ -41,8 +41,8 @@ extension Mark {
     var parts: [Mark] {
         var parts: [Mark] = []
         if read != nil {
-            let columns: ThreadFilter = threads == .likeRead ? .everything : .withoutReplies
-            parts.append(Mark(chat: chat, user: user, read: read, in: columns))
+            let readScopes: ThreadFilter = threads == .likeRead ? .everything : .withoutReplies
+            parts.append(Mark(chat: chat, user: user, read: read, in: readScopes))
         }
         if let threadRead {
             var part = Mark(chat: chat, user: user)

@@ -26,10 +26,10 @@ struct UnreadFieldTests {
     }
 
     @Test(arguments: [ThreadFilter.everything, .withoutReplies, .replies(to: SequenceNumber(3))])
-    func `a mark keeps its column`(column: ThreadFilter) throws {
+    func `a mark keeps its read scope`(readScope: ThreadFilter) throws {
         var frame = MarkFrame(chat: ChatID(1), read: SequenceNumber(9))
         var body = MarksRequest(read: SequenceNumber(9))
-        (frame.threads, body.threads) = (column, column)
+        (frame.threads, body.threads) = (readScope, readScope)
         try expectRoundTrip(ClientFrame.mark(frame))
         try expectRoundTrip(body)
     }
@@ -38,7 +38,7 @@ struct UnreadFieldTests {
         (#""thread":"a""#, "thread"), (#""threads":0"#, "threads"),
         (#""thread":2,"threads":false"#, "threads"),
     ])
-    func `a wrong column is refused with its field`(members: String, field: String) {
+    func `a wrong read scope is refused with its field`(members: String, field: String) {
         let failure = #expect(throws: FrameFailure.self) {
             try MarksRequest(decoding: Bytes(#"{"read":9,\#(members)}"#))
         }

@@ -89,9 +89,10 @@ extension TestGroup {
 
     /// - Parameter seq: the default stands for the head.
     mutating func read(
-        through seq: UInt64 = .max, by user: UInt64, in columns: ThreadFilter = .everything
+        through seq: UInt64 = .max, by user: UInt64, in readScopes: ThreadFilter = .everything
     ) throws {
-        let mark = Mark(chat: Self.chat, user: UserID(user), read: SequenceNumber(seq), in: columns)
+        let mark = Mark(
+            chat: Self.chat, user: UserID(user), read: SequenceNumber(seq), in: readScopes)
         #expect(try apply(.mark([mark])) == .marked)
     }
 

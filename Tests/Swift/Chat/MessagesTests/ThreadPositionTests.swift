@@ -213,7 +213,7 @@ struct ThreadPositionTests {
 
     // MARK: Marks
 
-    @Test func `each column has its position, and a plain mark moves all`() throws {
+    @Test func `each read scope has its position, and a plain mark moves all`() throws {
         var group = try begun()
         let second = try group.write(by: 1)
         let reply = try group.write(by: 2, in: 2, naming: [1])
@@ -238,7 +238,8 @@ struct ThreadPositionTests {
     }
 
     @Test(arguments: [nil, 2] as [UInt64?], [false, true])
-    func `seen can be limited to the column of its message`(thread: UInt64?, isLimited: Bool) throws
+    func `seen can be limited to the read scope of its message`(thread: UInt64?, isLimited: Bool)
+        throws
     {
         var group = try begun()
         try group.write(2, by: 2, in: 2)

@@ -71,11 +71,11 @@ struct UnreadModelTests {
             switch random.below(24) as Int {
             case 0..<10: try write(by: user)
             case 10..<16:
-                let columns = random.chance(0.5) ? thread().map(ThreadFilter.thread) : nil
+                let readScopes = random.chance(0.5) ? thread().map(ThreadFilter.thread) : nil
                 let seq = random.chance(0.7) ? model.head : number(1...model.head)
                 let mark = Mark(
                     chat: TestGroup.chat, user: UserID(user), read: SequenceNumber(seq),
-                    in: columns ?? (random.chance(0.6) ? .everything : .withoutReplies))
+                    in: readScopes ?? (random.chance(0.6) ? .everything : .withoutReplies))
                 _ = try apply(.mark([mark]))
                 model.record(mark)
             case 16..<19: try amend()

@@ -4,7 +4,7 @@ import Testing
 
 @Suite("Read positions of threads", .needsOwnProcess, .needsPrograms, .timeLimit(.minutes(3)))
 struct ThreadTests {
-    @Test func `each mark reads its own column, and a plain one reads all`() async throws {
+    @Test func `each mark reads its own read scope, and a plain one reads all`() async throws {
         try await ProxiedCluster.run { cluster in
             let (anna, ben) = (try await cluster.user("anna"), try await cluster.user("ben"))
             let chat = try await anna.openChat(with: ben.user)

@@ -64,17 +64,17 @@ struct SendingTests {
         #expect(server.client.sendsWaitingCount == 9)
     }
 
-    @Test("marks of different columns go out one by one, each with its column")
-    func keepsColumnsOfMarks() {
+    @Test("marks of different read scopes go out one by one, each with its scope")
+    func keepsReadScopesOfMarks() {
         var server = ScriptedServer { $0.following = .pushes }
         server.open()
         _ = server.takeFrames()
-        let columns: [ThreadFilter] = [
+        let readScopes: [ThreadFilter] = [
             .withoutReplies, .replies(to: SequenceNumber(2)), .everything,
         ]
-        let marks = columns.map { column in
+        let marks = readScopes.map { readScope in
             var mark = MarkFrame(chat: ChatID(4), read: SequenceNumber(9))
-            mark.threads = column
+            mark.threads = readScope
             return mark
         }
         for mark in marks { server.act { client, _, out in client.mark(mark, into: &out) } }

@@ -58,7 +58,7 @@ struct ReceiptRig {
     /// Applies the marks as one command.
     mutating func mark(
         _ chat: ChatID, by users: [UserID], delivered: UInt64? = nil, read: UInt64? = nil,
-        in columns: ThreadFilter = .everything
+        in readScopes: ThreadFilter = .everything
     ) {
         let (delivered, read) = (
             delivered.map { SequenceNumber($0) }, read.map { SequenceNumber($0) }
@@ -66,7 +66,7 @@ struct ReceiptRig {
         apply(
             .mark(
                 users.map {
-                    Mark(chat: chat, user: $0, delivered: delivered, read: read, in: columns)
+                    Mark(chat: chat, user: $0, delivered: delivered, read: read, in: readScopes)
                 }))
     }
 

@@ -101,8 +101,8 @@ struct ReceiptTests {
         group.create(chat, of: users)
         let connection = try group.connect(author, .summary)
         for (reader, thread, seq) in [(1, 2, 3), (2, 2, 4), (3, 3, 4), (4, 3, 4)] {
-            let columns = ThreadFilter.replies(to: SequenceNumber(UInt64(thread)))
-            group.mark(chat, by: [users[reader]], read: UInt64(seq), in: columns)
+            let readScopes = ThreadFilter.replies(to: SequenceNumber(UInt64(thread)))
+            group.mark(chat, by: [users[reader]], read: UInt64(seq), in: readScopes)
         }
         group.pass(milliseconds: 5)
         let receipts = try group.receipts(on: connection).filter { $0.thread != nil }

@@ -61,15 +61,15 @@ struct UnreadTests {
             ("", .everything), (#","threads":false"#, .withoutReplies),
             (#","thread":2"#, .replies(to: SequenceNumber(2))),
         ] as [(String, ThreadFilter)])
-    mutating func `a mark names its column`(members: String, columns: ThreadFilter) throws {
+    mutating func `a mark names its read scope`(members: String, readScopes: ThreadFilter) throws {
         rig.text(#"{"op":"mark","chat":"4","read":9\#(members)}"#, on: try session())
         _ = try call("/v1/chats/4/marks", .put, body: #"{"read":9\#(members)}"#)
-        let mark = Mark(chat: chat, user: ada, read: seq, in: columns)
+        let mark = Mark(chat: chat, user: ada, read: seq, in: readScopes)
         #expect(questions == [.mark(mark), .command(.mark([mark]), chat: chat)])
     }
 
     @Test(arguments: [false, true])
-    mutating func `seen is limited to a column`(isReply: Bool) throws {
+    mutating func `seen is limited to a read scope`(isReply: Bool) throws {
         let members =
             #""client_id":"\#(clientID)","text":"hi","seen":9,"threads":false"#
             + (isReply ? #","thread":2"# : "")
@@ -79,7 +79,7 @@ struct UnreadTests {
         for case .command(.post(let post), _) in questions { posts.append(post) }
         #expect(posts.count == 2)
         for post in posts {
-            #expect(post.seenColumns != .everything)
+            #expect(post.seenReadScopes != .everything)
             #expect(post.seen == seq)
         }
     }
@@ -117,13 +117,15 @@ struct UnreadTests {
     }
 
     @Test(arguments: [false, true])
-    mutating func `receipts keep columns apart, and a private reader gives none`(isPrivate: Bool)
+    mutating func `receipts keep read scopes apart, and a private reader gives none`(
+        isPrivate: Bool
+    )
         throws
     {
         rig.link(2)
         let client = try session()
-        for columns in [ThreadFilter.withoutReplies, .replies(to: first)] {
-            let mark = Mark(chat: chat, user: bob, read: seq, in: columns)
+        for readScopes in [ThreadFilter.withoutReplies, .replies(to: first)] {
+            let mark = Mark(chat: chat, user: bob, read: seq, in: readScopes)
             rig.deliver(.marked(mark, others: [ada], membersCount: 2))
         }
         rig.pass(.seconds(1))

@@ -39,9 +39,9 @@ struct UnreadRequestsTests {
         #expect(asked == [HiddenMessages(from: [UserID(9)])])
     }
 
-    @Test mutating func `marks are merged by column, and none reads more than it did`() throws {
-        func mark(_ seq: UInt64, in columns: ThreadFilter) -> Mark {
-            Mark(chat: ChatID(1), user: UserID(1), read: SequenceNumber(seq), in: columns)
+    @Test mutating func `marks are merged by read scope, and none reads more than it did`() throws {
+        func mark(_ seq: UInt64, in readScopes: ThreadFilter) -> Mark {
+            Mark(chat: ChatID(1), user: UserID(1), read: SequenceNumber(seq), in: readScopes)
         }
         let (one, other) = (
             ThreadFilter.replies(to: SequenceNumber(2)), ThreadFilter.replies(to: SequenceNumber(3))

@@ -145,9 +145,9 @@ struct PushServiceTests {
         var scene = try HookScene("notify", "unread")
         try scene.write("first", "second")
         for first: UInt64 in 2...3 { try scene.write("reply", thread: first) }
-        for column in [#""threads":false"#, #""thread":2"#, #""thread":3"#] {
+        for readScope in [#""threads":false"#, #""thread":2"#, #""thread":3"#] {
             scene.cluster.pass(.seconds(3))
-            try scene.change("marks", #"{"read":5,\#(column)}"#)
+            try scene.change("marks", #"{"read":5,\#(readScope)}"#)
         }
         scene.cluster.pass(.seconds(3))
         let events = scene.cluster.hook.accepted.filter { $0["kind"] == "unread" }
