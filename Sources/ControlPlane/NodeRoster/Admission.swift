@@ -89,7 +89,7 @@ package struct AdmissionFacts: Sendable {
             return (.later(known), nil)
         }
         // Data without a life is older than cluster ids, and this cluster has never had that node.
-        guard ids.own.life == nil || ids.caller.life != nil || ids.caller.origin == nil else {
+        guard ids.own.nonce == nil || ids.caller.nonce != nil || ids.caller.origin == nil else {
             return (.otherClusterID, nil)
         }
         guard caller.files == files else { return (.otherFiles(files), nil) }

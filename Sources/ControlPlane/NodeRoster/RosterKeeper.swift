@@ -31,7 +31,7 @@ package struct RosterKeeper: Sendable {
         /// The node has become one that joins.
         case awaitRoster
         /// The node's cluster, which has this life, is new and gives way to that of the caller.
-        case standAside(life: UInt64, caller: NodeID)
+        case standAside(nonce: UInt64, caller: NodeID)
         case refuse(NodeRefusal)
         case observe(RosterObservation)
     }
@@ -76,7 +76,7 @@ package struct RosterKeeper: Sendable {
     package var clusterID: ClusterID
     package private(set) var otherClusters = OtherClusters()
     /// The life of a new cluster that the operator keeps, although an older one had its nodes.
-    package var keptLife: UInt64?
+    package var keptNonce: UInt64?
     /// Whether another node may have counted this one among the initial voters of a new cluster.
     private var mayBeInitialVoter = false
     /// When this node started, or last had a link to an initial voter while it was claimed.
@@ -208,7 +208,7 @@ package struct RosterKeeper: Sendable {
         facts.ids = (clusterID, caller.clusterID)
         if node == own { facts.running = self.registration.incarnation }
         var claim: OtherClusters.Claim?
-        if caller.addressee == own, caller.clusterID.life != nil, !peers.contains(node) {
+        if caller.addressee == own, caller.clusterID.nonce != nil, !peers.contains(node) {
             joinIfEmpty(caller, at: registration.peerAddress, facts, at: now)
             claim = giveWayIfNew(to: caller, founded: registration.clusterFounded, facts)
         }
@@ -252,14 +252,14 @@ package struct RosterKeeper: Sendable {
     private mutating func giveWayIfNew(
         to caller: PeerCaller, founded callerFounded: WallTime?, _ facts: AdmissionFacts
     ) -> OtherClusters.Claim? {
-        guard !clusterID.fits(caller.clusterID), !clusterID.isRestored, let life = clusterID.life,
+        guard !clusterID.fits(caller.clusterID), !clusterID.isRestored, let nonce = clusterID.nonce,
             let founded = facts.founded, callerFounded ?? founded <= founded
         else { return nil }
         // A founding time far in the future is from a wrong clock, and must not extend the grace.
         let age = (facts.time.milliseconds &- founded.milliseconds).magnitude
-        if age < Self.foundingGraceMilliseconds, keptLife != life {
-            directives.append(.observe(.calledTooLate(by: caller.node, life: life)))
-            directives.append(.standAside(life: life, caller: caller.node))
+        if age < Self.foundingGraceMilliseconds, keptNonce != nonce {
+            directives.append(.observe(.calledTooLate(by: caller.node, nonce: nonce)))
+            directives.append(.standAside(nonce: nonce, caller: caller.node))
         }
         return callerFounded == nil ? .ofUnknownAge : .ofOlderCluster
     }
@@ -319,7 +319,7 @@ package struct RosterKeeper: Sendable {
         guard standing.isRegistered, known[own]?.describes(registration) != false else {
             return seeds.targets + peers.map(Target.node)
         }
-        return clusterID.life == nil
+        return clusterID.nonce == nil
             ? [] : peers.filter { !standing.links.contains($0) }.map(Target.node)
     }
 
@@ -420,7 +420,7 @@ package struct RosterKeeper: Sendable {
     /// - Parameter id: of the node that answers. It fits this node's.
     private mutating func take(_ answer: Admission, of id: ClusterID, at now: Instant) {
         // An empty node or a cluster without an id knows nothing about this cluster.
-        guard id.life != nil || clusterID.life == nil else { return }
+        guard id.nonce != nil || clusterID.nonce == nil else { return }
         switch answer {
         case .admitted(let roster):
             rival = nil
@@ -447,7 +447,7 @@ package struct RosterKeeper: Sendable {
 
     /// A node with data takes a life, and the roster with it, only from a cluster that names it.
     private mutating func learn(_ roster: Roster, of id: ClusterID, isCurrent: Bool) {
-        if id.life != nil, clusterID.life == nil {
+        if id.nonce != nil, clusterID.nonce == nil {
             guard clusterID == .unknown || roster[own] != nil else { return }
             directives.append(.adopt(id))
         }

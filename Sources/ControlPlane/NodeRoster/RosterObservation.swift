@@ -9,17 +9,17 @@ public enum RosterObservation: Hashable, Sendable, Loggable {
     /// A member has called this empty node, which therefore founds no cluster.
     case called(by: NodeID)
     /// That call came just after this node had founded a cluster of its own.
-    case calledTooLate(by: NodeID, life: UInt64)
+    case calledTooLate(by: NodeID, nonce: UInt64)
     case otherCluster(OtherClusters.Sighting)
     case undecodable(DecodeFailure)
 
     /// For the log and for `clusterctl problems`, with the steps to keep either cluster.
-    package static func adviceForSecondCluster(life: UInt64, caller: NodeID) -> String {
+    package static func adviceForSecondCluster(nonce: UInt64, caller: NodeID) -> String {
         "takes no part, since its cluster is new and \(caller) knows it as a node of an older one."
             + " Keep the data of \(caller). To return to the older cluster and give up what the new"
             + " one has stored, stop all nodes of the new one and move their data directories away."
             + " To keep the new cluster, stop the older one, and start this node with --keep-log"
-            + " \(life) (see emergencies.md in the manual)"
+            + " \(nonce) (see emergencies.md in the manual)"
     }
 
     public var logLine: LogLine {
@@ -39,10 +39,10 @@ public enum RosterObservation: Hashable, Sendable, Loggable {
                 "roster.was_called",
                 "\(node) knows this node as a member: asking it for the roster",
                 .peer(node))
-        case .calledTooLate(let node, let life):
+        case .calledTooLate(let node, let nonce):
             .error(
                 "roster.founded_second_cluster",
-                "this node " + Self.adviceForSecondCluster(life: life, caller: node),
+                "this node " + Self.adviceForSecondCluster(nonce: nonce, caller: node),
                 .peer(node))
         case .otherCluster(let sighting):
             .warn("roster.met_other_cluster", "\(sighting)").oncePerMinute

@@ -52,5 +52,5 @@ public struct ListedObject: Hashable, Sendable {
 
 extension ClusterID {
     /// The content of `ObjectRequest.ownerKey`; nil until both halves of the id are known.
-    public var ownerObject: Bytes? { life == nil ? nil : Bytes(description + "\n") }
+    public var ownerObject: Bytes? { nonce == nil ? nil : Bytes(description + "\n") }
 }

@@ -204,7 +204,7 @@ extension NodeInstance {
         storage.identify(as: id)
         roster.call { $0.clusterID = id }
         rollback.follow(id, at: moment.monotonic)
-        guard id.life != nil else { return }
+        guard id.nonce != nil else { return }
         observations.append(.identified(id))
         // The cluster exists, so the voters in this node's file must not found it again.
         replicas.handle(
@@ -241,7 +241,8 @@ extension NodeInstance {
                 gateway.call { gateway, _ in gateway.urls = urls }
             case .adopt(let id): peers.adopt(id, at: moment)
             case .awaitRoster: rollback.awaitRoster()
-            case .standAside(let life, let caller): rollback.standAside(life: life, caller: caller)
+            case .standAside(let nonce, let caller):
+                rollback.standAside(nonce: nonce, caller: caller)
             case .refuse(let refusal): directives.append(.refuse(refusal))
             case .observe(let observation): observations.append(.roster(observation))
             }

@@ -59,8 +59,8 @@ extension NodeInstance {
         replicas = ReplicaSet(
             snapshotBytesPerSecondMaximum: plan.settings.replica.snapshotBytesPerSecondMaximum)
         self.random = random.stream(3)
-        var lives = random.stream(7)
-        newLife = lives.next()
+        var nonces = random.stream(7)
+        newClusterNonce = nonces.next()
         router = plan.router(among: roster.nodes, random: &self.random)
         tables = ClusterTables(
             ring: ring, partitions: plan.partitions, groups: plan.groups, nodes: plan.nodes)

@@ -74,7 +74,7 @@ public struct NodeInstance: Sendable {
     @OnHeap private var storedVitals: NodeVitals?
     var random: SeededRandom
     /// The life that this node gives its cluster as the controller, if the cluster has none.
-    let newLife: UInt64
+    let newClusterNonce: UInt64
     var work = PendingWork()
     var buffers = NodeBuffers()
     var stopping: Stopping?

@@ -78,7 +78,7 @@ struct ClusterReport {
     /// Nil in a format without ids. All nodes that count as answering have this id or a part of it.
     private var clusterID: ClusterID? {
         let ids = nodes.compactMap(\.clusterID)
-        return ids.first { $0.life != nil } ?? ids.first
+        return ids.first { $0.nonce != nil } ?? ids.first
     }
 
     /// Nil without a bucket, and if only one node was queried, which leads only some groups.

@@ -13,9 +13,9 @@ import Settings
 /// What the checkers of the bucket remember of one cluster. The sets are only for lookups.
 struct BucketWatch: Sendable {
     /// The simulator tells clusters apart without their ids.
-    enum Life: Sendable { case original, restored, stranger }
+    enum ClusterIdentity: Sendable { case original, restored, stranger }
 
-    var life = Life.original
+    var identity = ClusterIdentity.original
     /// The parts that a node has tried to write.
     var written: Set<AttachmentPart> = []
     /// The parts that an applied command has doomed. A recovery may have revived them since.
@@ -83,8 +83,8 @@ extension SimulatedCluster {
             if bucketWatch.firstDeletions[part] == nil { bucketWatch.firstDeletions[part] = now }
         }
         tally.count("OnlyOwnerChangesPrefix")
-        guard bucket[request.address].owner != bucketWatch.life else { return }
-        let text = "n\(node + 1) of the \(bucketWatch.life) cluster asks to \(request.text)"
+        guard bucket[request.address].owner != bucketWatch.identity else { return }
+        let text = "n\(node + 1) of the \(bucketWatch.identity) cluster asks to \(request.text)"
         violations.append(Violation("OnlyOwnerChangesPrefix", text))
     }
 

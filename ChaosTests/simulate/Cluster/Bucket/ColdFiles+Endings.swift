@@ -88,7 +88,7 @@ extension ColdFiles {
 
     /// The object `owner` is gone or another cluster's, while there is work to copy and to delete.
     private mutating func losePrefix(deleting file: Int) throws(Violation) {
-        let (own, other) = (prefix, random.choice(of: [nil, BucketWatch.Life.stranger]))
+        let (own, other) = (prefix, random.choice(of: [nil, BucketWatch.ClusterIdentity.stranger]))
         prefix.handOver(to: other)
         try sendFile(by: 1)
         try delete(file)

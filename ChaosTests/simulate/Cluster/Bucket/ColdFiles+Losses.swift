@@ -107,7 +107,7 @@ extension ColdFiles {
     {
         cluster.recordLine("the restored cluster starts")
         stop(Array(cluster.nodes.indices))
-        cluster.bucketWatch = BucketWatch(life: .restored)
+        cluster.bucketWatch = BucketWatch(identity: .restored)
         address = target ?? address
         for node in cluster.nodes.indices {
             let (disk, coldParts) = try backup.restore(cluster.plans[node], into: target)

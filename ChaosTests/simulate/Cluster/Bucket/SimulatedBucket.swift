@@ -34,7 +34,7 @@ struct SimulatedBucket: Sendable {
     struct Prefix: Sendable {
         var objects = SortedMap<String, Bytes>()
         /// The cluster that has written the object `owner`.
-        var owner: BucketWatch.Life?
+        var owner: BucketWatch.ClusterIdentity?
         /// What answers say about a rule that deletes objects.
         var expiry: String?
         /// Whether that rule spares `owner`, as one for large objects does.
@@ -53,10 +53,10 @@ struct SimulatedBucket: Sendable {
             return expiresOnlyParts && key == ObjectRequest.ownerKey ? nil : expiry
         }
 
-        /// - Parameter life: nil to delete the object `owner`.
-        mutating func handOver(to life: BucketWatch.Life?) {
-            objects[ObjectRequest.ownerKey] = life.map { Bytes("\($0)\n") }
-            owner = life
+        /// - Parameter identity: nil to delete the object `owner`.
+        mutating func handOver(to identity: BucketWatch.ClusterIdentity?) {
+            objects[ObjectRequest.ownerKey] = identity.map { Bytes("\($0)\n") }
+            owner = identity
         }
     }
 
@@ -88,7 +88,9 @@ struct SimulatedBucket: Sendable {
 
     /// Carries a request out without a fault.
     @discardableResult
-    mutating func perform(_ request: ObjectRequest, for life: BucketWatch.Life) -> ObjectResult {
+    mutating func perform(_ request: ObjectRequest, for identity: BucketWatch.ClusterIdentity)
+        -> ObjectResult
+    {
         var prefix = self[request.address]
         switch request.action {
         case .read(let key) where prefix.archived.contains(key):
@@ -107,7 +109,7 @@ struct SimulatedBucket: Sendable {
         case .write(let key, let bytes), .writeIfAbsent(let key, let bytes):
             prefix.objects[key] = bytes
             prefix.archived.remove(key)
-            if key == ObjectRequest.ownerKey { prefix.owner = life }
+            if key == ObjectRequest.ownerKey { prefix.owner = identity }
         case .delete(let key): prefix.objects[key] = nil
         }
         self[request.address] = prefix

@@ -92,6 +92,6 @@ extension SimulatedCluster {
             }
             count(.writesAfterDeletion)
         }
-        return bucket.perform(request, for: bucketWatch.life)
+        return bucket.perform(request, for: bucketWatch.identity)
     }
 }

@@ -26,7 +26,7 @@ extension SimulatedCluster {
     mutating func inspect(_ frame: Bytes, from node: Int, over connection: ConnectionID) {
         guard let peer = peer(of: node, over: connection) else { return }
         let other = Int(peer.rawValue) - 1
-        checkLives(sending: frame, from: node, over: connection)
+        checkClustersStayApart(sending: frame, from: node, over: connection)
         nodes[node].sent.frames += 1
         nodes[node].sent.bytes += frame.count
         comparisons.frames += 1

@@ -49,7 +49,7 @@ struct SimulatedNode: Sendable {
     /// The number under which it has last held back or left a log.
     var verdict: UInt64?
     /// Whether its disk is from another life of the cluster than those of the other nodes.
-    var isOfOtherLife = false
+    var isOfOtherCluster = false
     /// Whether the node had been removed when its process started.
     var startedGone = false
     /// The node's instance while its process runs, otherwise empty.

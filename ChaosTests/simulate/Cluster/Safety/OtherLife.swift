@@ -8,7 +8,7 @@ import Placement
 import Settings
 
 /// The end of a run with `otherLife`: one node, the stranger, has the cluster's name and secrets
-/// but the data of another life. `checkLives` watches the links meanwhile.
+/// but the data of another life. `checkClustersStayApart` watches the links meanwhile.
 ///
 /// - *LivesStayApart*: the stranger gets no record and never serves, and no node gives up its log.
 /// - *OperatorIsTold*: the problems have `other_cluster`.
@@ -51,7 +51,7 @@ struct OtherLife: Caller {
 
         stop([stranger])
         (cluster.plans[stranger], cluster.nodes[stranger].status) = (file, .down)
-        cluster.nodes[stranger].isOfOtherLife = false
+        cluster.nodes[stranger].isOfOtherCluster = false
         replaceDisks(of: [stranger])
         try rest()
         try expect(keepsake)
@@ -77,7 +77,7 @@ struct OtherLife: Caller {
                 cluster.plans[$0].own.peerAddress
             }
         }
-        cluster.nodes[stranger].isOfOtherLife = true
+        cluster.nodes[stranger].isOfOtherCluster = true
         for node in cluster.members {
             cluster.nodes[node].verdict = nil
             start(
@@ -132,7 +132,7 @@ struct OtherLife: Caller {
         try expect(keepsake)
         let ids = cluster.survey().reports.map(\.node.clusterID)
         cluster.tally.count("NodesJoinOrEnd")
-        guard ids[0]?.life != nil, ids.allSatisfy({ $0 == oldID }) else {
+        guard ids[0]?.nonce != nil, ids.allSatisfy({ $0 == oldID }) else {
             throw Violation("NodesJoinOrEnd", "the nodes have the ids \(ids)")
         }
         cluster.count(.upgradesWithoutNode)

@@ -68,14 +68,14 @@ struct SecondCluster: Caller {
     private mutating func returnLate() throws(Violation) {
         pass(seconds: 12)
         let keepsake = try writeKeepsake()
-        let life = cluster.survey().reports.first?.node.clusterID?.life
+        let nonce = cluster.survey().reports.first?.node.clusterID?.nonce
         if random.chance(0.5) { restart(initial) }
         for node in joined { start(node, after: 1) }
         try awaitStandingAside()
         stop(joined)
         restart(initial)
         try awaitStandingAside()
-        for node in initial { cluster.plans[node].keptLog = life }
+        for node in initial { cluster.plans[node].keptLog = nonce }
         // The others already have a majority when the first node returns.
         restart(Array(initial.dropFirst()))
         pass(seconds: 3)

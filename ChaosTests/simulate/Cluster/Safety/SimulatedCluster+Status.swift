@@ -109,10 +109,12 @@ extension SimulatedCluster {
 
     /// Call it for each frame that a node sends over a link. The link may still lead to a process
     /// that has ended, from before the other node got its present disk.
-    mutating func checkLives(sending frame: Bytes, from node: Int, over connection: ConnectionID) {
+    mutating func checkClustersStayApart(
+        sending frame: Bytes, from node: Int, over connection: ConnectionID
+    ) {
         guard isRestored, let end = network.otherEnd(than: endpoint(node, connection)),
             case .node(let other) = end.place, isCurrentProcess(other, end.processNumber),
-            nodes[node].isOfOtherLife != nodes[other].isOfOtherLife
+            nodes[node].isOfOtherCluster != nodes[other].isOfOtherCluster
         else { return }
         tally.count("LivesStayApart")
         guard let section = sections(in: frame).first else { return }

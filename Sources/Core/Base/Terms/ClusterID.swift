@@ -7,15 +7,17 @@ public struct ClusterID: Hashable, Sendable {
     /// After a restore a hash of the backup, and otherwise 0. An empty disk does not know it.
     public let origin: UInt64?
     /// The random number that the first controller has chosen.
-    public let life: UInt64?
+    public let nonce: UInt64?
 
-    public static let unknown = ClusterID(origin: nil, life: nil)
+    public static let unknown = ClusterID(origin: nil, nonce: nil)
     /// The id of every disk and every program from before `Feature.clusterID`.
     public static let legacy = ClusterID(origin: 0)
 
-    public init(origin: UInt64, life: UInt64? = nil) { (self.origin, self.life) = (origin, life) }
+    public init(origin: UInt64, nonce: UInt64? = nil) {
+        (self.origin, self.nonce) = (origin, nonce)
+    }
 
-    private init(origin: UInt64?, life: UInt64?) { (self.origin, self.life) = (origin, life) }
+    private init(origin: UInt64?, nonce: UInt64?) { (self.origin, self.nonce) = (origin, nonce) }
 
     /// Whether nodes with these ids may belong together: each half is equal, or unknown to one.
     public func fits(_ other: ClusterID) -> Bool {
@@ -24,7 +26,7 @@ public struct ClusterID: Hashable, Sendable {
 
     /// This id, with its unknown halves taken from `other`.
     public func completed(by other: ClusterID) -> ClusterID {
-        ClusterID(origin: origin ?? other.origin, life: life ?? other.life)
+        ClusterID(origin: origin ?? other.origin, nonce: nonce ?? other.nonce)
     }
 
     /// Whether the id says more than a file without one does, so that files must store it.
@@ -35,7 +37,7 @@ public struct ClusterID: Hashable, Sendable {
 extension ClusterID: LosslessStringConvertible {
     public var description: String {
         guard origin != nil else { return "none" }
-        return [origin, life].compactMap { $0.map(HexDigits.encode) }.joined(separator: "-")
+        return [origin, nonce].compactMap { $0.map(HexDigits.encode) }.joined(separator: "-")
     }
 
     public init?(_ text: String) {
@@ -46,14 +48,14 @@ extension ClusterID: LosslessStringConvertible {
         let parts = text.split(separator: "-", omittingEmptySubsequences: false)
         let halves = parts.compactMap { $0.utf8.count == 16 ? UInt64($0, radix: 16) : nil }
         guard halves.count == parts.count, halves.count <= 2 else { return nil }
-        self.init(origin: halves[0], life: halves.dropFirst().first)
+        self.init(origin: halves[0], nonce: halves.dropFirst().first)
     }
 }
 
 /// The number of known halves, and then these.
 extension ClusterID: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        let halves = [origin, life].compactMap(\.self)
+        let halves = [origin, nonce].compactMap(\.self)
         writer.write(UInt8(halves.count))
         for half in halves { writer.write(half) }
     }
@@ -62,6 +64,6 @@ extension ClusterID: ByteCodable {
         let count = try reader.read(UInt8.self)
         try reader.expect(count <= 2, "a cluster id of \(count) halves")
         origin = count > 0 ? try reader.read(UInt64.self) : nil
-        life = count > 1 ? try reader.read(UInt64.self) : nil
+        nonce = count > 1 ? try reader.read(UInt64.self) : nil
     }
 }

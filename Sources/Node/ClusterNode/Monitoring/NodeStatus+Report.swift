@@ -42,7 +42,7 @@ extension NodeStatus {
         if let secondCluster = node.rollback.secondCluster {
             obstacles.append(
                 RosterObservation.adviceForSecondCluster(
-                    life: secondCluster.number, caller: secondCluster.witness))
+                    nonce: secondCluster.number, caller: secondCluster.witness))
         } else if node.rollback.phase == .standingAside {
             obstacles.append(
                 "takes no part, since the others have gone on with an older copy of a disk, or are"

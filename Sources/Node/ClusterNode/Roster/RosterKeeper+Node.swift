@@ -12,7 +12,7 @@ extension RosterKeeper {
         self.init(
             of: plan.node, NodeRegistration(of: plan, incarnation: incarnation),
             fileNodes: plan.nodes, seeds: plan.seeds, saved: saved, clusterID: clusterID, at: now)
-        keptLife = plan.keptLog
+        keptNonce = plan.keptLog
     }
 }
 

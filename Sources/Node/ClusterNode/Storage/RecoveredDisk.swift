@@ -43,7 +43,7 @@ struct RecoveredDisk {
         point = StartingPoint(recovery, in: files, into: &reports)
         plan.isLogPutBack = !renames.isEmpty
         plan.isOutgrown = !point.roster.keys.allSatisfy(plan.nodes.map(\.id).contains)
-        plan.isFounded = point.clusterID.life != nil
+        plan.isFounded = point.clusterID.nonce != nil
         try recovery.checkDamage(under: plan)
         marking = recovery.keepSegmentsAfterDamage(in: &files)
         (self.plan, self.files) = (plan, files)

@@ -174,7 +174,7 @@ package struct RollbackGuard: Sendable {
     package mutating func follow(_ id: ClusterID, at now: Instant) {
         saved.clusterID = id
         if id.mustBeStored, phase != .leaving { saveAt = now }
-        if id.life != nil { wouldFound = false }
+        if id.nonce != nil { wouldFound = false }
         decideIfAllAnswered()
     }
 
@@ -184,9 +184,9 @@ package struct RollbackGuard: Sendable {
     /// The node has founded a cluster although it belongs to another one.
     ///
     /// The verdict's number is the life of the new cluster, so one `--keep-log` fits all its nodes.
-    package mutating func standAside(life: UInt64, caller: NodeID) {
+    package mutating func standAside(nonce: UInt64, caller: NodeID) {
         guard phase != .standingAside else { return }
-        saved.verdict = RollbackVerdict(number: life, witness: caller, remembered: began)
+        saved.verdict = RollbackVerdict(number: nonce, witness: caller, remembered: began)
         (phase, saved.isLeft, restartsWhenSaved) = (.standingAside, true, true)
         save()
     }
@@ -209,7 +209,7 @@ package struct RollbackGuard: Sendable {
             mark: LogMark(log: began.log, frame: durableFrame), began: began,
             hasActed: hasActed(hasRecorded: hasRecorded), ofReceiver: heard[node],
             running: takesPart ? running : SortedMap())
-        if phase == .waiting, saved.clusterID.life != nil { report.keptFor = groups.needing }
+        if phase == .waiting, saved.clusterID.nonce != nil { report.keptFor = groups.needing }
         return report
     }
 
@@ -334,7 +334,7 @@ package struct RollbackGuard: Sendable {
     private mutating func judge(_ verdict: RollbackVerdict) {
         if isPlanted(.oneWordLeavesLog) { return leave(after: verdict) }
         // Leaders of an earlier program release no log.
-        guard !isNew, saved.clusterID.life != nil else { return leave(after: verdict) }
+        guard !isNew, saved.clusterID.nonce != nil else { return leave(after: verdict) }
         saved.verdict = verdict
         save()
         wait(after: verdict)

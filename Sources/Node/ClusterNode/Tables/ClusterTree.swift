@@ -42,10 +42,10 @@ extension ControllerFacts {
     /// What the controller plans from: this node's replica of the tree.
     ///
     /// - Parameter id: as far as this node knows it.
-    init(replicas: ReplicaSet, tables: ClusterTables, of id: ClusterID, newLife: UInt64) {
+    init(replicas: ReplicaSet, tables: ClusterTables, of id: ClusterID, newClusterNonce: UInt64) {
         self.init()
-        clusterID = id.completed(by: ClusterID(origin: 0, life: newLife))
-        isClusterIDInUse = id.life != nil
+        clusterID = id.completed(by: ClusterID(origin: 0, nonce: newClusterNonce))
+        isClusterIDInUse = id.nonce != nil
         formatInUse = replicas.groups.reduce(tables.format) {
             max($0, replicas.loggedRules(of: $1)?.format ?? .first)
         }

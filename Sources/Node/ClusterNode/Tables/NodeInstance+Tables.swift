@@ -210,7 +210,8 @@ extension NodeInstance {
     private mutating func showTreeToController(at moment: Moment) {
         guard controller?.read({ $0.isWatching }) == true else { return }
         var facts = ControllerFacts(
-            replicas: replicas, tables: tables, of: peers.clusterID, newLife: newLife)
+            replicas: replicas, tables: tables, of: peers.clusterID,
+            newClusterNonce: newClusterNonce)
         facts.stalledNodes = reconciler.read { $0.stalledNodes }
         controller?.call { $0.treeDidChange(facts, at: moment.monotonic, into: &$1) }
     }

@@ -50,7 +50,7 @@ public struct SeriesWriter<Store: ObjectStore> {
 
     /// Goes on with the newest series that has a backup, until `chooseSeries` rejects it.
     public init(to store: Store, cluster: String, id: ClusterID, at time: WallTime) throws {
-        reservation = id.life == nil ? nil : BackupSeries.reservationPrefix + "\(id)"
+        reservation = id.nonce == nil ? nil : BackupSeries.reservationPrefix + "\(id)"
         (self.store, self.cluster, now) = (store, cluster, TimeName(time))
         graceStart = SeriesPruning<Store>.graceStart(at: time)
         all = try BackupSeries.all(in: store)

@@ -4,7 +4,7 @@ import Testing
 
 @Suite("The cluster's id in a log")
 struct IdentityTests {
-    private let id = ClusterID(origin: 0, life: 7)
+    private let id = ClusterID(origin: 0, nonce: 7)
 
     @Test("an id from before format 4 leaves the files to older programs")
     func earlierFormat() throws {
@@ -20,14 +20,14 @@ struct IdentityTests {
     @Test("each half is saved without any record, and outlives restarts and new segments")
     func halves() throws {
         var disk = try LoggedDisk()
-        for known in [ClusterID(origin: 5), ClusterID(origin: 5, life: 7)] {
+        for known in [ClusterID(origin: 5), ClusterID(origin: 5, nonce: 7)] {
             disk.log.identify(as: known)
             disk.flushAll()
             #expect(try disk.restarted().restarted().log.clusterID == known)
         }
         _ = disk.fillSegment(g1, from: 1)
         let restarted = try disk.restarted()
-        #expect(restarted.log.clusterID.life == 7 && restarted.log.format == .fourth)
+        #expect(restarted.log.clusterID.nonce == 7 && restarted.log.format == .fourth)
     }
 
     @Test("it outlives damage")

@@ -4,8 +4,8 @@ import Testing
 
 @Suite("Cluster ids between nodes")
 struct ClusterIDTests {
-    private static let life = ClusterID(origin: 0, life: 7)
-    private static let otherLife = ClusterID(origin: 0, life: 8)
+    private static let oneID = ClusterID(origin: 0, nonce: 7)
+    private static let otherID = ClusterID(origin: 0, nonce: 8)
     private static let restored = ClusterID(origin: 5)
     private let nodes = [NodeID(1), NodeID(2)]
 
@@ -26,7 +26,7 @@ struct ClusterIDTests {
     @Test(
         "nodes that fit take the halves that they lack before their link opens",
         arguments: [
-            (life, life), (life, .unknown), (life, .legacy), (restored, .unknown),
+            (oneID, oneID), (oneID, .unknown), (oneID, .legacy), (restored, .unknown),
         ] as [(ClusterID, ClusterID)], [0, 1])
     func fitting(ids: (known: ClusterID, partial: ClusterID), learner: Int) throws {
         var pair = self.pair(learner == 0 ? [ids.partial, ids.known] : [ids.known, ids.partial])
@@ -39,7 +39,7 @@ struct ClusterIDTests {
 
     @Test(
         "a misfit gets no link, and both sides say so",
-        arguments: [[life, otherLife], [life, restored], [restored, .legacy]])
+        arguments: [[oneID, otherID], [oneID, restored], [restored, .legacy]])
     func misfits(ids: [ClusterID]) {
         var pair = self.pair(ids)
         pair.pass(seconds: 2)
@@ -51,8 +51,8 @@ struct ClusterIDTests {
 
     @Test("the code of a greeting covers the id")
     func forged() {
-        var pair = self.pair([.unknown, Self.life])
-        pair.forgedID = Self.otherLife
+        var pair = self.pair([.unknown, Self.oneID])
+        pair.forgedID = Self.otherID
         pair.advance(.milliseconds(1))
         #expect(pair.learnt.contains("n1 rejects: wrongSecret(n2)"))
         #expect(pair.nodes[nodes[0]]?.clusterID == .unknown)
@@ -62,26 +62,27 @@ struct ClusterIDTests {
     func openLink() {
         var pair = self.pair([.legacy, .legacy])
         pair.advance(.milliseconds(1))
-        pair.run(nodes[0]) { $0.adopt(Self.life, at: $1, into: &$2) }
-        #expect(isLinked(pair) && pair.learnt.contains("n2 is of \(Self.life)"))
+        pair.run(nodes[0]) { $0.adopt(Self.oneID, at: $1, into: &$2) }
+        #expect(isLinked(pair) && pair.learnt.contains("n2 is of \(Self.oneID)"))
     }
 
-    @Test("an open link closes if its nodes learn two lives at once")
-    func twoLives() {
+    @Test("an open link closes if its nodes learn two nonces at once")
+    func twoNonces() {
         var pair = self.pair([.unknown, .unknown])
         pair.advance(.milliseconds(1))
         var onItsWay: [PeeringDirective] = []
         let now = pair.now
-        pair.nodes[nodes[1]]?.adopt(Self.otherLife, at: now, into: &onItsWay)
-        pair.run(nodes[0]) { $0.adopt(Self.life, at: $1, into: &$2) }
-        #expect(!isLinked(pair) && pair.learnt.contains("n2 meets n1 of \(Self.life)"))
-        pair.run(nodes[0]) { $0.adopt(Self.otherLife, at: $1, into: &$2) }
-        #expect(pair.nodes[nodes[0]]?.clusterID == Self.life)
+        pair.nodes[nodes[1]]?.adopt(Self.otherID, at: now, into: &onItsWay)
+        pair.run(nodes[0]) { $0.adopt(Self.oneID, at: $1, into: &$2) }
+        #expect(!isLinked(pair) && pair.learnt.contains("n2 meets n1 of \(Self.oneID)"))
+        pair.run(nodes[0]) { $0.adopt(Self.otherID, at: $1, into: &$2) }
+        #expect(pair.nodes[nodes[0]]?.clusterID == Self.oneID)
     }
 
     @Test(
         "a call tells both ids and its addressee, and changes no id",
-        arguments: [[life, otherLife], [.unknown, life], [nil, life], [life, nil]] as [[ClusterID?]]
+        arguments: [[oneID, otherID], [.unknown, oneID], [nil, oneID], [oneID, nil]]
+            as [[ClusterID?]]
     )
     func call(ids: [ClusterID?]) throws {
         var pair = self.pair(ids)

@@ -46,7 +46,7 @@ struct FormatTests {
         arguments: [ClusterFormat.first, .fifth, .oldestServed])
     func lostTable(inUse: ClusterFormat) throws {
         var world = World.running(1...3, shards: 1)
-        world.tree.offer(ClusterID(origin: 0, life: 7), isInUse: inUse > .first, format: inUse)
+        world.tree.offer(ClusterID(origin: 0, nonce: 7), isInUse: inUse > .first, format: inUse)
         #expect(world.tree.apply([.delete(DeleteRequest(path: RookeryPaths.format))]) == nil)
         world.tell()
         world.run(for: .seconds(10))
@@ -58,10 +58,10 @@ struct FormatTests {
         arguments: [
             (FormatTable(.third), false, false), (FormatTable(.third), true, true),
             (FormatTable(.fourth), false, true),
-            (FormatTable(.fourth, clusterID: ClusterID(origin: 0, life: 6)), true, true),
+            (FormatTable(.fourth, clusterID: ClusterID(origin: 0, nonce: 6)), true, true),
         ])
     func identification(found: FormatTable, isInUse: Bool, isWritten: Bool) {
-        let id = ClusterID(origin: 0, life: 7)
+        let id = ClusterID(origin: 0, nonce: 7)
         var world = World.running(1...3, shards: 1)
         world.tree.offer(id, isInUse: isInUse)
         world.set(RookeryPaths.format, found.encoded())
@@ -75,7 +75,7 @@ struct FormatTests {
         "a tree that has lost an upgrade gets the format that the groups follow, and no newer one",
         arguments: [ClusterFormat.fourth, .fifth])
     func lostUpgrade(inUse: ClusterFormat) throws {
-        let id = ClusterID(origin: 0, life: 7)
+        let id = ClusterID(origin: 0, nonce: 7)
         var world = World.running(1...3, shards: 1)
         world.tree.offer(id, isInUse: true, format: inUse)
         world.set(RookeryPaths.format, FormatTable(.fourth, clusterID: id).encoded())

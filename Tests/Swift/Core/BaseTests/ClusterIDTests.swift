@@ -3,14 +3,14 @@ import Testing
 
 @Suite("The id of a cluster")
 struct ClusterIDTests {
-    private static let life = ClusterID(origin: 0, life: 7)
+    private static let oneID = ClusterID(origin: 0, nonce: 7)
 
     @Test(
         "fits another one if each half is equal, or unknown to one",
         arguments: [
-            (.unknown, life, true), (.legacy, life, true), (life, life, true),
-            (ClusterID(origin: 0, life: 8), life, false), (ClusterID(origin: 5), life, false),
-            (ClusterID(origin: 5, life: 7), life, false),
+            (.unknown, oneID, true), (.legacy, oneID, true), (oneID, oneID, true),
+            (ClusterID(origin: 0, nonce: 8), oneID, false), (ClusterID(origin: 5), oneID, false),
+            (ClusterID(origin: 5, nonce: 7), oneID, false),
             (ClusterID(origin: 5), .legacy, false),
         ] as [(ClusterID, ClusterID, Bool)])
     func fits(one: ClusterID, other: ClusterID, fits: Bool) {
@@ -23,7 +23,7 @@ struct ClusterIDTests {
         arguments: [
             (.unknown, "none", false), (.legacy, "0000000000000000", false),
             (ClusterID(origin: 255), "00000000000000ff", true),
-            (life, "0000000000000000-0000000000000007", true),
+            (oneID, "0000000000000000-0000000000000007", true),
         ] as [(ClusterID, String, Bool)])
     func forms(id: ClusterID, text: String, mustBeStored: Bool) throws {
         #expect("\(id)" == text && ClusterID(text) == id)
@@ -33,7 +33,7 @@ struct ClusterIDTests {
 
     @Test(
         "is no other text",
-        arguments: ["", "-", "7", "000000000000000g", "\(life)-", "\(life)-0000000000000001"])
+        arguments: ["", "-", "7", "000000000000000g", "\(oneID)-", "\(oneID)-0000000000000001"])
     func wrongText(_ text: String) { #expect(ClusterID(text) == nil) }
 
     @Test("has no third half and no cut one", arguments: [(3, 24), (3, 16), (2, 15), (0, 1)])

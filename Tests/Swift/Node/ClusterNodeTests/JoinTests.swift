@@ -176,7 +176,7 @@ struct JoinTests {
         "a disk of an earlier cluster stays out, and its node outlasts seeds that began anew",
         .needsOptimizer,
         arguments: [false, true])
-    func otherLife(hasSeeds: Bool) throws {
+    func otherNonce(hasSeeds: Bool) throws {
         var cluster = try running()
         let (files, oldID) = (cluster.nodes[2].files, try cluster.clusterID(at: 2))
         for node in 0..<3 { cluster.kill(node) }

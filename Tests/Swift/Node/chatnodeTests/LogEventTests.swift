@@ -24,7 +24,7 @@ import chatnode
 struct LogEventTests {
     private static let group = ReplicaGroupID(100)
     private static let peer = NodeID(2)
-    private static let id = ClusterID(origin: 0, life: 7)
+    private static let id = ClusterID(origin: 0, nonce: 7)
     private static let failure = DecodeFailure.trailing(count: 1)
 
     private static let raft: [RaftObservation] = [
@@ -148,7 +148,7 @@ struct LogEventTests {
             .audit(AuditedChange(.node(peer, action: "drain"), .begun)),
             .audit(AuditedChange(.voidTokens, .done)),
             .roster(.seedSilent("a:1")), .roster(.waiting(seed: "a:1")), .roster(.joined),
-            .roster(.called(by: peer)), .roster(.calledTooLate(by: peer, life: 7)),
+            .roster(.called(by: peer)), .roster(.calledTooLate(by: peer, nonce: 7)),
             .roster(.otherCluster(OtherClusters.Sighting(address: "a:1", id: id, ownID: .unknown))),
             .roster(.undecodable(.invalid(what: "x", offset: 0))),
             .audit(AuditedChange(.mailTest, .done)),

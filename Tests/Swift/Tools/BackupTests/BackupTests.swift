@@ -214,7 +214,7 @@ struct RestorePlanTests {
             #expect(recovery.log.format == .fourth)
             // The origin keeps out the nodes from before the restore.
             #expect(!recovery.log.clusterID.fits(.legacy))
-            #expect(recovery.log.clusterID.life == nil)
+            #expect(recovery.log.clusterID.nonce == nil)
             ids.insert(recovery.log.clusterID)
             #expect(recovery.damage.isEmpty && recovery.groups.keys.map(\.rawValue) == expected)
             for snapshot in snapshots {

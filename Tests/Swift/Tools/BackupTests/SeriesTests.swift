@@ -109,8 +109,8 @@ struct SeriesTests {
         if hasLeftover { bucket.stored["\(TimeName(bucket.now))/note"] = (Bytes([1]), bucket.now) }
         let first = try bucket.next([1, 2], purge: (1, removed: 1))
         let other = try bucket.next([1, 2], purge: (1, removed: 2))
-        (first.clusterID, first.hasOtherHistory) = (ClusterID(origin: 0, life: 1), true)
-        (other.clusterID, other.hasOtherHistory) = (ClusterID(origin: 5, life: 2), true)
+        (first.clusterID, first.hasOtherHistory) = (ClusterID(origin: 0, nonce: 1), true)
+        (other.clusterID, other.hasOtherHistory) = (ClusterID(origin: 5, nonce: 2), true)
         let meanwhile = {
             let running = bucket.running
             #expect(other.attempt(keeping: 1))
@@ -125,15 +125,15 @@ struct SeriesTests {
     @Test(
         "only its own cluster resumes a reserved series, and another prunes it after a week",
         arguments: [1, 2] as [UInt64])
-    func resumed(life: UInt64) throws {
+    func resumed(nonce: UInt64) throws {
         let (first, name) = (try bucket.next([1]), TimeName(bucket.now))
-        (first.clusterID, first.end) = (ClusterID(origin: 0, life: 1), 6)
+        (first.clusterID, first.end) = (ClusterID(origin: 0, nonce: 1), 6)
         #expect(!first.attempt(keeping: 1))
         _ = bucket.tick(days: 8)
         let next = try bucket.next([1])
-        next.clusterID = ClusterID(origin: 0, life: life)
+        next.clusterID = ClusterID(origin: 0, nonce: nonce)
         let series = try next.run(keeping: 1).series
-        #expect((series.name == name) == (life == 1))
+        #expect((series.name == name) == (nonce == 1))
         #expect(bucket.surplus == [series.key(of: "begun-by-\(next.clusterID)")])
     }
 

@@ -5,8 +5,8 @@ import clusterctl
 
 @Suite("Addresses that lead to other nodes")
 struct AnswererTests {
-    private static let id = ClusterID(origin: 0, life: 7)
-    private static let otherID = ClusterID(origin: 5, life: 8)
+    private static let id = ClusterID(origin: 0, nonce: 7)
+    private static let otherID = ClusterID(origin: 5, nonce: 8)
 
     /// Three nodes that take a cancellation. The node at one address says that it is `stranger`.
     private func cluster(_ stranger: Answerer, at place: UInt16) throws -> TestCluster {

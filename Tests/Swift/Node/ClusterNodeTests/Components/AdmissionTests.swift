@@ -50,14 +50,14 @@ struct AdmissionTests {
     }
 
     @Test(
-        "gives a record only to an empty node, or to one with the cluster's life",
+        "gives a record only to an empty node, or to one with the cluster id's nonce",
         arguments: [
-            (.unknown, true), (ClusterID(origin: 0, life: 7), true), (.legacy, false),
-            (ClusterID(origin: 0, life: 8), false), (ClusterID(origin: 5), false),
+            (.unknown, true), (ClusterID(origin: 0, nonce: 7), true), (.legacy, false),
+            (ClusterID(origin: 0, nonce: 8), false), (ClusterID(origin: 5), false),
         ] as [(ClusterID, Bool)])
     func ids(id: ClusterID, isTaken: Bool) {
         var (facts, caller) = (self.facts(with: NodeRecord(), format: .fourth), self.caller)
-        (facts.ids, caller.files) = ((ClusterID(origin: 0, life: 7), id), facts.files)
+        (facts.ids, caller.files) = ((ClusterID(origin: 0, nonce: 7), id), facts.files)
         let decision = facts.decide(on: caller, of: NodeID(5))
         #expect(decision.answer == (isTaken ? .later(facts.known) : .otherClusterID))
         #expect((decision.write != nil) == isTaken)
@@ -69,7 +69,7 @@ struct AdmissionTests {
         var (facts, caller) = (
             self.facts(with: NodeRecord(state: .gone), format: .fourth), self.caller
         )
-        facts.ids = (ClusterID(origin: 5, life: 7), .legacy)
+        facts.ids = (ClusterID(origin: 5, nonce: 7), .legacy)
         #expect(facts.decide(on: caller, of: node).answer == .otherClusterID)
         caller.formats = .first ... .third
         #expect(facts.decide(on: caller, of: node).answer == .format(.oldestServed))
@@ -80,7 +80,7 @@ struct AdmissionTests {
         arguments: [3, 4, 5] as [UInt8], [ClusterFormat.fifth, .sixth, .seventh])
     func earlierProgram(newest: UInt8, format: ClusterFormat) {
         var (facts, caller) = (self.facts(with: NodeRecord(), format: format), self.caller)
-        facts.ids = (ClusterID(origin: 0, life: 7), .unknown)
+        facts.ids = (ClusterID(origin: 0, nonce: 7), .unknown)
         caller.formats = .first...ClusterFormat(newest)
         #expect(facts.decide(on: caller, of: node).answer == .format(max(format, .oldestServed)))
     }

@@ -175,7 +175,7 @@ struct RollbackGuardTests {
 
     // MARK: Format 4
 
-    private let id = ClusterID(origin: 0, life: 7)
+    private let id = ClusterID(origin: 0, nonce: 7)
     private let groups = [ReplicaGroupID(0), ReplicaGroupID(100)]
 
     /// Its log has two groups. Its marks have a verdict if `remembered` is given.
@@ -241,7 +241,8 @@ struct RollbackGuardTests {
     }
 
     @Test(
-        "waits for a call before a bootstrap, unless it learns of a life", arguments: [true, false])
+        "waits for a call before a bootstrap, unless it learns of a nonce",
+        arguments: [true, false])
     func bootstrap(learns: Bool) {
         var node = Guarded(frame: nil, peers: []) { $0.wouldFound = true }
         #expect(node.instance.phase == .asking(until: Guarded.start + RollbackGuard.answerTimeout))
@@ -259,7 +260,7 @@ struct RollbackGuardTests {
     func secondCluster() {
         var node = Guarded(frame: 5, peers: [])
         _ = node.instance.takeDirectives()
-        node.instance.standAside(life: 7, caller: NodeID(4))
+        node.instance.standAside(nonce: 7, caller: NodeID(4))
         var marks = LogMarks(log: 1, isLeft: true)
         marks.verdict = RollbackVerdict(
             number: 7, witness: NodeID(4), remembered: LogMark(log: 1, frame: 5))

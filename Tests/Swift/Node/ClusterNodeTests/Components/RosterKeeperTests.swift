@@ -6,8 +6,8 @@ import Placement
 import Settings
 import Testing
 
-private let life = ClusterID(origin: 0, life: 7)
-private let otherLife = ClusterID(origin: 0, life: 8)
+private let oneID = ClusterID(origin: 0, nonce: 7)
+private let otherID = ClusterID(origin: 0, nonce: 8)
 
 /// Node 1, whose file names only itself, and its calls.
 private struct Caller {
@@ -83,9 +83,9 @@ private struct Caller {
 @Suite("Whom a node calls, and what it believes")
 struct RosterKeeperTests {
     private static let misfit = PeerCallResult.answered(
-        Admission.otherClusterID.encoded(), by: otherLife)
+        Admission.otherClusterID.encoded(), by: otherID)
     private static let welcome = PeerCallResult.answered(
-        Admission.later(Roster()).encoded(), by: life)
+        Admission.later(Roster()).encoded(), by: oneID)
     private let second = RosterKeeper.Target.node(NodeID(2))
     private let third = RosterKeeper.Target.node(NodeID(3))
 
@@ -128,11 +128,11 @@ struct RosterKeeperTests {
         ]
             as [(PeerCallResult, Bool)])
     func otherCluster(secondSeed: PeerCallResult, ends: Bool) {
-        var node = Caller(seeds: ["a:1", "b:1"], id: life, isMember: true)
+        var node = Caller(seeds: ["a:1", "b:1"], id: oneID, isMember: true)
         node.call(times: 8) {
             $0 == .seed("b:1", 0) ? secondSeed : $0 == .seed("a:1", 0) ? Self.misfit : .failed
         }
-        let refusal = NodeRefusal.otherClusterID(seed: "a:1", otherLife, own: life)
+        let refusal = NodeRefusal.otherClusterID(seed: "a:1", otherID, own: oneID)
         #expect(node.directives == (ends ? [.refuse(refusal)] : []))
     }
 
@@ -140,19 +140,19 @@ struct RosterKeeperTests {
         "a member runs on if a peer has the id of its seeds, unless they are restored",
         arguments: [0, 5] as [UInt64], [false, true])
     func emptiedSeeds(origin: UInt64, isRegistered: Bool) {
-        var node = Caller(seeds: ["a:1"], id: life, isMember: true)
+        var node = Caller(seeds: ["a:1"], id: oneID, isMember: true)
         node.standing.isRegistered = isRegistered
-        let id = ClusterID(origin: origin, life: 8)
+        let id = ClusterID(origin: origin, nonce: 8)
         node.call(times: 12) {
             $0 == second ? .failed : .answered(Admission.otherClusterID.encoded(), by: id)
         }
-        let refusal = NodeRefusal.otherClusterID(seed: "a:1", id, own: life)
+        let refusal = NodeRefusal.otherClusterID(seed: "a:1", id, own: oneID)
         #expect(node.directives == (origin == 0 ? [] : [.refuse(refusal)]))
     }
 
     @Test("a member runs on if its calls restart such peers before they answer")
     func restartingSeeds() {
-        var node = Caller(seeds: ["a:1"], id: life, isMember: true)
+        var node = Caller(seeds: ["a:1"], id: oneID, isMember: true)
         var restarting: Set<RosterKeeper.Target> = [second, third]
         node.call(times: 12) { restarting.remove($0) == nil ? Self.misfit : .failed }
         #expect(restarting.isEmpty && node.directives == [])
@@ -160,7 +160,7 @@ struct RosterKeeperTests {
 
     @Test("a member asks its seeds at its start, and all nodes while it is not registered")
     func member() {
-        var node = Caller(seeds: ["a:1"], id: life, isMember: true)
+        var node = Caller(seeds: ["a:1"], id: oneID, isMember: true)
         node.standing.isRegistered = true
         node.standing.links.insert(NodeID(2))
         let whileRegistered = node.call(times: 5)
@@ -191,17 +191,17 @@ struct RosterKeeperTests {
         ] as [(ClusterFormat, NodeRefusal)])
     func otherFormat(format: ClusterFormat, refusal: NodeRefusal) {
         var node = Caller(seeds: ["a:1"])
-        node.call { _ in .answered(Admission.format(format).encoded(), by: life) }
+        node.call { _ in .answered(Admission.format(format).encoded(), by: oneID) }
         #expect(node.directives == [.refuse(refusal)])
     }
 
     @Test(
-        "a node with data takes a life and a roster only from a cluster that names it",
+        "a node with data takes a nonce and a roster only from a cluster that names it",
         arguments: [
-            (.unknown, life, [2], [.adopt(life), .follow]),
-            (.legacy, life, [1, 2], [.adopt(life), .follow]),
-            (.legacy, life, [2], []), (life, otherLife, [1, 2], []),
-            (life, .legacy, [1, 2], []), (life, life, [1, 2], [.follow]),
+            (.unknown, oneID, [2], [.adopt(oneID), .follow]),
+            (.legacy, oneID, [1, 2], [.adopt(oneID), .follow]),
+            (.legacy, oneID, [2], []), (oneID, otherID, [1, 2], []),
+            (oneID, .legacy, [1, 2], []), (oneID, oneID, [1, 2], [.follow]),
         ] as [(ClusterID, ClusterID, [UInt16], [RosterKeeper.Directive])])
     func adoption(
         own: ClusterID, answerer: ClusterID, named: [UInt16], expected: [RosterKeeper.Directive]
@@ -215,13 +215,13 @@ struct RosterKeeperTests {
     @Test(
         "an empty node joins through a member that calls it by its number",
         arguments: [
-            (1, life, true), (3, life, false), (nil, life, false), (1, .legacy, false),
+            (1, oneID, true), (3, oneID, false), (nil, oneID, false), (1, .legacy, false),
         ]
             as [(UInt16?, ClusterID, Bool)])
     func claimed(addressee: UInt16?, id: ClusterID, joins: Bool) {
         var node = Caller()
         node.isCalled(as: addressee, by: id)
-        #expect(node.directives == (joins ? [.awaitRoster, .adopt(life)] : []))
+        #expect(node.directives == (joins ? [.awaitRoster, .adopt(oneID)] : []))
         let called = node.call()
         #expect(called == (joins ? [.seed("b:1", 0)] : []))
     }
@@ -235,19 +235,19 @@ struct RosterKeeperTests {
         ]
         for (voters, seconds) in claims {
             (node.initialVoters, node.now) = (voters, node.now + .seconds(seconds))
-            node.isCalled(as: 1, by: life)
+            node.isCalled(as: 1, by: oneID)
             #expect(node.directives == [])
         }
         node.now = node.now + .seconds(1)
-        node.isCalled(as: 1, by: life)
-        #expect(node.directives == [.awaitRoster, .adopt(life)])
+        node.isCalled(as: 1, by: oneID)
+        #expect(node.directives == [.awaitRoster, .adopt(oneID)])
     }
 
     @Test("an empty node that may be an initial voter of a new cluster takes no caller's id")
     func claimedDuringBootstrap() {
         var node = Caller()
         node.keeper.heardCoordinationGroup()
-        node.isCalled(as: 1, by: life)
+        node.isCalled(as: 1, by: oneID)
         #expect(node.directives == [])
     }
 
@@ -258,32 +258,32 @@ struct RosterKeeperTests {
             (5, nil, true, .ofUnknownAge), (-600, nil, false, .ofUnknownAge), (5, 4, false, nil),
         ] as [(Int64, Int64?, Bool, OtherClusters.Claim?)])
     func claimedLate(own: Int64, other: Int64?, givesWay: Bool, claim: OtherClusters.Claim?) {
-        var node = Caller(id: otherLife)
+        var node = Caller(id: otherID)
         node.ageSeconds = (own, other)
-        node.isCalled(as: 1, by: life, hasTree: true)
-        node.isCalled(as: nil, by: life, hasTree: true)
-        #expect(node.directives == (givesWay ? [.standAside(life: 8, caller: NodeID(2))] : []))
+        node.isCalled(as: 1, by: oneID, hasTree: true)
+        node.isCalled(as: nil, by: oneID, hasTree: true)
+        #expect(node.directives == (givesWay ? [.standAside(nonce: 8, caller: NodeID(2))] : []))
         #expect(node.keeper.otherClusters.recent(at: node.now).map(\.claim) == [claim])
     }
 
     @Test("a new cluster also gives way if several nodes have founded it")
     func claimedWithSeveralFounders() {
-        var node = Caller(id: otherLife)
+        var node = Caller(id: otherID)
         var plan = Cluster.plans(3, shards: 1)[0]
         plan.nodes.removeAll { $0.id == NodeID(2) }
         node.keeper = RosterKeeper(
-            plan, incarnation: Incarnation(1), saved: Roster(), clusterID: otherLife, at: node.now)
-        node.isCalled(as: 1, by: life, hasTree: true)
-        #expect(node.directives.contains(.standAside(life: 8, caller: NodeID(2))))
+            plan, incarnation: Incarnation(1), saved: Roster(), clusterID: otherID, at: node.now)
+        node.isCalled(as: 1, by: oneID, hasTree: true)
+        #expect(node.directives.contains(.standAside(nonce: 8, caller: NodeID(2))))
     }
 
     @Test("a new cluster stays if it is restored or kept, or has a node with the caller's number")
     func claimedInVain() {
-        var kept = Caller(id: otherLife)
-        kept.keeper.keptLife = otherLife.life
-        let restored = Caller(id: ClusterID(origin: 5, life: 8))
-        for var node in [kept, restored, Caller(id: otherLife, isMember: true)] {
-            node.isCalled(as: 1, by: life, hasTree: true)
+        var kept = Caller(id: otherID)
+        kept.keeper.keptNonce = otherID.nonce
+        let restored = Caller(id: ClusterID(origin: 5, nonce: 8))
+        for var node in [kept, restored, Caller(id: otherID, isMember: true)] {
+            node.isCalled(as: 1, by: oneID, hasTree: true)
             #expect(node.directives == [])
         }
     }
@@ -293,9 +293,9 @@ struct RosterKeeperTests {
     @Test("a node gives up the cluster that it has just founded, also if a new node has joined it")
     func claimedAfterJoin() {
         var node = Caller()
-        node.keeper.clusterID = otherLife
+        node.keeper.clusterID = otherID
         node.keeper.learn(node.roster([1, 4]), isCurrent: true)
-        node.isCalled(as: 1, by: life, hasTree: true)
-        #expect(node.directives == [.follow, .standAside(life: 8, caller: NodeID(2))])
+        node.isCalled(as: 1, by: oneID, hasTree: true)
+        #expect(node.directives == [.follow, .standAside(nonce: 8, caller: NodeID(2))])
     }
 }

@@ -10,7 +10,7 @@ import Testing
 
 @Suite("Bytes that format 4 adds")
 struct FormatFourthTests {
-    private let id = ClusterID(origin: 5, life: 7)
+    private let id = ClusterID(origin: 5, nonce: 7)
 
     @Test("a log with the cluster's id opens, and is written the same")
     func log() throws {

@@ -179,7 +179,7 @@ struct RecordedClusterTests {
         }
         #expect(agrees)
         let ids: [ClusterID] = try (0..<3).map { try cluster.clusterID(at: $0) }
-        #expect(Set(ids).count == 1 && ids[0].life != nil)
+        #expect(Set(ids).count == 1 && ids[0].nonce != nil)
         cluster.expectNoDamage()
     }
 
