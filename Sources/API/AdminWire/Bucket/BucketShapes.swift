@@ -177,7 +177,7 @@ public struct BucketAccess: AdminShape {
     /// Whether the bucket keeps deleted objects as old versions.
     public var isVersioned = false
     /// The parts whose objects the node doubts.
-    public var suspects: [AttachmentPart] = []
+    public var failedParts: [AttachmentPart] = []
 
     public init(isOwned: Bool) { self.isOwned = isOwned }
 
@@ -185,12 +185,12 @@ public struct BucketAccess: AdminShape {
         json.member("owned", isOwned)
         json.member("expiry", ifAny: expiry)
         json.member("versioned", isVersioned)
-        json.member("suspects", texts: suspects.map(\.objectKey))
+        json.member("suspects", texts: failedParts.map(\.objectKey))
     }
 
     public init(from value: JSONValue) throws(AdminFailure) {
         let fields = try AdminFields(value, of: "access")
         (isOwned, isVersioned) = (try fields.flag("owned"), try fields.flagIfAny("versioned"))
-        (expiry, suspects) = (try fields.textIfAny("expiry"), try fields.parts("suspects"))
+        (expiry, failedParts) = (try fields.textIfAny("expiry"), try fields.parts("suspects"))
     }
 }

@@ -61,9 +61,9 @@ public struct BucketLedger: Sendable {
     }
 
     mutating func distrustCopies() {
-        let doubted = copied
+        let untrusted = copied
         copied = TimedParts()
-        doubted.visitAll { local.insert($0, at: $1) }
+        untrusted.visitAll { local.insert($0, at: $1) }
     }
 
     func keeping(_ partitions: PartitionRange) -> BucketLedger {

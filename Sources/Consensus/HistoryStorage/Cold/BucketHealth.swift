@@ -9,7 +9,7 @@ struct BucketHealth: Sendable {
     private static let usualTimeout: Duration = .seconds(7)
     private static let silentTimeout: Duration = .milliseconds(500)
     private static let silentRequestsMaximum = 4
-    private static let suspectsMaximum = 64
+    private static let failedPartsMaximum = 64
     private static let failureLifetime: Duration = .seconds(60)
 
     /// Any successful read ends this failure.
@@ -17,7 +17,7 @@ struct BucketHealth: Sendable {
     /// Reads of other parts do not end this failure, or a busy node would never report it.
     private var badObject: (part: AttachmentPart, failure: Failure)?
     /// The latest parts whose objects were missing or wrong.
-    private var suspects: [AttachmentPart] = []
+    private var failedParts: [AttachmentPart] = []
     private var lastTimeout: Instant?
     /// Whether the bucket has sent no object since the last timeout.
     private var isSilent = false
@@ -52,10 +52,10 @@ struct BucketHealth: Sendable {
 
     /// Only a repeated finding counts, because an attachment can be deleted during a read.
     mutating func recordBadObject(of part: AttachmentPart, _ reason: String, at now: Instant) {
-        if suspects.contains(part) {
+        if failedParts.contains(part) {
             badObject = (part, (reason, failure?.since ?? now, now))
         } else {
-            suspects = suspects.suffix(Self.suspectsMaximum - 1) + [part]
+            failedParts = failedParts.suffix(Self.failedPartsMaximum - 1) + [part]
         }
     }
 

@@ -44,8 +44,8 @@ struct TestBucket: AdminOperation, ResumedSteps {
         if case .failure = found { return [AdminDirective(failing: found)] }
         if var access {
             access.isVersioned = access.isVersioned || lifecycle.isVersioned
-            let probed = node.bucketUpkeep.read { $0.reports }.map(\.suspect)
-            access.suspects = (probed + [node.history.partLostByBucket]).compactMap(\.self)
+            let probed = node.bucketUpkeep.read { $0.reports }.map(\.failedPart)
+            access.failedParts = (probed + [node.history.partLostByBucket]).compactMap(\.self)
             return [respond(access)]
         }
         let isOwned = found == node.tables.clusterID?.ownerObject.map(ObjectResult.bytes)

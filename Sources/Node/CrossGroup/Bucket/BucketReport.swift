@@ -10,7 +10,7 @@ public struct BucketReport: Hashable, Sendable {
     /// Whether the bucket has lost the only copy of a part, or is going to.
     public var isCritical = false
     /// The part whose object is in doubt.
-    public var suspect: AttachmentPart?
+    public var failedPart: AttachmentPart?
     /// The size of the parts that are old enough for the bucket, and not cold yet.
     public var waitingBytes = 0
 

@@ -39,7 +39,7 @@ struct BucketSchedule: Sendable {
     private var lastProgress: Instant
     private var unreadable: AttachmentPart?
     private var needsRecopy = false
-    var doubts = BucketDoubts()
+    var failedProbes = FailedProbes()
     /// Whether it is this group's turn for the node's probe.
     var isProbeDue = false
 
@@ -72,15 +72,16 @@ struct BucketSchedule: Sendable {
         if machine.bucketLedger?.copied.isEmpty == false { needsRecopy = true }
     }
 
-    /// - Parameter doubt: that of the whole node, since all groups use one prefix.
+    /// - Parameter probeFailure: that of the whole node, since all groups use one prefix.
     mutating func next(
-        in machine: MessageMachine, mayDelete: Bool, doubt: BucketDoubts.Level, at now: Moment
+        in machine: MessageMachine, mayDelete: Bool, probeFailure: FailedProbes.Level,
+        at now: Moment
     ) -> BucketBatch.Work? {
         guard let ledger = machine.bucketLedger else { return nil }
         for turn in 1...passes.count {
             let chore = Chore.allCases[(lastChore.rawValue + turn) % passes.count]
             let isAllowed = ledger.isClaimed ? chore != .claim : chore == .claim
-            if chore == .copy || chore == .cool, doubt != .absent || needsRecopy { continue }
+            if chore == .copy || chore == .cool, probeFailure != .absent || needsRecopy { continue }
             guard isAllowed, mayDelete || !chore.deletes, self[chore].notBefore <= now.monotonic,
                 let parts = parts(for: chore, ledger, machine, at: now)
             else { continue }
@@ -128,9 +129,9 @@ struct BucketSchedule: Sendable {
             guard copied != nil else { return [] }
             return [copied, machine.coldPart(seed: seed)].compactMap(\.self)
         case .probe:
-            guard isProbeDue || doubts.needsProbe else { return nil }
+            guard isProbeDue || failedProbes.needsProbe else { return nil }
             // Without a part, the batch still checks the owner.
-            return (doubts.suspect ?? machine.coldPart(seed: seed)).map { [$0] } ?? []
+            return (failedProbes.failedPart ?? machine.coldPart(seed: seed)).map { [$0] } ?? []
         }
     }
 
@@ -175,7 +176,7 @@ struct BucketSchedule: Sendable {
 
     mutating func record(_ batch: BucketBatch, at now: Instant) {
         let chore = batch.work.chore
-        if chore != .recopy { doubts.record(batch) }
+        if chore != .recopy { failedProbes.record(batch) }
         unreadable = batch.unreadable ?? unreadable
         var pass = self[chore]
         if batch.lastStarted != nil, !chore.verifies { pass.failure = batch.flawed?.flaw.cause }
@@ -210,8 +211,10 @@ struct BucketSchedule: Sendable {
         if ledger.copied.isEmpty { coolingDeadline = now + settings.coolingInterval }
         if ledger.isLeaving { self[.copy].failure = nil }
         if ledger.isLeaving || unreadable.map(ledger.local.contains) == false { unreadable = nil }
-        doubts.dropNeedlessSuspect(in: machine, ledger)
-        (report.suspect, report.isCritical) = (doubts.suspect, doubts.isCritical(for: machine))
+        failedProbes.dropNeedlessFailedPart(in: machine, ledger)
+        (report.failedPart, report.isCritical) = (
+            failedProbes.failedPart, failedProbes.isCritical(for: machine)
+        )
         report.failure = failure(at: now)
         guard (report.failure == nil) != (report.failingSince == nil) else { return nil }
         report.failingSince = report.failure == nil ? nil : now
@@ -219,7 +222,7 @@ struct BucketSchedule: Sendable {
     }
 
     private func failure(at now: Instant) -> String? {
-        if let cause = doubts.cause ?? passes.compactMap(\.failure).first { return cause }
+        if let cause = failedProbes.cause ?? passes.compactMap(\.failure).first { return cause }
         if let unreadable {
             return "no replica has supplied \(unreadable.name), so it is not copied"
         }

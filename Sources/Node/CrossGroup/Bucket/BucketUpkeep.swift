@@ -70,9 +70,9 @@ public struct BucketUpkeep: Sendable {
     ) {
         review(led, given, at: now, into: &directives)
         assignProbe(every: given.settings.probeInterval, at: now.monotonic)
-        let levels = schedules.values.map(\.doubts.level)
-        let doubt = given.lostPart == nil ? levels.max() ?? .absent : .confirmed
-        if doubt == .confirmed {
+        let levels = schedules.values.map(\.failedProbes.level)
+        let probeFailure = given.lostPart == nil ? levels.max() ?? .absent : .confirmed
+        if probeFailure == .confirmed {
             for machine in led { schedules[machine.group]?.distrustCopies(in: machine) }
         }
         if let batch, schedules[batch.group]?.epoch == batch.epoch { return }
@@ -82,7 +82,7 @@ public struct BucketUpkeep: Sendable {
             let machine = led[(first + turn) % led.count]
             guard let ledger = machine.bucketLedger,
                 let work = schedules[machine.group]?.next(
-                    in: machine, mayDelete: given.mayDelete, doubt: doubt, at: now)
+                    in: machine, mayDelete: given.mayDelete, probeFailure: probeFailure, at: now)
             else { continue }
             (batchesCount, lastGroup) = (batchesCount + 1, machine.group)
             let begun = BucketBatch(
@@ -105,7 +105,7 @@ public struct BucketUpkeep: Sendable {
                 known
                 ?? BucketSchedule(of: machine.group, ledger, given.settings, at: now.monotonic)
             // The review drops the part again unless it is of this group.
-            if let part = given.lostPart, part != lastLostPart { schedule.doubts.adopt(part) }
+            if let part = given.lostPart, part != lastLostPart { schedule.failedProbes.adopt(part) }
             if let event = schedule.review(machine, ledger, at: now) {
                 directives.append(.observe(machine.group, event))
             }

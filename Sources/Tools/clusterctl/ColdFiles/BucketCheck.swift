@@ -28,7 +28,7 @@ struct BucketCheck {
     private var silentNodes: [NodeID] = []
     /// The cold parts of the batch that the listing has not shown yet.
     private var unseen = Set<AttachmentPart>()
-    private var suspects = Set<AttachmentPart>()
+    private var failedParts = Set<AttachmentPart>()
     private var sample: [AttachmentPart] = []
     /// From how many parts the sample was drawn.
     private var candidatesCount = 0
@@ -51,7 +51,7 @@ struct BucketCheck {
         let tests = try calls.testNodes(at: findings.address)
         (findings.faults, silentNodes) = (tests.faults, tests.silent)
         (findings.warnings, expiry) = (tests.warnings, tests.expiry)
-        suspects = Set(tests.answers.flatMap(\.suspects))
+        failedParts = Set(tests.answers.flatMap(\.failedParts))
         if !tests.isOwned, tests.faults.isEmpty {
             findings.faults = [
                 "\(findings.address)/owner is missing, or names another cluster. If the nodes use the"
@@ -132,7 +132,7 @@ struct BucketCheck {
                 flaws.append((part, .damaged))
             } else if object.isArchived {
                 flaws.append((part, .archived))
-            } else if readsAll || suspects.contains(part) {
+            } else if readsAll || failedParts.contains(part) {
                 wanted.append(part)
             } else {
                 offerToSample(part)

@@ -334,7 +334,7 @@ struct BucketUpkeepTests {
         lostPart = nil
         upload(101...101)
         pass(seconds: 120)
-        #expect(coldCount == 100 && upkeep.reports.map(\.suspect) == [part] && isCritical)
+        #expect(coldCount == 100 && upkeep.reports.map(\.failedPart) == [part] && isCritical)
         apply(.delete(part.attachment, by: UserID(1)))
         pass(seconds: 10)
         #expect(machine.bucket?.localBytes == 0 && failure.isEmpty)

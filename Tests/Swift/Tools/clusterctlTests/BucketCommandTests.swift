@@ -152,9 +152,9 @@ struct BucketCommandTests {
     }
 
     @Test(arguments: [false, true])
-    func `check reads the suspects and a sample, or everything`(readsAll: Bool) throws {
+    func `check reads the failed parts and a sample, or everything`(readsAll: Bool) throws {
         var (access, standings) = (BucketAccess(isOwned: true), PartStandings())
-        (access.suspects, standings.cold) = ([part(7)], [part(7)])
+        (access.failedParts, standings.cold) = ([part(7)], [part(7)])
         let parts = (1...120).map(part)
         var answers: [String: [any AdminShape]] = [
             "/test": [access], "/standings": [standings],
