@@ -11,7 +11,7 @@ public struct HistoryWork: Sendable {
         /// Memory, which a seal sets free, or searches that lack an index.
         case flushing
         /// Nobody.
-        case upkeep
+        case maintenance
     }
 
     enum Step: Sendable {

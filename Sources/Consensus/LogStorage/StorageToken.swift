@@ -8,7 +8,7 @@ public struct StorageToken: Hashable, Comparable, Sendable, CustomStringConverti
         /// A batch of the write-ahead log: carried out on the log lane.
         case log = 0
         /// Spare segments made, old ones recycled: carried out on the bulk lane.
-        case upkeep = 1
+        case maintenance = 1
         /// A snapshot's file: carried out on the bulk lane, numbered by the component that saves
         /// snapshots.
         case snapshot = 2

@@ -115,8 +115,8 @@ extension WriteAheadLog {
     /// - Returns: the token that reports the end; nil if there is nothing to do or upkeep is under
     ///   way.
     public mutating func maintain(into directives: inout [StorageDirective]) -> StorageToken? {
-        guard upkeep == nil else { return nil }
-        var made = Upkeep(token: StorageToken(.upkeep, number: nextUpkeepToken))
+        guard maintenance == nil else { return nil }
+        var made = Maintenance(token: StorageToken(.maintenance, number: nextMaintenanceToken))
         var wanted: Int {
             settings.spareSegments - spares.count - made.recycled.count - made.created.count
         }
@@ -166,11 +166,13 @@ extension WriteAheadLog {
         (spares, discardedThrough, renewal) = ([], .max, .leaveSegments)
     }
 
-    private mutating func finish(_ upkeep: Upkeep, into directives: inout [StorageDirective]) {
-        nextUpkeepToken += 1
+    private mutating func finish(
+        _ maintenance: Maintenance, into directives: inout [StorageDirective]
+    ) {
+        nextMaintenanceToken += 1
         directives.append(.synchronizeDirectory)
-        directives.append(.complete(upkeep.token))
-        self.upkeep = upkeep
+        directives.append(.complete(maintenance.token))
+        self.maintenance = maintenance
     }
 
     /// The disk had no space for the spares that `token` stands for. Gives back what they took; for
@@ -178,12 +180,14 @@ extension WriteAheadLog {
     public mutating func didRunOutOfSpace(
         _ token: StorageToken, into directives: inout [StorageDirective]
     ) {
-        guard let upkeep else { unreachable("\(token) lacks space, no upkeep under way") }
-        invariant(upkeep.token == token, "\(token) lacks space, \(upkeep.token) under way")
-        directives += upkeep.created.map(StorageDirective.remove)
+        guard let maintenance else { unreachable("\(token) lacks space, no upkeep under way") }
+        invariant(
+            maintenance.token == token, "\(token) lacks space, \(maintenance.token) under way")
+        directives += maintenance.created.map(StorageDirective.remove)
         finish(
-            Upkeep(
-                token: StorageToken(.upkeep, number: nextUpkeepToken), recycled: upkeep.recycled),
+            Maintenance(
+                token: StorageToken(.maintenance, number: nextMaintenanceToken),
+                recycled: maintenance.recycled),
             into: &directives)
     }
 }

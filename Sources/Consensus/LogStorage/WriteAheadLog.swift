@@ -43,7 +43,7 @@ public struct WriteAheadLog: Sendable {
     }
 
     /// Spares that will be ready when `token` is completed.
-    struct Upkeep: Sendable {
+    struct Maintenance: Sendable {
         let token: StorageToken
         /// Old segments under new names.
         var recycled: [FileName] = []
@@ -101,8 +101,8 @@ public struct WriteAheadLog: Sendable {
     /// A small file that holds space for small segments, such as the rest of a deleted spare.
     var remnant: (name: FileName, bytes: Int)?
     var nextSpare: UInt64
-    var upkeep: Upkeep?
-    var nextUpkeepToken: UInt64 = 1
+    var maintenance: Maintenance?
+    var nextMaintenanceToken: UInt64 = 1
     /// What the disk had left when it was measured, less the log's new files since. No new spare
     /// may use up the last of it.
     public var freeBytes = Int.max
@@ -128,7 +128,7 @@ public struct WriteAheadLog: Sendable {
     /// Whether a flush has not completed yet.
     public var isFlushing: Bool { flight != nil }
     /// Whether a directive may still use one of the log's files.
-    public var isBusy: Bool { flight != nil || upkeep != nil }
+    public var isBusy: Bool { flight != nil || maintenance != nil }
 
     // MARK: Appending
 
@@ -246,13 +246,14 @@ public struct WriteAheadLog: Sendable {
             lastingFrameAtStart = nil
             durableToken = token
             released = max(released, flight.oldest)
-        case .upkeep:
-            guard let upkeep else { unreachable("\(token) completed, no upkeep under way") }
-            invariant(upkeep.token == token, "\(token) completed, \(upkeep.token) under way")
-            spares += upkeep.recycled + upkeep.created
+        case .maintenance:
+            guard let maintenance else { unreachable("\(token) completed, no upkeep under way") }
+            invariant(
+                maintenance.token == token, "\(token) completed, \(maintenance.token) under way")
+            spares += maintenance.recycled + maintenance.created
             // Not earlier: the disk would count as full while its last spare is being made.
-            debit(upkeep.created.count * settings.segmentBytes)
-            self.upkeep = nil
+            debit(maintenance.created.count * settings.segmentBytes)
+            self.maintenance = nil
         case .snapshot, .history:
             unreachable("\(token) is not the log's")
         }

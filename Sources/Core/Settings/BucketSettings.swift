@@ -3,7 +3,7 @@ public struct BucketSettings: Hashable, Sendable {
     /// Requests that a node runs at a time to read cold parts.
     public static let downloadsMaximum = 32
     /// Requests that a node runs at a time to copy, delete and probe.
-    public static let upkeepMaximum = 8
+    public static let maintenanceRequestsMaximum = 8
 
     /// The age at which an attachment is copied into the bucket.
     public var after: Duration = .seconds(7 * 24 * 60 * 60)

@@ -53,7 +53,7 @@ extension NodeInstance {
                 carryOutController(at: moment)
             } else if backup.hasDirectives {
                 carryOutBackup(at: moment, into: &directives)
-            } else if bucketUpkeep.hasDirectives {
+            } else if bucketMaintenance.hasDirectives {
                 carryOutBucket(at: moment, into: &directives)
             } else if rebuilder.read({ $0.hasDirectives }) {
                 carryOutRebuilder(at: moment, into: &directives)
@@ -164,7 +164,7 @@ extension NodeInstance {
             history.completed(job, with: result, at: moment.monotonic)
         case (.history(let job), .history(let result)):
             history.completed(job, with: result, at: moment.monotonic)
-        case (.upkeep(let ticket), let result):
+        case (.maintenance(let ticket), let result):
             guard case .bucket(let answer, let lifecycle) = result else {
                 unreachable("the bucket gave \(result)")
             }

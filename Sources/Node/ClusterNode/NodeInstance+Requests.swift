@@ -103,7 +103,7 @@ extension NodeInstance {
         case .gateway, .post, .subrequest, .step, .crossPartition, .blocks, .applyChange,
             .removeRecord,
             .revocations, .audit, .registrations, .admin, .treeRead, .backup, .barrier, .renewal,
-            .sweep, .upkeep, .reconciliation, .attachmentHold, .unawaited:
+            .sweep, .maintenance, .reconciliation, .attachmentHold, .unawaited:
             false
         }
     }
@@ -117,7 +117,7 @@ extension NodeInstance {
             admin.read { $0.awaitsList(list) } ? .node : .user
         case .hook, .crossPartition, .blocks, .marks, .applyChange, .removeRecord, .revocations,
             .audit,
-            .registrations, .admin, .treeRead, .backup, .barrier, .renewal, .sweep, .upkeep,
+            .registrations, .admin, .treeRead, .backup, .barrier, .renewal, .sweep, .maintenance,
             .reconciliation, .unawaited:
             .node
         }
@@ -301,7 +301,7 @@ extension NodeInstance {
             outboxes.recordRemoved(response, of: chat, version: version, at: now)
         case .admin(let connection): continueOperation(of: connection, with: response, at: moment)
         case .sweep: passOn(.sweep(response), at: moment)
-        case .upkeep(let ticket):
+        case .maintenance(let ticket):
             continueBucket(
                 ticket, with: .proposed(isApplied: response == .message(.marked)), at: moment)
         case .reconciliation(let group):

@@ -52,7 +52,8 @@ public struct NodeInstance: Sendable {
     var blockChecks = BlockChecks()
     var hooks: HookDispatcher
     var sweeps = Boxed(SweepRound())
-    var bucketUpkeep = Component<BucketUpkeep, BucketUpkeep.Directive>(BucketUpkeep())
+    var bucketMaintenance = Component<BucketMaintenance, BucketMaintenance.Directive>(
+        BucketMaintenance())
     var chatReconciler = ChatReconciler()
     var reconciler: Boxed<GroupReconciler>
     var rebuilder = Boxed(GroupRebuilder())
@@ -164,7 +165,7 @@ public struct NodeInstance: Sendable {
 
     mutating func advanceTime(to moment: Moment) {
         let now = moment.monotonic
-        let isUpkeepDue = storage.watch.nextCheck <= now
+        let isMaintenanceDue = storage.watch.nextCheck <= now
         watchDisk(at: moment)
         peers.timeDidAdvance(to: moment)
         rollback.timeDidAdvance(to: now)
@@ -196,17 +197,17 @@ public struct NodeInstance: Sendable {
         admin.call { $0.timeDidAdvance(to: now) }
         tellGatewayReadiness()
         renewSubscriptions(at: now)
-        if isUpkeepDue { doUpkeep(at: moment) }
+        if isMaintenanceDue { runMaintenance(at: moment) }
         leaveIfDue(at: moment)
     }
 
     /// Runs once a second, with the check of the `DiskWatch`, so it needs no wake-up of its own.
     /// It goes by the last known space, because measurements of the disk may fail or hang.
-    private mutating func doUpkeep(at moment: Moment) {
-        tendHistory(at: moment.monotonic)
+    private mutating func runMaintenance(at moment: Moment) {
+        maintainHistory(at: moment.monotonic)
         removeLeftovers(at: moment)
         beginSplitTrialIfDue()
-        tendBucket(at: moment)
+        maintainBucket(at: moment)
         reportPurgeIfFinished()
     }
 

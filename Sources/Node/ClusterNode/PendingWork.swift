@@ -20,7 +20,7 @@ struct PendingWork: Sendable {
         case rebuild(UInt64)
         case release
         /// A request to the bucket, or the reading of a part for it.
-        case upkeep(BucketUpkeep.Ticket)
+        case maintenance(BucketMaintenance.Ticket)
         case reading(ReplicaGroupID, any HistoryReading, for: Requester)
         /// A part of an attachment for this node's gateway.
         case download(RequestID, ReplicaGroupID, MessageQuery)

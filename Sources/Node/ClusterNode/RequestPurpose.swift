@@ -49,8 +49,8 @@ enum RequestPurpose: Sendable {
     case renewal(sentAt: Instant, epoch: Int)
     /// A question of the `AttachmentSweep`.
     case sweep
-    /// The command that ends a batch of the `BucketUpkeep`.
-    indirect case upkeep(BucketUpkeep.Ticket)
+    /// The command that ends a batch of the `BucketMaintenance`.
+    indirect case maintenance(BucketMaintenance.Ticket)
     /// A step of the `ChatReconciler` for this membership group.
     case reconciliation(ReplicaGroupID)
     /// Nobody waits. If the command fails, a later one makes up for it.

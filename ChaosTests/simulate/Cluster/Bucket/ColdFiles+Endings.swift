@@ -14,7 +14,7 @@ extension ColdFiles {
     mutating func runEnding() throws(Violation) {
         // No cache has this file, since nobody has downloaded it.
         let unread = try sendFile(by: 0)
-        try awaitUpkeep()
+        try awaitMaintenance()
         needsCheck = false
         if cluster.plan.goesBack, cluster.allowsRewind() {
             cluster.listMembersInFiles()
@@ -30,7 +30,7 @@ extension ColdFiles {
             case .lifecycleRule: try outlastLifecycleRule()
             }
         }
-        try awaitUpkeep()
+        try awaitMaintenance()
         try downloadAll()
     }
 

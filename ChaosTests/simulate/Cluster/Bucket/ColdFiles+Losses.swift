@@ -90,7 +90,7 @@ extension ColdFiles {
     {
         let saved = files
         let backup = try backUp(deleting: file)
-        try awaitUpkeep()
+        try awaitMaintenance()
         var original = self
         files = saved
         try runCopy(of: backup, into: target)
@@ -127,7 +127,7 @@ extension ColdFiles {
         let wrong = cluster.currentParts.first { $0.bucket?.address != target }
         if let wrong { throw Violation("BackupsOpen", "\(wrong.group) has the wrong bucket") }
         while !people.isEmpty { try eraseLastPerson() }
-        if isOwner { try awaitUpkeep() } else { pass(seconds: 4) }
+        if isOwner { try awaitMaintenance() } else { pass(seconds: 4) }
         cluster.count(target == nil ? .restoresOntoDisks : .restoresIntoPrefix)
     }
 

@@ -117,7 +117,7 @@ extension ColdFiles {
 
     /// Ends the bucket's faults. Waits until the prefix has exactly the living parts, and the disks
     /// have none of them.
-    mutating func awaitUpkeep() throws(Violation) {
+    mutating func awaitMaintenance() throws(Violation) {
         setBucketFaults([])
         try wait(seconds: Self.waitSeconds) { caller in
             let groups = caller.cluster.currentParts
@@ -125,7 +125,7 @@ extension ColdFiles {
                 return Violation("WorkCompletes", "a message group has no leader")
             }
             if caller.needsCheck { caller.acceptLoss(in: groups) }
-            return caller.lateChange ?? groups.compactMap(caller.unfinishedUpkeep).first
+            return caller.lateChange ?? groups.compactMap(caller.unfinishedMaintenance).first
                 ?? caller.leftover(beside: groups)
         }
         cluster.tally.count("OldFilesLeaveDisks", files.count)
@@ -142,7 +142,7 @@ extension ColdFiles {
         cluster.bucket.lateChanges.first.map { Violation("WorkCompletes", $0.request.text) }
     }
 
-    private func unfinishedUpkeep(of parts: GroupParts) -> Violation? {
+    private func unfinishedMaintenance(of parts: GroupParts) -> Violation? {
         guard let bucket = parts.bucket, bucket.address == address, bucket.localBytes == 0 else {
             let state = parts.bucket.map { "\($0)" } ?? "no bucket"
             return Violation("OldFilesLeaveDisks", "\(parts.group) has \(state)")

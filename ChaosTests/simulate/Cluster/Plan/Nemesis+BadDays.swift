@@ -21,7 +21,7 @@ struct BadDay: Sendable {
     var firstWait: WorldTime?
     var lastLostLink = WorldTime.start
     /// Whether only readings hang, while the node goes on sealing and merging.
-    var sparesUpkeep = false
+    var sparesMaintenance = false
     /// Whether the node led a message group when the day began.
     var ledMessages = false
     /// Of the node's replicas after its last turn.
@@ -55,7 +55,7 @@ extension Nemesis {
             let lane: StorageLane = kind == .logHangs ? .log : .bulk
             cluster.nodes[node].lanes[lane.number].stalledUntil = day.ends
         }
-        if kind == .readsHang { cluster.badDay?.sparesUpkeep = random.chance(0.6) }
+        if kind == .readsHang { cluster.badDay?.sparesMaintenance = random.chance(0.6) }
         if kind == .linksStick { stickLinks(of: node, &cluster) }
         if kind == .largeFramesLost {
             let other = random.below(cluster.nodes.count)
@@ -119,7 +119,7 @@ extension SimulatedCluster {
     /// When a read of the node's runs or parts can return, if a bad day holds it up.
     mutating func endOfHanging(_ step: HistoryWork, on node: Int) -> WorldTime? {
         guard let day = badDay, day.kind == .readsHang, day.node == node, now < day.ends,
-            step.urgency == .reading || !day.sparesUpkeep
+            step.urgency == .reading || !day.sparesMaintenance
         else {
             return nil
         }

@@ -103,7 +103,7 @@ extension HistoryStore {
     /// Searches that scan leave upkeep no processor time, and would so keep themselves slow.
     private mutating func beginStep(of job: HistoryJob, on name: RunName, with writer: IndexWriter)
     {
-        work(job, .index(writer), isMissed(name) ? .flushing : .upkeep)
+        work(job, .index(writer), isMissed(name) ? .flushing : .maintenance)
     }
 
     mutating func continueIndexing(

@@ -132,11 +132,11 @@ extension HistoryStore {
         while let file = verifying.waiting.last {
             jobs[job] = .verifying(verifying)
             switch file {
-            case .part(let part): return work(job, .readPart(part), .upkeep)
+            case .part(let part): return work(job, .readPart(part), .maintenance)
             case .run(let name):
                 if let run = intactRun(name) {
                     let scanner = verifying.scanner ?? RunScanner(RunFile(run, cluster: cluster))
-                    return work(job, .check(scanner), .upkeep)
+                    return work(job, .check(scanner), .maintenance)
                 }
                 // A merge has replaced it. The next offer has the new run read.
                 verifying.scanner = nil

@@ -48,7 +48,7 @@ extension HistoryStore {
         }
         merging = job
         jobs[job] = .merging(Merging(group: group, output: RunOutput(name, by: job), inputs: runs))
-        work(job, .merge(merger), .upkeep)
+        work(job, .merge(merger), .maintenance)
     }
 
     /// The smallest of the groups' first merges, unless a shared run waits for its last readers.
@@ -111,7 +111,7 @@ extension HistoryStore {
             else {
                 return abandon(job, merging)
             }
-            work(job, .merge(merger), .upkeep)
+            work(job, .merge(merger), .maintenance)
         case .worked(.damaged(let damage)):
             abandon(job, merging)
             if !recordDamage(damage, at: now) { proceed(at: now) }

@@ -46,7 +46,7 @@ extension HistoryStore {
     public mutating func scrub(_ check: LogCheck?, at now: Instant) {
         guard let job = scrub?.job else { return }
         guard let check else { return checkNext(job) }
-        work(job, .checkLog(check), .upkeep)
+        work(job, .checkLog(check), .maintenance)
     }
 
     mutating func continueScrubbing(_ job: HistoryJob, _ event: JobEvent, at now: Instant) {
@@ -67,7 +67,7 @@ extension HistoryStore {
             checkNext(job)
         case .woke:
             guard let scanner = scrub?.scanner, !scanner.isAtEnd else { return checkNext(job) }
-            work(job, .check(scanner), .upkeep)
+            work(job, .check(scanner), .maintenance)
         case .worked, .written, .outOfSpace, .answered: unreachable("a scrub got \(event)")
         }
     }
@@ -88,12 +88,12 @@ extension HistoryStore {
             let scanner = RunScanner(RunFile(run, cluster: cluster))
             scrub.scanner = scanner
             self.scrub = scrub
-            return work(job, .check(scanner), .upkeep)
+            return work(job, .check(scanner), .maintenance)
         }
         if let part = scrub.parts.popLast() {
             scrub.doneBytes += part.range.count
             self.scrub = scrub
-            return work(job, .readPart(part), .upkeep)
+            return work(job, .readPart(part), .maintenance)
         }
         end(job)
         counts.scrubsCompleted += 1

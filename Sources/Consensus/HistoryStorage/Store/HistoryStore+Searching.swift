@@ -28,7 +28,7 @@ extension HistoryStore {
         let job = nextJob()
         groups.update(group) { $0.searching = job }
         jobs[job] = .searching(Searching(group: group))
-        work(job, .list(scope(of: group)), .upkeep)
+        work(job, .list(scope(of: group)), .maintenance)
     }
 
     mutating func continueSearching(
@@ -53,7 +53,7 @@ extension HistoryStore {
             let next = searching.isRepeat ? RunScanner(scanner.file) : scanner
             (searching.scanner, searching.isRepeat) = (next, false)
             jobs[job] = .searching(searching)
-            return work(job, .check(next), .upkeep)
+            return work(job, .check(next), .maintenance)
         case .worked(.checked(let scanner)): adopt(scanner.file.run, for: searching.group, at: now)
         case .worked(.damaged(let damage)):
             searching.failed += [searching.scanner].compactMap(\.self)
@@ -63,7 +63,7 @@ extension HistoryStore {
             let part = searching.parts.removeLast()
             refuse(part.file, "its hash is wrong", &searching)
         case .woke where state.isUnsupplied:
-            return work(job, .list(scope(of: searching.group)), .upkeep)
+            return work(job, .list(scope(of: searching.group)), .maintenance)
         case .woke:
             groups.update(searching.group) { $0.searching = nil }
             return end(job)
@@ -100,9 +100,9 @@ extension HistoryStore {
             let scanner = failed ?? RunScanner(RunFile(run, cluster: cluster))
             searching.failed.removeAll { $0.file.run == run }
             (searching.scanner, searching.isRepeat) = (scanner, failed != nil)
-            work(job, .check(scanner), .upkeep)
+            work(job, .check(scanner), .maintenance)
         } else if let part = searching.parts.last {
-            work(job, .readPart(part), .upkeep)
+            work(job, .readPart(part), .maintenance)
         } else {
             pause(job, until: now + Self.searchInterval)
         }

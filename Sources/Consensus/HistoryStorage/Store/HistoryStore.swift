@@ -114,7 +114,8 @@ public struct HistoryStore: Sendable {
         var loans: SortedMap<NodeID, Loan> = SortedMap()
         /// Whether `arrived` was reported for the awaited seal.
         var hasArrived = false
-        /// A dirty flag: each change that can make `hasWork` true sets it, and `tend` clears it.
+        /// A dirty flag: each change that can make `hasWork` true sets it, and `maintain` clears
+        /// it.
         var mayHaveWork = true
 
         /// Whether no replica has supplied a run or a part that is still needed.
@@ -433,7 +434,7 @@ public struct HistoryStore: Sendable {
     mutating func proceed(at now: Instant) {
         guard leftovers == nil else { return }
         for group in groups.keys {
-            tend(group, at: now)
+            maintain(group, at: now)
             announceSearchesIfDue(group, at: now)
         }
         returnPartsIfDue()

@@ -44,7 +44,7 @@ struct TestBucket: AdminOperation, ResumedSteps {
         if case .failure = found { return [AdminDirective(failing: found)] }
         if var access {
             access.isVersioned = access.isVersioned || lifecycle.isVersioned
-            let probed = node.bucketUpkeep.read { $0.reports }.map(\.failedPart)
+            let probed = node.bucketMaintenance.read { $0.reports }.map(\.failedPart)
             access.failedParts = (probed + [node.history.partLostByBucket]).compactMap(\.self)
             return [respond(access)]
         }

@@ -5,61 +5,61 @@ import HistoryStorage
 import MessageWire
 import Settings
 
-/// What `BucketUpkeep` wants from the rest of the node.
+/// What `BucketMaintenance` wants from the rest of the node.
 ///
 /// An open backup may still need the objects of attachments that have ended since its capture, so
 /// nothing is deleted meanwhile.
 extension NodeInstance {
     /// Call it about once a second.
-    mutating func tendBucket(at moment: Moment) {
+    mutating func maintainBucket(at moment: Moment) {
         guard isReady, tables.isServed else { return }
         advanceBucket(at: moment)
         guard stopping == nil else { return }
         let mayDelete = !backup.isOpen
-        bucketUpkeep.call { upkeep, directives in
-            upkeep.leave(replicas, mayDelete: mayDelete, into: &directives) {
+        bucketMaintenance.call { maintenance, directives in
+            maintenance.leave(replicas, mayDelete: mayDelete, into: &directives) {
                 history.hasAllParts(of: $0, keptThrough: $1, where: $2)
             }
         }
     }
 
     mutating func continueBucket(
-        _ ticket: BucketUpkeep.Ticket, with event: BucketUpkeep.Event, at moment: Moment
+        _ ticket: BucketMaintenance.Ticket, with event: BucketMaintenance.Event, at moment: Moment
     ) {
         let (mayDelete, now) = (!backup.isOpen, moment.monotonic)
-        bucketUpkeep.call {
+        bucketMaintenance.call {
             $0.handle(event, for: ticket, mayDelete: mayDelete, at: now, into: &$1)
         }
-        if bucketUpkeep.read({ $0.isIdle }) { advanceBucket(at: moment) }
+        if bucketMaintenance.read({ $0.isIdle }) { advanceBucket(at: moment) }
     }
 
     private mutating func advanceBucket(at moment: Moment) {
-        let led = isFenced || stopping != nil ? [] : BucketUpkeep.led(among: replicas)
-        guard !led.isEmpty || bucketUpkeep.read({ $0.hasGroups }),
+        let led = isFenced || stopping != nil ? [] : BucketMaintenance.led(among: replicas)
+        guard !led.isEmpty || bucketMaintenance.read({ $0.hasGroups }),
             let owner = tables.clusterID?.ownerObject
         else { return }
-        var given = BucketUpkeep.Circumstances(
+        var given = BucketMaintenance.Circumstances(
             owner: owner, plan.settings.bucket)
         (given.mayDelete, given.lostPart) = (!backup.isOpen, history.partLostByBucket)
         let now = agreed(moment)
-        bucketUpkeep.call { $0.advance(led, given, at: now, into: &$1) }
+        bucketMaintenance.call { $0.advance(led, given, at: now, into: &$1) }
     }
 
     mutating func carryOutBucket(at moment: Moment, into directives: inout [NodeDirective]) {
-        var taken = Drain(bucketUpkeep.takeDirectives())
+        var taken = Drain(bucketMaintenance.takeDirectives())
         while !taken.isEmpty {
             switch taken.removeFirst() {
             case .request(let request, let ticket):
-                startWork(.bucket(request), for: .upkeep(ticket), into: &directives)
+                startWork(.bucket(request), for: .maintenance(ticket), into: &directives)
             case .load(let part, let group, let ticket):
-                read(WholePartReading(part), of: group, for: .upkeep(ticket), at: moment)
+                read(WholePartReading(part), of: group, for: .maintenance(ticket), at: moment)
             case .propose(let command, let group, let ticket):
-                let purpose = ticket.map(RequestPurpose.upkeep) ?? .unawaited
+                let purpose = ticket.map(RequestPurpose.maintenance) ?? .unawaited
                 submit(
                     .groupCommand(.attachment(.bucket(command)), group), for: purpose, at: moment)
             case .observe(let group, let event): observations.append(.bucket(group, event))
             }
         }
-        bucketUpkeep.reuse(taken.finish())
+        bucketMaintenance.reuse(taken.finish())
     }
 }

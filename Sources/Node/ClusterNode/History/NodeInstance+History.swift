@@ -125,7 +125,7 @@ extension NodeInstance {
             guard replicas.replicaID(of: group) == replica else { return }
             drive(group, .lookedUp(lookup, bytes, isRefusal: isRefusal), at: moment)
             replicas.isAsked = true
-        case .upkeep(let ticket): continueBucket(ticket, with: .loaded(bytes), at: moment)
+        case .maintenance(let ticket): continueBucket(ticket, with: .loaded(bytes), at: moment)
         case nil: break  // It was given up while the disk hung.
         case let other?: unreachable("a reading ended for \(other)")
         }
@@ -162,7 +162,7 @@ extension NodeInstance {
     // MARK: The disk
 
     /// Call it about once a second.
-    mutating func tendHistory(at now: Instant) {
+    mutating func maintainHistory(at now: Instant) {
         history.measured(freeBytes: storage.freeBytes, isAmple: storage.level == .ample, at: now)
         rebuilder.call { $0.timeDidAdvance(to: now) }
         guard isReady else { return }

@@ -12,7 +12,7 @@ import Settings
 extension NodeInstance {
     func readings(at moment: Moment) -> NodeReadings {
         let (status, now) = (NodeStatus(of: self, at: moment), moment.monotonic)
-        let bucket: [BucketReport] = bucketUpkeep.read { $0.reports }
+        let bucket: [BucketReport] = bucketMaintenance.read { $0.reports }
         var readings: NodeReadings = gateway.read {
             NodeReadings(
                 status, gateway: $0, hooks: hooks, replicas: replicas, history: history,

@@ -9,7 +9,7 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
     case reading
     case flushingHistory
     /// Merges, purges and scrubs.
-    case upkeep
+    case maintenance
     case measuring
 
     public init(_ lane: StorageLane) {
@@ -23,7 +23,7 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
         switch urgency {
         case .reading: self = .reading
         case .flushing: self = .flushingHistory
-        case .upkeep: self = .upkeep
+        case .maintenance: self = .maintenance
         }
     }
 
@@ -34,7 +34,7 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
         switch self {
         case .log, .reading: 4
         case .writing, .flushingHistory, .measuring: 10
-        case .upkeep: 30
+        case .maintenance: 30
         }
     }
 
@@ -44,7 +44,7 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
         case .writing: "writing snapshots and runs"
         case .reading: "reading history"
         case .flushingHistory: "sealing history"
-        case .upkeep: "merging and checking history"
+        case .maintenance: "merging and checking history"
         case .measuring: "measuring the disk"
         }
     }

@@ -71,7 +71,7 @@ extension NodeStorage {
         switch token.purpose {
         case .log: unreachable("\(token) belongs to the log, which has a reserve")
         case .history: break
-        case .upkeep: log.didRunOutOfSpace(token, into: &steps)
+        case .maintenance: log.didRunOutOfSpace(token, into: &steps)
         case .snapshot where token == savingMarks:
             (savingMarks, waitingMarks) = (nil, nil)
             directives.append(.marksPostponed)

@@ -484,7 +484,7 @@ package struct NodeStorage: Sendable {
         defer { leaveIfIdle() }
         switch token.purpose {
         case .history: unreachable("\(token) belongs to the runs")
-        case .upkeep: log.didComplete(token)
+        case .maintenance: log.didComplete(token)
         case .log: logCompleted(token)
         case .snapshot where token == savingMarks:
             (savingMarks, hasMarks) = (nil, true)

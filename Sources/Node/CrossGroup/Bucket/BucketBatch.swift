@@ -10,7 +10,7 @@ import Settings
 /// After a failed request it begins no further part. It never cleans up, because a write whose
 /// outcome is unknown may be one on which another leader relies.
 struct BucketBatch: Sendable {
-    typealias Directive = BucketUpkeep.Directive
+    typealias Directive = BucketMaintenance.Directive
 
     enum Chore: Int, CaseIterable, Sendable {
         case claim, recopy, delete, deleteAgain, copy, cool, probe
@@ -60,7 +60,7 @@ struct BucketBatch: Sendable {
 
     mutating func stop() { isStopped = true }
 
-    mutating func handle(_ event: BucketUpkeep.Event, at place: Int?) -> [Directive] {
+    mutating func handle(_ event: BucketMaintenance.Event, at place: Int?) -> [Directive] {
         switch (event, place) {
         case (.answered(let result, _), nil) where work.chore == .claim:
             return continueClaim(after: result)
@@ -140,7 +140,7 @@ struct BucketBatch: Sendable {
     private mutating func proceed() -> [Directive] {
         var directives: [Directive] = []
         while !isStopped, startedCount < work.parts.count,
-            runningCount < BucketSettings.upkeepMaximum
+            runningCount < BucketSettings.maintenanceRequestsMaximum
         {
             directives.append(start(startedCount))
             startedCount += 1
@@ -178,5 +178,7 @@ struct BucketBatch: Sendable {
         .propose(.step(step, epoch: epoch), group, ticket(nil))
     }
 
-    private func ticket(_ place: Int?) -> BucketUpkeep.Ticket { .init(batch: number, place: place) }
+    private func ticket(_ place: Int?) -> BucketMaintenance.Ticket {
+        .init(batch: number, place: place)
+    }
 }

@@ -16,7 +16,7 @@ struct HistoryThreads {
 
     private let readers: [HistoryThread]
     private let flushing: HistoryThread
-    private let upkeep: HistoryThread
+    private let maintenance: HistoryThread
     /// The reader of each unfinished reading, and how many each has.
     private var assigned = HashTable<WorkID, Int>()
     private var loads = [Int](repeating: 0, count: readersCount)
@@ -31,19 +31,19 @@ struct HistoryThreads {
             try HistoryThread(worker, in: folder, results: results)
         }
         flushing = try HistoryThread(worker, in: folder, results: results)
-        upkeep = try HistoryThread(worker, in: folder, results: results)
+        maintenance = try HistoryThread(worker, in: folder, results: results)
     }
 
     func start() throws(SystemCallFailure) {
         for reader in readers { _ = try WorkerThread.start(name: "reading", reader) }
         _ = try WorkerThread.start(name: "sealing", flushing)
-        _ = try WorkerThread.start(name: "merging", urgency: .patient, upkeep)
+        _ = try WorkerThread.start(name: "merging", urgency: .patient, maintenance)
     }
 
     mutating func begin(_ work: WorkID, _ step: HistoryWork) {
         switch step.urgency {
         case .flushing: flushing.tasks.post((work, step))
-        case .upkeep: upkeep.tasks.post((work, step))
+        case .maintenance: maintenance.tasks.post((work, step))
         case .reading:
             let reader = nextReader(at: SystemClock.instant())
             assigned[work] = reader

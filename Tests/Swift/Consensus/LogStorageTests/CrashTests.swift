@@ -238,7 +238,7 @@ struct CrashTests {
         #expect(lossesCount > 0)
     }
 
-    @Test func aCrashAtEveryDirectiveOfUpkeep() throws {
+    @Test func aCrashAtEveryDirectiveOfMaintenance() throws {
         var disk = try LoggedDisk()
         var index: UInt64 = 1
         while disk.log.segmentsCount < 4 {

@@ -15,7 +15,7 @@ struct WriteAheadLogTests {
     @Test func tokensAreOrderedByPurposeAndThenByNumber() {
         let ascending = [
             StorageToken(.log, number: 1), StorageToken(.log, number: 9),
-            StorageToken(.upkeep, number: 3), StorageToken(.snapshot, number: 2),
+            StorageToken(.maintenance, number: 3), StorageToken(.snapshot, number: 2),
             StorageToken(.history, number: 1),
         ]
         #expect(ascending.reversed().sorted() == ascending)
@@ -386,7 +386,7 @@ struct SpaceTests {
         #expect(after.allSatisfy(before.contains))
     }
 
-    @Test func upkeepIsDoneOnceAtATime() throws {
+    @Test func maintenanceIsDoneOnceAtATime() throws {
         var disk = try LoggedDisk()
         var directives: [StorageDirective] = []
         let tokenFound = disk.log.maintain(into: &directives)

@@ -27,7 +27,7 @@ struct BucketOrderTests {
         var cluster = try Cluster(plans: plans)
         anna = try cluster.register("anna")
         attachment = try cluster.upload(Self.content, by: anna)
-        cluster.tend(seconds: 3)
+        cluster.runMaintenance(seconds: 3)
         self.cluster = cluster
     }
 
@@ -49,7 +49,7 @@ struct BucketOrderTests {
     @discardableResult
     private mutating func cool() throws -> AttachmentPart {
         #expect(try order(Self.on).state == .on)
-        cluster.tend(seconds: 15)
+        cluster.runMaintenance(seconds: 15)
         let status = try order(Self.show)
         try #require(status.coldBytes == Self.content.count && status.waitingBytes == 0)
         let pages = try [0, 512].map { try order(AdminRoutes.coldParts(.init(partition: $0))) }
@@ -73,7 +73,7 @@ struct BucketOrderTests {
         #expect(cluster.bucket.objects["s3://files/other/owner"] == nil)
         for _ in 0..<2 { #expect(try order(AdminRoutes.bucketOff()).state == .leaving) }
         #expect(try refusal(of: Self.on).hasPrefix("change_running"))
-        cluster.tend(seconds: 20)
+        cluster.runMaintenance(seconds: 20)
         #expect(try order(Self.show).state == .off)
         #expect(try refusal(of: Self.on).contains("--reuse"))
         try order(AdminRoutes.bucketOn(BucketOrder(address: Self.address, allowsReuse: true)))
@@ -144,7 +144,7 @@ struct BucketOrderTests {
         #expect(put.status == status)
         #expect(try cluster.send([attachment], number: 1, to: chat, by: anna).status < 300)
         // This reports ample space again.
-        cluster.tend(seconds: 5)
+        cluster.runMaintenance(seconds: 5)
         _ = try cluster.upload(Self.content, by: anna)
     }
 
@@ -175,9 +175,9 @@ struct BucketOrderTests {
         let local = AdminRoutes.localPart(PartQuery(part))
         #expect(try cluster.ask(local, at: 1).status == 404)
         cluster.kill(2)
-        cluster.tend(seconds: 5)
+        cluster.runMaintenance(seconds: 5)
         try order(AdminRoutes.bucketOff())
-        cluster.tend(seconds: 10)
+        cluster.runMaintenance(seconds: 10)
         for node in 0..<2 { #expect(try cluster.ask(local, at: node).body == Self.content) }
         cluster.bucket.objects[place(of: part)] = nil
         #expect(try order(AdminRoutes.repairPart(PartRepair(part, bytes: nil))) == .restored)
@@ -196,7 +196,7 @@ struct BucketOrderTests {
         let query = StandingsQuery([part] + others, deletesStrays: deletes)
         let found = try order(AdminRoutes.partStandings(query))
         #expect([found.cold, found.stray, found.unknown] == [[part], [others[0]], [others[1]]])
-        cluster.tend(seconds: 5)
+        cluster.runMaintenance(seconds: 5)
         let partition = PartitionID.of(chat: part.attachment.route).rawValue
         let page = try order(
             AdminRoutes.bucketObjects(ObjectsQuery(address: Self.address, partition: partition)))
@@ -212,7 +212,7 @@ struct BucketOrderTests {
         try cool()
         cluster.bucket.nodesWithoutKey = [0]
         #expect(try download() == 503)
-        cluster.tend(seconds: 11)
+        cluster.runMaintenance(seconds: 11)
         let overview = try order(AdminRoutes.overview())
         let problem = try #require(overview.problems.first { $0.code == "bucket_failing" })
         #expect(problem.node == NodeID(1) && problem.what.contains("no key"))

@@ -19,10 +19,10 @@ struct ColdFileTests {
         let anna = try cluster.register("anna")
         let twoParts = Bytes((0..<500_000).map { UInt8($0 % 251) })
         let id = try cluster.upload(twoParts, by: anna)
-        cluster.tend(seconds: 3)
+        cluster.runMaintenance(seconds: 3)
         let order = AdminRoutes.bucketOn(BucketOrder(address: "s3://files/chat"))
         #expect(try cluster.ask(order, at: 0).status == 200)
-        cluster.tend(seconds: 15)
+        cluster.runMaintenance(seconds: 15)
         for node in 0..<4 {
             #expect(cluster.partFiles(at: node).isEmpty)
             cluster.bucket.nodesWithoutKey = [node]

@@ -123,7 +123,7 @@ struct TwoClocksTests {
         for returns in [false, true] {
             if returns { try scene.restart([2]) }
             #expect(try scene.cluster.ask(AdminRoutes.purge(), at: 1).status == 200)
-            scene.cluster.tend(seconds: 3)
+            scene.cluster.runMaintenance(seconds: 3)
             let texts = try scene.cluster.texts(of: scene.chat, by: scene.anna, at: 1)
             #expect(texts == ["before", "meanwhile"])
         }

@@ -63,8 +63,8 @@ struct DiskBacklogTests {
     @Test func `the rename of an old file is repeated, before a removal of its new name`() throws {
         let rename = StorageDirective.rename(old, to: other)
         var disk = Disk(refused: [rename])
-        let upkeep = [rename, .create(draft, zeroFilledBytes: 1), .complete(token)]
-        #expect(try disk.perform(upkeep) == token)
+        let maintenance = [rename, .create(draft, zeroFilledBytes: 1), .complete(token)]
+        #expect(try disk.perform(maintenance) == token)
         try disk.perform([.remove(other)])
         #expect(try disk.recover() == [rename, .remove(other)])
     }

@@ -81,9 +81,9 @@ struct DiskWorkerTests {
                 let flushed = try #require(token)
                 #expect(next(reports) == [.disk(.completed(flushed))])
                 log.didComplete(flushed)
-                var upkeep: [StorageDirective] = []
-                if let token = log.maintain(into: &upkeep) {
-                    worker.perform(upkeep)
+                var maintenance: [StorageDirective] = []
+                if let token = log.maintain(into: &maintenance) {
+                    worker.perform(maintenance)
                     #expect(next(reports) == [.disk(.completed(token))])
                     log.didComplete(token)
                 }
@@ -151,7 +151,7 @@ struct DiskWorkerTests {
         let reports = try Mailbox<Message>()
         let worker = try DiskWorker(folder: data.folder, onFullDisk: .skip, reports: reports)
         let thread = try WorkerThread.start(name: "disk", worker)
-        let tokens = (1...2).map { StorageToken(.upkeep, number: $0) }
+        let tokens = (1...2).map { StorageToken(.maintenance, number: $0) }
         worker.perform([
             .create(spare, zeroFilledBytes: 10), .create(other, zeroFilledBytes: 10),
             .complete(tokens[0]),
@@ -173,7 +173,7 @@ struct DiskWorkerTests {
         let reports = try Mailbox<Message>()
         let worker = try DiskWorker(folder: data.folder, onFullDisk: .skip, reports: reports)
         let thread = try WorkerThread.start(name: "disk", worker)
-        let token = StorageToken(.upkeep, number: 1)
+        let token = StorageToken(.maintenance, number: 1)
         worker.perform([
             .create(names[0], zeroFilledBytes: 10), .remove(names[1]), .complete(token),
         ])

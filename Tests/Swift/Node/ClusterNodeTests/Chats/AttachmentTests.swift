@@ -133,7 +133,7 @@ struct AttachmentTests {
         #expect(try cluster.createUpload(size: 1_100_000, by: anna).status == 201)
         #expect(try cluster.createUpload(size: 200_000, by: anna).status == 409)
         #expect(try cluster.createUpload(size: 200_000, by: bert).status == 201)
-        cluster.tend(seconds: 14)
+        cluster.runMaintenance(seconds: 14)
         #expect(try cluster.createUpload(size: 200_000, by: anna).status == 201)
     }
 
@@ -173,14 +173,14 @@ struct AttachmentTests {
         try cluster.delete(3, in: chat, by: anna)
         try cluster.perform("PATCH /v1/users/me", #"{"avatar":"\#(ids[2])"}"#, by: anna)
         try cluster.perform("PATCH /v1/chats/\(chat.digits)", #"{"avatar":"\#(ids[3])"}"#, by: anna)
-        cluster.tend(seconds: 5)
+        cluster.runMaintenance(seconds: 5)
         #expect(cluster.partFiles(at: 2).count == 5)
-        cluster.tend(seconds: 10)
+        cluster.runMaintenance(seconds: 10)
         #expect(try ids.map { try status(of: $0, for: anna) } == [200, 404, 200, 200, 404])
         #expect((0..<3).map { cluster.partFiles(at: $0).count } == [3, 3, 3])
         try cluster.perform("PATCH /v1/users/me", #"{"avatar":""}"#, by: anna)
         try cluster.perform("PATCH /v1/chats/\(chat.digits)", #"{"avatar":""}"#, by: anna)
-        cluster.tend(seconds: 4)
+        cluster.runMaintenance(seconds: 4)
         #expect((0..<3).map { cluster.partFiles(at: $0).count } == [1, 1, 1])
     }
 
@@ -193,7 +193,7 @@ struct AttachmentTests {
             cluster.pass(.milliseconds(200))
         }
         #expect((0..<3).map { cluster.partFiles(at: $0).count } == [1, 1, 1])
-        cluster.tend(seconds: 3)
+        cluster.runMaintenance(seconds: 3)
         #expect((0..<3).map { cluster.partFiles(at: $0).count } == [0, 0, 0])
     }
 

@@ -35,7 +35,7 @@ struct DeletedChatTests {
         try cluster.perform("DELETE /v1/chats/\(chat.digits)", by: anna)
         #expect(try cluster.ask(AdminRoutes.purge(), at: 0).status == 200)
         for seconds in [0, 6] {
-            cluster.tend(seconds: seconds)
+            cluster.runMaintenance(seconds: seconds)
             for person in [anna, ben] {
                 let found = try [own, picture, shared].map {
                     try status(.attachment($0), by: person, in: &cluster)
@@ -57,10 +57,10 @@ struct DeletedChatTests {
         let chat = try #require(
             try cluster.perform("POST /v1/chats", body, by: anna)["chat"]?.string)
         try cluster.perform("DELETE /v1/chats/\(chat)", by: anna)
-        cluster.tend(seconds: 2)
+        cluster.runMaintenance(seconds: 2)
         #expect(cluster.files(with: "secret title").count >= 4)
         #expect(try cluster.ask(AdminRoutes.purge(), at: 0).status == 200)
-        cluster.tend(seconds: 8)
+        cluster.runMaintenance(seconds: 8)
         #expect(cluster.files(with: "secret title") == [])
     }
 

@@ -28,7 +28,7 @@ struct ErasedAccountTests {
         _ = try cluster.post(1, "reported secret", to: chat, by: bert, at: 0)
         let report = #"{"chat":"\#(chat.digits)","seq":2,"reason":"spam"}"#
         try cluster.perform("POST /v1/reports", report, by: anna)
-        cluster.tend(seconds: 2)
+        cluster.runMaintenance(seconds: 2)
         (self.cluster, self.bert) = (cluster, bert)
         for node in 0..<4 { #expect(secrets(at: node) == Self.secrets) }
     }
@@ -45,7 +45,7 @@ struct ErasedAccountTests {
         let erasure = AdminRoutes.changeUser(.id(person.user), AccountChange(.erase))
         #expect(try cluster.ask(erasure, at: 0).status == 200)
         #expect(try cluster.ask(AdminRoutes.purge(), at: 0).status == 200)
-        cluster.tend(seconds: 8)
+        cluster.runMaintenance(seconds: 8)
     }
 
     @Test(.needsOptimizer) mutating func `are clean on a node without message groups`() throws {
@@ -56,7 +56,7 @@ struct ErasedAccountTests {
     @Test(.needsOptimizer) mutating func `are clean on a node that lost its replica before`() throws
     {
         #expect(try cluster.change(Self.group, .remove, 4) == "done")
-        cluster.tend(seconds: 2)
+        cluster.runMaintenance(seconds: 2)
         try erase(bert)
         #expect(cluster.replica(of: Self.group, at: 3) == nil)
         #expect(secrets(at: 3) == [])
@@ -70,10 +70,10 @@ struct ErasedAccountTests {
         try erase(bert)
         cluster.heldGroups = [Self.group]
         cluster.nodes[2].isCutOff = false
-        cluster.tend(seconds: 10)
+        cluster.runMaintenance(seconds: 10)
         #expect(secrets(at: 2) == Self.secrets)
         cluster.heldGroups = []
-        cluster.tend(seconds: 10)
+        cluster.runMaintenance(seconds: 10)
         #expect(secrets(at: 2) == [])
     }
 
@@ -85,7 +85,7 @@ struct ErasedAccountTests {
         // The others replace their logs, so they no longer have the entry that erases.
         try erase(bert)
         try cluster.start(3)
-        cluster.tend(seconds: 8)
+        cluster.runMaintenance(seconds: 8)
         #expect(secrets(at: 3) == [])
     }
 
@@ -94,7 +94,7 @@ struct ErasedAccountTests {
         try erase(bert)
         try erase(cleo)
         #expect(secrets(at: 3, among: ["Bertrand", "Cleopatra"]) == ["Cleopatra"])
-        cluster.tend(seconds: 55)
+        cluster.runMaintenance(seconds: 55)
         #expect(secrets(at: 3, among: ["Cleopatra"]) == [])
     }
 }

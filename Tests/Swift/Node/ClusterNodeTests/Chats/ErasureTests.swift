@@ -47,9 +47,9 @@ struct ErasureTests {
     {
         try cluster.delete(2, in: chat, by: anna)
         let before = try entries()
-        cluster.tend(seconds: 15)
+        cluster.runMaintenance(seconds: 15)
         #expect(!cluster.files(with: "first secret").isEmpty)
-        cluster.tend(seconds: 15)
+        cluster.runMaintenance(seconds: 15)
         #expect(cluster.files(with: "first secret") == [])
         for node in 0..<3 { cluster.kill(node) }
         for node in 0..<3 { try cluster.start(node) }
@@ -62,9 +62,9 @@ struct ErasureTests {
         cluster.kill(2)
         try cluster.delete(2, in: chat, by: anna)
         #expect(try cluster.ask(AdminRoutes.purge(), at: 0).status == 200)
-        cluster.tend(seconds: 5)
+        cluster.runMaintenance(seconds: 5)
         try cluster.start(2)
-        cluster.tend(seconds: 10)
+        cluster.runMaintenance(seconds: 10)
         #expect(cluster.files(with: "first secret") == [])
         #expect(!cluster.files(with: "second secret").isEmpty)
     }
@@ -89,7 +89,7 @@ struct ErasureTests {
         #expect(try entries()[2].isDeleted)
         #expect(try cluster.call(.attachment(id), by: anna, at: 0).status == 404)
         #expect(try cluster.ask(AdminRoutes.purge(), at: 0).status == 200)
-        cluster.tend(seconds: 10)
+        cluster.runMaintenance(seconds: 10)
         for text in ["second secret", "third secret", "last secret", "Bertrand"] {
             #expect(cluster.files(with: text) == [], "\(text)")
         }

@@ -59,7 +59,7 @@ private struct ExpiryScene {
         for node in cluster.nodes.indices {
             cluster.nodes[node].wallOffset = days * Self.dayMilliseconds
         }
-        cluster.tend(seconds: 4)
+        cluster.runMaintenance(seconds: 4)
     }
 
     mutating func purgesWait() throws -> Bool {
@@ -76,9 +76,9 @@ struct ExpiryTests {
     @Test(.needsOptimizer) func `a purge follows by itself after the delay`() throws {
         var scene = try ExpiryScene(lasting: 3)
         #expect(try scene.isShown())
-        scene.cluster.tend(seconds: 5)
+        scene.cluster.runMaintenance(seconds: 5)
         #expect(try !scene.isShown() && scene.isStored)
-        scene.cluster.tend(seconds: 20)
+        scene.cluster.runMaintenance(seconds: 20)
         #expect(scene.cluster.files(with: "a secret") == [])
         #expect(try scene.cluster.texts(of: scene.chat, by: scene.anna, at: 0) == ["kept"])
     }
@@ -94,14 +94,14 @@ struct ExpiryTests {
         try cluster.expire(chat, afterSeconds: 3, by: anna)
         let text = "a secret" + String(repeating: "x", count: 600)
         _ = try cluster.post(1, text, to: chat, by: anna, at: 0)
-        cluster.tend(seconds: 1)
-        cluster.hang(.upkeep, on: 0)
+        cluster.runMaintenance(seconds: 1)
+        cluster.hang(.maintenance, on: 0)
         func kindsOfFiles() -> Set<String> {
             Set(cluster.files(with: "a secret").map { String($0.prefix { $0 != "-" }) })
         }
-        cluster.tend(seconds: 15)
+        cluster.runMaintenance(seconds: 15)
         #expect(kindsOfFiles() == ["history", "wal"])
-        cluster.tend(seconds: 25)
+        cluster.runMaintenance(seconds: 25)
         #expect(kindsOfFiles() == ["history"])
     }
 
@@ -109,7 +109,7 @@ struct ExpiryTests {
     func `one clock that jumps ahead hides and destroys nothing`(hours: Int64, leads: Bool) throws {
         var scene = try ExpiryScene(lasting: 600)
         try scene.retain(seconds: 3_600)
-        scene.cluster.tend(seconds: 1)
+        scene.cluster.runMaintenance(seconds: 1)
         let leader = try #require(scene.cluster.leader(of: scene.cluster.group(of: scene.chat)))
         let wrong = leads ? leader : (leader + 1) % 3
         // The first round comes before the peers have reported their clocks again.
@@ -117,7 +117,7 @@ struct ExpiryTests {
             scene.cluster.nodes[wrong].wallOffset = offset
             #expect(try scene.isShown(at: (wrong + 1) % 3))
             try scene.order(AdminRoutes.purge(), at: wrong)
-            scene.cluster.tend(seconds: 3)
+            scene.cluster.runMaintenance(seconds: 3)
         }
         #expect(try scene.isShown() && scene.isStored)
     }
@@ -126,7 +126,7 @@ struct ExpiryTests {
         var scene = try ExpiryScene(lasting: 2)
         let leader = try #require(scene.cluster.leader(of: scene.cluster.group(of: scene.chat)))
         scene.cluster.nodes[leader].wallOffset = -4_000
-        scene.cluster.tend(seconds: 3)
+        scene.cluster.runMaintenance(seconds: 3)
         #expect(try !scene.isShown())
     }
 
@@ -138,7 +138,7 @@ struct ExpiryTests {
         }
         scene.setAllClocks(aheadDays: 2)
         try scene.order(AdminRoutes.purge())
-        scene.cluster.tend(seconds: 8)
+        scene.cluster.runMaintenance(seconds: 8)
         #expect(try scene.purgesWait() && scene.isStored)
         scene.setAllClocks(aheadDays: 0)
         #expect(try !scene.purgesWait() && scene.isShown())
@@ -146,7 +146,7 @@ struct ExpiryTests {
         scene.setAllClocks(aheadDays: 2)
         try scene.order(AdminRoutes.acceptTime())
         try scene.order(AdminRoutes.purge())
-        scene.cluster.tend(seconds: 6)
+        scene.cluster.runMaintenance(seconds: 6)
         #expect(try !scene.purgesWait() && !scene.isStored)
         let log = try scene.cluster.ask(AdminRoutes.audit(AuditQuery()), at: 0).body.text
         #expect(log?.contains("accept the time for purges") == true)
@@ -156,9 +156,9 @@ struct ExpiryTests {
         var scene = try ExpiryScene(lasting: 5, nodes: 2, replicas: 1)
         #expect(try !scene.order(AdminRoutes.purge()).lacksClocks)
         scene.cluster.kill(1)
-        scene.cluster.tend(seconds: 15)
+        scene.cluster.runMaintenance(seconds: 15)
         #expect(try scene.order(AdminRoutes.purge()).lacksClocks)
-        scene.cluster.tend(seconds: 3)
+        scene.cluster.runMaintenance(seconds: 3)
         #expect(try !scene.isShown() && scene.isStored)
     }
 
@@ -166,14 +166,14 @@ struct ExpiryTests {
     func `a retention can be undone within the delay, also just before a purge`() throws {
         var scene = try ExpiryScene(lasting: 600)
         try scene.retain(seconds: 1)
-        scene.cluster.tend(seconds: 4)
+        scene.cluster.runMaintenance(seconds: 4)
         #expect(try !scene.isShown())
         try scene.retain(seconds: 0)
         try scene.order(AdminRoutes.purge())
-        scene.cluster.tend(seconds: 4)
+        scene.cluster.runMaintenance(seconds: 4)
         #expect(try scene.isShown())
         try scene.retain(seconds: 1)
-        scene.cluster.tend(seconds: 22)
+        scene.cluster.runMaintenance(seconds: 22)
         #expect(!scene.isStored)
     }
 

@@ -48,7 +48,7 @@ struct FilePrivacyTests {
         try cluster.perform("PATCH \(path)", #"{"slow_s":600}"#, by: anna)
         _ = try cluster.post(1, "first", to: chat, by: bert, at: 0)
         try cluster.perform("PUT /v1/blocks/\(bert.user.digits)", by: anna)
-        cluster.tend(seconds: 7)
+        cluster.runMaintenance(seconds: 7)
         let tooLong = #"{"avatar":"\#(id)","about":"\#(String(repeating: "x", count: 5_000))"}"#
         let refusals = [
             try status("PATCH", path, Self.picture(id), by: bert),
@@ -61,7 +61,7 @@ struct FilePrivacyTests {
         ]
         #expect(refusals == [403, 404, 400, 429, 403, 404, 400])
         #expect(try downloads(of: id) == [404, 200, 404])
-        cluster.tend(seconds: 6)
+        cluster.runMaintenance(seconds: 6)
         #expect(try downloads(of: id) == [404, 404, 404])
     }
 
@@ -92,7 +92,7 @@ struct FilePrivacyTests {
         #expect(try cluster.createUpload(size: 150_000, by: anna).status == 201)
         #expect(!cluster.files(with: "secret map").isEmpty)
         #expect(try cluster.ask(AdminRoutes.purge(), at: 0).status == 200)
-        cluster.tend(seconds: 10)
+        cluster.runMaintenance(seconds: 10)
         #expect(cluster.files(with: "secret map") == [])
     }
 

@@ -155,14 +155,14 @@ struct SearchIndexTests {
         var story = try Story(seed: 1, nodesCount: 3)
         let group = story.cluster.group(of: story.chats[0])
         try story.write(30)
-        story.cluster.tend(seconds: 2)
+        story.cluster.runMaintenance(seconds: 2)
         for node in 0..<3 { #expect(story.files("search-", at: node).isEmpty) }
 
         try story.expectHits(of: ["ferry"])
         try story.write(20)
         let old = try #require(story.cluster.leader(of: group))
         story.cluster.kill(old)
-        story.cluster.tend(seconds: 5)
+        story.cluster.runMaintenance(seconds: 5)
         let new = try #require(story.cluster.leader(of: group))
         #expect(new != old && !story.files("history-", at: new).isEmpty)
         #expect(story.files("search-", at: new) == story.files("history-", at: new))

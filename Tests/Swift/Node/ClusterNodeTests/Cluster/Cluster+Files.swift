@@ -48,7 +48,7 @@ extension Cluster {
     }
 
     /// Lets time pass for the upkeep, while all nodes measure ample space once a second.
-    mutating func tend(seconds: Int) {
+    mutating func runMaintenance(seconds: Int) {
         for _ in 0..<seconds {
             for node in nodes.indices where nodes[node].instance != nil {
                 tell(node, .diskMeasured(DiskSpace(freeBytes: 1 << 39, totalBytes: 1 << 40)))

@@ -178,7 +178,7 @@ struct HangingDiskTests {
         #expect(status == 503)
         #expect(story.cluster.nodes[0].instance?.spaceLevel == .full)
         story.cluster.nodes[0].lacksInodes = false
-        story.cluster.tend(seconds: 12)
+        story.cluster.runMaintenance(seconds: 12)
         #expect(story.cluster.nodes[0].instance?.spaceLevel == .ample)
         #expect(try story.write() == 201)
     }

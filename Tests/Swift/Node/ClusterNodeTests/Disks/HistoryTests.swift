@@ -166,7 +166,7 @@ struct HistoryTests {
         for node in 0..<3 { story.cluster.kill(node) }
         story.cluster.nodes[1].files = SortedMap()
         for node in 0..<3 { try start(node) }
-        story.cluster.tend(seconds: 15)
+        story.cluster.runMaintenance(seconds: 15)
         story.cluster.kill(2)
         #expect(try story.cluster.probe(1, seconds: 4) == .catchingUp)
         try start(2)

@@ -84,7 +84,7 @@ struct NodeBackupTests {
 
         cluster.nodes[0].lacksInodes = false
         for kind in DiskWork.allCases { cluster.resume(kind, on: 0) }
-        cluster.tend(seconds: 12)
+        cluster.runMaintenance(seconds: 12)
         #expect(served == files)
         #expect(try runs(.allRuns(Self.group)) == listed)
     }
@@ -106,13 +106,13 @@ struct NodeBackupTests {
         let id = try cluster.upload(Self.content, by: anna)
         let sent = try SendReceipt(
             decoding: try cluster.send([id], number: 1, to: chat, by: anna).body)
-        cluster.tend(seconds: 11)
+        cluster.runMaintenance(seconds: 11)
         try take(.begin)
         try cluster.delete(sent.seq.rawValue, in: chat, by: anna)
-        cluster.tend(seconds: 4)
+        cluster.runMaintenance(seconds: 4)
         #expect(try cluster.call(.attachment(id), by: anna, at: 0).status == 200)
         try take(.keep)
-        cluster.tend(seconds: 2)
+        cluster.runMaintenance(seconds: 2)
         #expect(try cluster.call(.attachment(id), by: anna, at: 0).status == 404)
     }
 }

@@ -105,7 +105,7 @@ struct LostGroupTests {
 
         mutating func found() throws -> [String] {
             cluster.pass(.seconds(3))
-            cluster.tend(seconds: 3)
+            cluster.runMaintenance(seconds: 3)
             return try cluster.texts(of: chat, by: anna, at: 0)
         }
     }

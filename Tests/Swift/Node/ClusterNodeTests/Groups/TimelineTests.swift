@@ -89,7 +89,7 @@ struct TimelineTests {
         #expect(try scene.sync(cursor).isReset)
         #expect(try !scene.sync(try scene.sync().cursor).isReset)
 
-        scene.cluster.tend(seconds: 3)
+        scene.cluster.runMaintenance(seconds: 3)
         #expect(try scene.reads(scene.chat, scene.bert) && !scene.reads(scene.chat, lost))
         #expect(try !scene.reads(lostChat, scene.anna))
         try scene.change("PUT", cleo)
@@ -155,7 +155,7 @@ struct TimelineTests {
         let cursor = try scene.sync().cursor
         try scene.recover()
 
-        scene.cluster.tend(seconds: 3)
+        scene.cluster.runMaintenance(seconds: 3)
         try before.read(&scene.cluster)
         #expect(before.closeCode == ClientCloseCode.restart.rawValue)
         #expect(try scene.sync(cursor).isReset)

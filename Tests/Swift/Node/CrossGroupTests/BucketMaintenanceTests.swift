@@ -6,10 +6,10 @@ import Settings
 import Testing
 
 /// A leader with one group, and a bucket in memory. Each test begins with 100 unsealed files.
-@Suite("The upkeep of a bucket")
-struct BucketUpkeepTests {
+@Suite("The maintenance of a bucket")
+struct BucketMaintenanceTests {
     private static let content: Bytes = "abc"
-    private var upkeep = BucketUpkeep()
+    private var maintenance = BucketMaintenance()
     private var machine = MessageMachine(group: ReplicaGroupID(100))
     private var settings = BucketSettings()
     private var objects: [String: Bytes] = ["owner": "us"]
@@ -41,15 +41,15 @@ struct BucketUpkeepTests {
             wall: WallTime(milliseconds: 1_000_000 + seconds * 1_000))
     }
 
-    private var given: BucketUpkeep.Circumstances {
-        var given = BucketUpkeep.Circumstances(owner: "us", settings)
+    private var given: BucketMaintenance.Circumstances {
+        var given = BucketMaintenance.Circumstances(owner: "us", settings)
         (given.mayDelete, given.lostPart) = (mayDelete, lostPart)
         return given
     }
 
-    private var isCritical: Bool { upkeep.reports.contains(where: \.isCritical) }
+    private var isCritical: Bool { maintenance.reports.contains(where: \.isCritical) }
     private var coldCount: Int { machine.coldParts.count }
-    private var failure: String { upkeep.reports.first?.failure ?? "" }
+    private var failure: String { maintenance.reports.first?.failure ?? "" }
 
     private mutating func apply(_ command: AttachmentCommand) {
         index += 1
@@ -89,8 +89,8 @@ struct BucketUpkeepTests {
         return .done
     }
 
-    private mutating func carryOut(_ directive: BucketUpkeep.Directive) -> (
-        BucketUpkeep.Event, BucketUpkeep.Ticket
+    private mutating func carryOut(_ directive: BucketMaintenance.Directive) -> (
+        BucketMaintenance.Event, BucketMaintenance.Ticket
     )? {
         switch directive {
         case .request(let request, let ticket):
@@ -110,9 +110,9 @@ struct BucketUpkeepTests {
         }
     }
 
-    private mutating func advance() -> [BucketUpkeep.Directive] {
-        var directives: [BucketUpkeep.Directive] = []
-        upkeep.advance([machine] + otherGroups, given, at: now, into: &directives)
+    private mutating func advance() -> [BucketMaintenance.Directive] {
+        var directives: [BucketMaintenance.Directive] = []
+        maintenance.advance([machine] + otherGroups, given, at: now, into: &directives)
         return directives
     }
 
@@ -124,13 +124,14 @@ struct BucketUpkeepTests {
     }
 
     /// Carries out the directives, and all that follow from them.
-    private mutating func finish(_ directives: [BucketUpkeep.Directive]) {
+    private mutating func finish(_ directives: [BucketMaintenance.Directive]) {
         var queue = directives
         while !queue.isEmpty {
-            #expect(queue.count <= BucketSettings.upkeepMaximum)
+            #expect(queue.count <= BucketSettings.maintenanceRequestsMaximum)
             guard let (event, ticket) = carryOut(queue.removeFirst()) else { continue }
-            upkeep.handle(event, for: ticket, mayDelete: mayDelete, at: now.monotonic, into: &queue)
-            if upkeep.isIdle { queue += advance() }
+            maintenance.handle(
+                event, for: ticket, mayDelete: mayDelete, at: now.monotonic, into: &queue)
+            if maintenance.isIdle { queue += advance() }
         }
     }
 
@@ -151,7 +152,7 @@ struct BucketUpkeepTests {
         pass(seconds: 30)
         #expect(coldCount == 100 && writesCount == 100 && machine.lastFlush.number == 2)
         pass(seconds: 80)
-        #expect(coldCount == 100 && upkeep.reports.map(\.waitingBytes) == [3])
+        #expect(coldCount == 100 && maintenance.reports.map(\.waitingBytes) == [3])
         pass(seconds: 20)
         #expect(coldCount == 101 && failure.isEmpty)
     }
@@ -223,7 +224,7 @@ struct BucketUpkeepTests {
 
     @Test mutating func `repeats no copy under a new leader`() {
         copyAllButTheFirst()
-        (upkeep, fault) = (BucketUpkeep(), { _ in nil })
+        (maintenance, fault) = (BucketMaintenance(), { _ in nil })
         pass(seconds: 2)
         #expect(coldCount == 100 && writesCount == 100)
     }
@@ -294,7 +295,7 @@ struct BucketUpkeepTests {
         pass(seconds: 2)
         let reads = machine.coldParts.map { ObjectRequest.Action.read(key: $0.objectKey) }
         fault = { reads.contains($0) ? result : nil }
-        if isNewLeader { upkeep = BucketUpkeep() }
+        if isNewLeader { maintenance = BucketMaintenance() }
         upload(101...101)
         pass(seconds: 220)
         #expect(coldCount == 100 && isCritical == (result != .failure("archived")))
@@ -322,7 +323,9 @@ struct BucketUpkeepTests {
     @Test mutating func `does not keep writing objects that would expire`() {
         expires = { $0 != "owner" }
         pass(seconds: 60)
-        #expect(coldCount == 0 && writesCount == BucketSettings.upkeepMaximum && !isCritical)
+        #expect(
+            coldCount == 0 && writesCount == BucketSettings.maintenanceRequestsMaximum
+                && !isCritical)
     }
 
     @Test mutating func `keeps the finding of a download until its attachment ends`() throws {
@@ -334,7 +337,7 @@ struct BucketUpkeepTests {
         lostPart = nil
         upload(101...101)
         pass(seconds: 120)
-        #expect(coldCount == 100 && upkeep.reports.map(\.failedPart) == [part] && isCritical)
+        #expect(coldCount == 100 && maintenance.reports.map(\.failedPart) == [part] && isCritical)
         apply(.delete(part.attachment, by: UserID(1)))
         pass(seconds: 10)
         #expect(machine.bucket?.localBytes == 0 && failure.isEmpty)
@@ -359,9 +362,9 @@ struct BucketUpkeepTests {
         let begun = advance()
         let answer = carryOut(try #require(begun.first))
         let (event, ticket) = try #require(answer)
-        var later: [BucketUpkeep.Directive] = []
-        upkeep.advance([], given, at: now, into: &later)
-        upkeep.handle(event, for: ticket, mayDelete: true, at: now.monotonic, into: &later)
-        #expect(later.isEmpty && upkeep.reports.isEmpty)
+        var later: [BucketMaintenance.Directive] = []
+        maintenance.advance([], given, at: now, into: &later)
+        maintenance.handle(event, for: ticket, mayDelete: true, at: now.monotonic, into: &later)
+        #expect(later.isEmpty && maintenance.reports.isEmpty)
     }
 }

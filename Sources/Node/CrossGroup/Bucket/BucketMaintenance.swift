@@ -8,7 +8,7 @@ public import Settings
 /// The node runs one `BucketBatch` at a time, and the groups take turns. All progress is in the
 /// groups' ledgers, so a batch can be dropped at any moment. Two leaders need no fence: they write
 /// the same bytes under the same name, and delete only what a committed command has doomed.
-public struct BucketUpkeep: Sendable {
+public struct BucketMaintenance: Sendable {
     /// Names what a directive has begun, for `handle`.
     public struct Ticket: Hashable, Sendable {
         let batch: UInt64
@@ -141,7 +141,7 @@ public struct BucketUpkeep: Sendable {
     }
 }
 
-/// The reading for `BucketUpkeep.Directive.load`.
+/// The reading for `BucketMaintenance.Directive.load`.
 public struct WholePartReading: HistoryReading {
     private let part: AttachmentPart
 

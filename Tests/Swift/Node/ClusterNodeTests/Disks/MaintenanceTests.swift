@@ -5,8 +5,8 @@ import HistoryStorage
 import Settings
 import Testing
 
-@Suite("A node's upkeep")
-struct UpkeepTests {
+@Suite("A node's maintenance")
+struct MaintenanceTests {
     /// The shell begins another measurement each second after a failed one, and none while one
     /// hangs. It reports no space in either case.
     @Test(arguments: [false, true])

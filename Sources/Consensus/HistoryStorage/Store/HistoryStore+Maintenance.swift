@@ -8,7 +8,7 @@ import Settings
 /// The flag is read through `update`, because a subscript would copy the whole `Group`.
 extension HistoryStore {
     /// Removes the files that a replica no longer needs, and begins its next seal and fetches.
-    mutating func tend(_ group: ReplicaGroupID, at now: Instant) {
+    mutating func maintain(_ group: ReplicaGroupID, at now: Instant) {
         guard groups.update(group, { $0.isOpen && $0.mayHaveWork }) == true else { return }
         tidy(group, at: now)
         flushIfDue(group, at: now)

@@ -4,7 +4,7 @@ public import Messages
 public import NodeReplicas
 import Raft
 
-extension BucketUpkeep {
+extension BucketMaintenance {
     /// Whether this node's durable snapshot of the group has the seal, and its disk lacks no part
     /// for which the last argument is true.
     public typealias DiskCheck = (ReplicaGroupID, UInt64, (AttachmentPart) -> Bool) -> Bool
