@@ -142,8 +142,8 @@ extension GroupPlanner {
                 let receivers = preferredReceivers(for: group).filter(budget.isFree)
                 guard let target = moves.newcomer(to: group, replacing: node, among: receivers),
                     picture.spaces[node]?.isFull == true
-                        || moves.crowding(of: group, after: (group, node, target))
-                            <= moves.crowding(of: group)
+                        || moves.colocatedPairs(of: group, after: (group, node, target))
+                            <= moves.colocatedPairs(of: group)
                 else { return nil }
                 return change((group, node, target))
             }

@@ -177,7 +177,7 @@ struct GroupPlanner {
     private func spreadingMove() -> ControllerChange? {
         if isPlanted(.crowdingNotMended) { return nil }
         return movable.firstResult { group in
-            guard moves.crowding(of: group) > (0, 0) else { return nil }
+            guard moves.colocatedPairs(of: group) > (0, 0) else { return nil }
             let receivers = preferredReceivers(for: group).filter(budget.isFree)
             return moves.spreadingMove(in: group, to: receivers)
         }.flatMap(change)

@@ -106,7 +106,7 @@ public struct ReplicaMoves: Sendable {
         var givers = groups[group]?.voters ?? []
         while let from = mostDispensable(in: group, among: givers) {
             if let to = newcomer(to: group, replacing: from, among: receivers),
-                crowding(of: group, after: (group, from, to)) < crowding(of: group)
+                colocatedPairs(of: group, after: (group, from, to)) < colocatedPairs(of: group)
             {
                 return (group, from, to)
             }
@@ -115,10 +115,10 @@ public struct ReplicaMoves: Sendable {
         return nil
     }
 
-    /// See `VoterSpread.crowding`.
-    public func crowding(of group: ReplicaGroupID, after move: Move? = nil) -> (Int, Int) {
+    /// See `VoterSpread.colocatedPairs`.
+    public func colocatedPairs(of group: ReplicaGroupID, after move: Move? = nil) -> (Int, Int) {
         let voters = (groups[group]?.voters ?? []).map { $0 == move?.from ? move?.to ?? $0 : $0 }
-        return VoterSpread(voters.compactMap { places[$0] }).crowding
+        return VoterSpread(voters.compactMap { places[$0] }).colocatedPairs
     }
 
     private func counts(of isCounted: (ReplicaGroupID) -> Bool) -> SortedMap<NodeID, Int> {

@@ -9,7 +9,7 @@ public struct VoterSpread: Sendable {
 
     /// The pairs of voters that share a zone, and the pairs that share a host. Fewer are better,
     /// and the zones count first.
-    public var crowding: (inZone: Int, onHost: Int) {
+    public var colocatedPairs: (inZone: Int, onHost: Int) {
         var pairs = (inZone: 0, onHost: 0)
         for (place, voter) in voters.enumerated() {
             pairs.inZone += voters[..<place].count { $0.zone == voter.zone }

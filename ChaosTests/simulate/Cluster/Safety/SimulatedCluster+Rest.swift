@@ -72,11 +72,13 @@ extension SimulatedCluster {
     private func unmendedPlacement(_ standing: Standing, _ tables: GrowthLedger) -> Violation? {
         guard isRosterCurrent else { return Violation("PlacementMends", "the roster is outdated") }
         for (group, assignment) in tables.assignments {
-            let (voters, crowding) = (assignment.voters, standing.crowding(of: assignment.voters))
+            let (voters, colocatedPairs) = (
+                assignment.voters, standing.colocatedPairs(of: assignment.voters)
+            )
             for from in voters {
                 for to in standing.running where !voters.contains(to) {
                     let moved = voters.map { $0 == from ? to : $0 }
-                    guard standing.crowding(of: moved) < crowding else { continue }
+                    guard standing.colocatedPairs(of: moved) < colocatedPairs else { continue }
                     return Violation(
                         "PlacementMends",
                         "\(group) would be less crowded on \(moved) than \(voters)")

@@ -97,7 +97,7 @@ struct Standing {
     }
 
     /// The pairs of these nodes that share a zone, and those that share a host.
-    func crowding(of voters: [NodeID]) -> (Int, Int) {
+    func colocatedPairs(of voters: [NodeID]) -> (Int, Int) {
         let own = places.filter { voters.contains($0.id) }
         let pairs = own.flatMap { one in own.filter { one.id < $0.id }.map { (one, $0) } }
         return (pairs.count { $0.zone == $1.zone }, pairs.count { $0.host == $1.host })

@@ -72,8 +72,8 @@ struct PlacementReview {
     /// Whether the voters would be less crowded with this node in place of one of them.
     private static func helps(_ node: PlacementNode, among voters: [PlacementNode]) -> Bool {
         voters.contains { going in
-            VoterSpread(voters.filter { $0 != going } + [node]).crowding
-                < VoterSpread(voters).crowding
+            VoterSpread(voters.filter { $0 != going } + [node]).colocatedPairs
+                < VoterSpread(voters).colocatedPairs
         }
     }
 

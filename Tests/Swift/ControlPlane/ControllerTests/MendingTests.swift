@@ -236,7 +236,7 @@ struct WayBackTests {
 @Suite("Placement that mends itself")
 struct MendingTests {
     @Test("voters leave a crowded zone")
-    func crowding() throws {
+    func colocatedVoters() throws {
         var world = World.zoned("aabc")
         world.tree.put(RookeryPaths.sharedRuns(of: ReplicaGroupID(100)), Bytes())
         try world.edit(101) { $0.orderedEpoch = $0.epoch }

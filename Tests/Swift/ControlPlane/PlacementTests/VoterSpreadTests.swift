@@ -20,7 +20,7 @@ struct VoterSpreadTests {
         ])
     func spread(zones: String, hosts: String, pairs: [Int], needed: String) {
         let spread = VoterSpread(nodes(zones, hosts: hosts))
-        #expect([spread.crowding.inZone, spread.crowding.onHost] == pairs)
+        #expect([spread.colocatedPairs.inZone, spread.colocatedPairs.onHost] == pairs)
         let domains = FailureDomain.Kind.allCases.flatMap(spread.indispensable)
         #expect(domains.map(\.description).joined(separator: ", ") == needed)
     }
@@ -38,7 +38,7 @@ struct VoterSpreadTests {
         #expect(VoterSpread.coordinationVotersCount(among: places, replicas: replicas) == count)
     }
 
-    @Test("come to rest where no single move lowers a crowding", arguments: 1...60)
+    @Test("come to rest where no single move separates co-located voters", arguments: 1...60)
     func movesEnd(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
         let places = (1...UInt16(5 + random.below(5))).map {
@@ -65,8 +65,8 @@ struct VoterSpreadTests {
             let voters = places.filter { assignment.voters.contains($0.id) }
             for from in voters {
                 for to in places where !voters.contains(to) {
-                    let after = VoterSpread(voters.map { $0 == from ? to : $0 }).crowding
-                    #expect(after >= moves.crowding(of: id), "\(id): \(from) to \(to)")
+                    let after = VoterSpread(voters.map { $0 == from ? to : $0 }).colocatedPairs
+                    #expect(after >= moves.colocatedPairs(of: id), "\(id): \(from) to \(to)")
                 }
             }
         }
