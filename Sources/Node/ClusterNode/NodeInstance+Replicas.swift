@@ -116,8 +116,7 @@ extension NodeInstance {
         case .lookUp(let lookup, let reading):
             guard let replica = replicas.replicaID(of: group) else { return }
             read(reading, of: group, for: .lookup(group, replica, lookup, reading), at: moment)
-        case .flushHistory(let pendingFlush):
-            history.write(pendingFlush, of: group, at: moment.monotonic)
+        case .flushHistory(let flush): history.write(flush, of: group, at: moment.monotonic)
         case .keepRuns(let flush): history.keep(flush, of: group, at: moment.monotonic)
         case .awaitRuns(let flush, let contents):
             history.expect(flush, contents, of: group, at: moment.monotonic)
