@@ -60,7 +60,7 @@ if ! getent ahosts "$DOMAIN" >/dev/null; then
 fi
 [[ -z "$RESTORE" ]] || fail "Pods of this release run. A restore needs a new release."
 
-# Without the roster, surplus pods could be stopped while groups still need them.
+# Without the node list, surplus pods could be stopped while replica groups still need them.
 until read_roster; do
     ((SECONDS < WAIT_SECONDS)) ||
         fail "No majority answers. To go on anyway, add --no-hooks and do not lower nodes."

@@ -27,7 +27,7 @@ node_entry() {
 }
 
 # Writes a file that names the initial nodes. Only the zone $2 of ordinal $1 is known: the other
-# nodes put theirs into the roster.
+# nodes put theirs into the cluster's node list.
 #
 # Each node computes the first voters from its own file, and all must get the same result. Among
 # more than three nodes the zones affect that choice, so each node then gets a different zone.
@@ -45,7 +45,7 @@ write_initial_file() {
     } >"$file"
 }
 
-# Sets three arrays, whose indices are ids: peers has the addresses of the roster's nodes, zones the
+# Sets three arrays, whose indices are ids: peers has the addresses in the node list, zones the
 # zones of those that are not leaving, and gone marks the removed ones. Fails unless a node in
 # contact with a majority has answered; the arrays then have what another node remembers, if any.
 # shellcheck disable=SC2034 # The scripts that follow this one read the arrays.

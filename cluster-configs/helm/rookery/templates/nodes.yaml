@@ -50,8 +50,9 @@ spec:
           command:
             - bash
             - -c
-            # In an emergency, the operator writes options for this one node into the file. It counts
-            # once, since nobody could enter a container that a mistyped option keeps ending.
+            # In an emergency, the operator writes options for this one node into the file. They
+            # apply only once. Otherwise a mistyped option would stop the container at every start,
+            # and nobody could enter it to correct the file.
             - |
               [[ ! -e /var/lib/rookery/options ]] || read -ra options </var/lib/rookery/options
               rm --force /var/lib/rookery/options
