@@ -70,7 +70,9 @@ SENDS = beside("messages a second, 16 x 16", "sends", "16x16_any ops_s", COUNT,
                etcd("16x16_all3"), jetstream("16x16_all3", at_least=1.2))
 DIRECT_CPU = beside("CPU for a message, at 300 a second", "direct", "direct message_cpu_us",
                     US_AS_MS, ejabberd("direct", at_most=0.6), nats("direct"))
-RECEIPT = beside("p50 until its sender has a receipt", "direct", "direct receipt_p50_us",
+ARRIVAL = beside("p50 until its receiver has it", "direct", "direct p50_us", US_AS_MS,
+                 ejabberd("direct", at_most=0.6), nats("direct"))
+RECEIPT = beside('p50 until its sender sees "delivered"', "direct", "direct receipt_p50_us",
                  US_AS_MS, ejabberd("direct"), nats("direct"))
 PAGES = reading("pages of 50 old messages a second", "pages", "page50", at_least=2)
 LISTS = reading("first pages of a chat list a second", "pages", "list50", at_least=2)
@@ -93,8 +95,7 @@ TABLES = {
     ],
     "messenger": [
         DIRECT_CPU,
-        beside("p50 until its receiver has it", "direct", "direct p50_us", US_AS_MS,
-               ejabberd("direct", at_most=0.6), nats("direct")),
+        ARRIVAL,
         RECEIPT,
         beside("CPU for a message, at 3,000 a second", "direct_busy", "direct_busy message_cpu_us",
                US_AS_MS, nats("direct_busy", at_most=0.8)),

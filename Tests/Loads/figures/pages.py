@@ -3,14 +3,27 @@
 import pathlib
 import re
 
-from .lines import DIRECT_CPU, KILL, LISTS, PAGES, RECEIPT, SENDS, SILENCE, TABLES, Line, Other
+from .lines import (
+    ARRIVAL,
+    DIRECT_CPU,
+    KILL,
+    LISTS,
+    PAGES,
+    RECEIPT,
+    SENDS,
+    SILENCE,
+    TABLES,
+    Line,
+    Other,
+)
 from .results import ROOT, Failure, Result, Results
 
 BLOCK = re.compile(r"(?s)<!-- figures: (\w+) -->.*?<!-- end -->")
 README_LINES = {
     "100-byte messages a second to offline receivers, with 256 in flight": SENDS,
-    "CPU for a direct message with typing and receipts, at 300 a second": DIRECT_CPU,
-    "median time until its sender has a receipt": RECEIPT,
+    "median time until a direct message reaches its recipient, at 300 a second": ARRIVAL,
+    'median time until its sender sees "delivered"': RECEIPT,
+    "CPU for that message, with a typing indicator and delivery and read receipts": DIRECT_CPU,
     "pages of 50 old messages a second, from the cache": PAGES,
     "chat lists a second, repeated and therefore cached": LISTS,
 }
