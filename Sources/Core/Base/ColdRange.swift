@@ -1,4 +1,6 @@
-/// Where the next bytes of a download are in the bucket. Any node can read them there.
+/// Where the next bytes of a download are in the S3 bucket. Any node can read them there.
+///
+/// An attachment part is cold if it is stored in the bucket and needs no file on the nodes.
 public struct ColdRange: Hashable, Sendable {
     public static let followingMaximum = 8
 
@@ -7,7 +9,7 @@ public struct ColdRange: Hashable, Sendable {
     public let part: AttachmentPart
     /// The wanted bytes, within the part.
     public let range: Range<Int>
-    /// The cold parts that the download will want next.
+    /// The cold parts that the download will need next.
     public let following: [AttachmentPart]
 
     public init(

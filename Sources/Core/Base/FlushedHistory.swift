@@ -1,16 +1,21 @@
-// What a state machine and the storage of its history know of each other.
+// The interface between a state machine and the storage of its chat history.
+//
+// A message group cannot keep all entries of its chats in memory. From time to time it flushes them
+// to an immutable history file, as an LSM tree flushes its memtable. The code calls such a file a
+// run, and calls the entries that are still in memory open.
 
-/// A command at which a group's entries leave its state for a run.
+/// Identifies a flush: the command at which a group's entries move from memory to a history file.
 public struct HistoryFlush: Hashable, Sendable {
-    /// The stamp of the group's first seal. Runs of other lineages belong to other histories.
+    /// The stamp of the group's first flush. Files of another lineage belong to an unrelated
+    /// history, and are never read.
     public let lineage: UInt64
-    /// 1, 2, 3, ...
+    /// Counts the group's flushes, from 1.
     public let number: UInt64
-    /// Chosen by the leader. It tells this seal from one of the same number in a history that has
-    /// branched off, after a lost majority or a restored backup.
+    /// A hash that the leader chooses. After a lost majority or a restored backup, two histories
+    /// can each have a flush with the same number. The stamp tells these flushes apart.
     public let stamp: UInt64
 
-    /// Before the first.
+    /// The value of a group that has never flushed.
     public static let none = HistoryFlush(lineage: 0, number: 0, stamp: 0)
 
     public init(lineage: UInt64, number: UInt64, stamp: UInt64) {
@@ -35,10 +40,11 @@ extension HistoryFlush: ByteCodable {
     }
 }
 
-/// The stamps of a group's seals, from the first one that it made in format 7 to its last.
+/// The stamps of a group's flushes, from the first flush that it made in format 7 to its last.
 ///
-/// A merged run names only its last seal, and a lost run names none. So without this list nothing
-/// could tell whether a run from a backup has the group's own seals. `KnownHistory` compares them.
+/// A history file from a backup may belong to a history that the group has abandoned. The group's
+/// own files cannot always show that: a merged file names only its last flush, and a lost file
+/// names none. So `KnownHistory` compares the backup's files with this list.
 public struct FlushStamps: Hashable, Sendable {
     /// The oldest first.
     public private(set) var values: [UInt64] = []
@@ -46,7 +52,7 @@ public struct FlushStamps: Hashable, Sendable {
 
     public init() {}
 
-    /// - Parameter last: the number of the seal that the last value belongs to.
+    /// - Parameter last: the number of the flush that the last value belongs to.
     public init(_ values: [UInt64], through last: UInt64) {
         self.values = values
         self.last = values.isEmpty ? 0 : last
@@ -54,13 +60,13 @@ public struct FlushStamps: Hashable, Sendable {
 
     public var isEmpty: Bool { values.isEmpty }
 
-    /// Nil if the seal with this number is older or newer than the list.
+    /// The stamp of the flush with this number, or nil if that flush is not in the list.
     public subscript(number: UInt64) -> UInt64? {
         guard number <= last, last - number < values.count else { return nil }
         return values[values.count - 1 - Int(last - number)]
     }
 
-    /// - Precondition: the list is empty, or ends with the seal before this one.
+    /// - Precondition: the list is empty, or ends with the flush before this one.
     public mutating func append(_ flush: HistoryFlush) {
         invariant(isEmpty || flush.number == last + 1, "seal \(flush.number) after \(last)")
         values.append(flush.stamp)
@@ -68,14 +74,14 @@ public struct FlushStamps: Hashable, Sendable {
     }
 }
 
-/// Consecutive entries of one chat from one seal. Only the state machine can read the bytes.
+/// Consecutive entries of one chat from one flush. Only the state machine can read the bytes.
 public struct EntryChunk: Hashable, Sendable {
     public let chat: ChatID
     public let first: SequenceNumber
     /// At least 1.
     public let count: Int
-    /// The last earlier seal with entries of the chat, or 0. Runs keep it only for the first chunk
-    /// of each chat.
+    /// The number of the last earlier flush with entries of the chat, or 0. A history file stores
+    /// it only for the first chunk of each chat.
     public let previousFlush: UInt64
     public let bytes: Bytes
 
@@ -95,13 +101,15 @@ public struct EntryChunk: Hashable, Sendable {
     public func contains(_ seq: SequenceNumber) -> Bool { first <= seq && seq < end }
 }
 
-/// Where to look for a sealed entry. As an error: it cannot be read.
+/// Where to look for a flushed entry. It is also the error that is thrown if that entry cannot be
+/// read.
 public struct FlushedPlace: Hashable, Error {
     public let chat: ChatID
     public let seq: SequenceNumber
-    /// A seal with entries of the chat, from `seq` on.
+    /// The number of a flush that has entries of the chat at or after `seq`.
     public let flush: UInt64
-    /// A part is read like a chat with one entry, whose chunk has the part's bytes.
+    /// Set if the place is an attachment part. A part is read like a chat with one entry, whose
+    /// chunk has the part's bytes.
     public let part: AttachmentPart?
 
     public init(chat: ChatID, seq: SequenceNumber, flush: UInt64) {
@@ -122,21 +130,21 @@ public struct FlushedPlace: Hashable, Error {
 /// Returns consecutive chunks, one of which contains the entry.
 public typealias ChunkLoader = (FlushedPlace) throws(FlushedPlace) -> [EntryChunk]
 
-/// An immutable view of entries, from which a worker makes an answer while the state machine goes
-/// on.
+/// A read that needs history files. It has an immutable view of the entries, so that a worker can
+/// compute the answer while the state machine goes on.
 public protocol HistoryReading: Sendable {
-    /// The bytes of the answer.
+    /// Loads the chunks that the read needs, and returns the encoded answer.
     func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes
 
     /// The answer if no replica can read the entries.
     var refusal: Bytes { get }
 
-    /// Nil unless the reading can use the indexes of runs.
+    /// Nil unless the read can use the search indexes of the history files.
     var indexer: (any ChunkIndexer)? { get }
 
-    /// Lets a reading with an indexer ask the indexes before it runs, so that it loads less.
+    /// Lets a read with an indexer ask the search indexes before it runs, so that it loads less.
     ///
-    /// - Parameter flush: the last one that has an index.
+    /// - Parameter flush: the number of the last flush that has an index.
     mutating func narrow(through flush: UInt64, by ask: (IndexQuestion) -> IndexAnswer)
 }
 
@@ -145,23 +153,24 @@ extension HistoryReading {
     public mutating func narrow(through flush: UInt64, by ask: (IndexQuestion) -> IndexAnswer) {}
 }
 
-/// Bytes that a state machine has at once, or that a worker must read.
+/// A state machine's response to a query: the answer itself, or a read that a worker must run.
 public enum MachineResponse: Sendable {
     case now(Bytes)
     case reading(any HistoryReading)
 }
 
-/// The entries of one seal, for a worker. Equal seals give equal chunks.
+/// The entries of one flush, which a worker writes to a history file. The same flush gives the same
+/// chunks on every replica.
 public protocol PendingFlush: Sendable {
     var flush: HistoryFlush { get }
 
-    /// Ascending by chat and position; nil after the last.
+    /// Returns the chunks in ascending order of chat and position, and nil after the last.
     mutating func nextChunk() -> EntryChunk?
 
-    /// What remains of the state without the entries, for `ReplicatedMachine.adopt`.
+    /// Packs what remains of the chats without their entries, for `ReplicatedMachine.adopt`.
     func packRows() -> any Sendable
 
-    /// What the seal changes besides its run.
+    /// What the flush changes on the disk besides adding its history file.
     var changes: FlushChanges { get }
 }
 
@@ -169,17 +178,23 @@ extension PendingFlush {
     public var changes: FlushChanges { FlushChanges() }
 }
 
-/// Takes deleted texts out of chunks. Equal generations give equal chunks.
+/// Removes deleted texts from the chunks of history files. The same generation gives the same
+/// chunks on every replica.
 public protocol HistoryPurge: Sendable {
-    /// The seal at which it was ordered. It covers what was deleted before.
+    /// The number of the flush at which the purge was ordered. The purge covers everything that was
+    /// deleted before that flush.
     var generation: UInt64 { get }
 
-    /// The lowest seal that this purge, or an earlier one after `flush`, must rewrite.
+    /// The oldest flush whose entries must be rewritten by any purge that was ordered after
+    /// `flush`, up to and including this purge.
     ///
     /// - Precondition: `flush < generation`.
     func lowestFlush(ofPurgesAfter flush: UInt64) -> UInt64
 
-    /// - Parameter flush: what was deleted up to here is in none of the chunks. Always the same.
+    /// Returns `chunk` without the deleted texts.
+    ///
+    /// - Parameter flush: the chunks are already free of what was deleted up to this flush. It must
+    ///   be the same in all calls.
     mutating func purged(
         _ chunk: EntryChunk, cleanThrough flush: UInt64
     ) throws(DecodeFailure) -> EntryChunk
@@ -191,29 +206,34 @@ extension HistoryPurge {
 
 public struct FlushChanges: Sendable {
     public var addedParts: [(part: AttachmentPart, bytes: Bytes)] = []
-    /// Of earlier seals.
+    /// Attachment parts of earlier flushes that are no longer needed.
     public var removedParts: [AttachmentPart] = []
-    /// Parts of earlier seals that are in the bucket, and need no file from now on. Ascending.
+    /// Attachment parts of earlier flushes that are now in the bucket, so that their local copies
+    /// can be evicted. Ascending.
     public var cooledParts: [AttachmentPart] = []
-    /// Cold parts that need their files again, because the group leaves the bucket. Ascending.
+    /// Parts in the bucket that need local files again, because the group stops using the bucket.
+    /// Ascending.
     public var returnedParts: [AttachmentPart] = []
-    /// The address of the group's bucket after this seal.
+    /// The address of the group's bucket after this flush.
     public var bucket: String?
-    /// The newest one, also if it was ordered earlier.
+    /// The newest purge, even if it was ordered at an earlier flush.
     public var purge: (any HistoryPurge)?
-    /// The stamps of this seal and of the earlier ones.
+    /// The stamps of this flush and of the earlier ones.
     public var stamps = FlushStamps()
 
     public init() {}
 }
 
-/// What a state needs on the disk besides its runs, and what these must no longer have.
+/// What a state needs on the disk besides its history files, and which texts must be purged from
+/// those files.
 public struct FlushedContents: Sendable {
-    /// The groups whose runs have its earlier seals; nil if it has made all of them itself.
+    /// The ancestors whose files have this group's earlier flushes. Nil unless the group comes from
+    /// a split.
     public var descent: Descent?
-    /// Ascending.
+    /// The attachment parts that need a local file, in ascending order.
     public var parts: [AttachmentPart] = []
-    /// The cold ones among `parts`. There are none unless the group leaves the bucket.
+    /// Those of `parts` that are in the bucket. There are none unless the group stops using the
+    /// bucket.
     public var returnedParts: [AttachmentPart] = []
     /// The address of the group's bucket.
     public var bucket: String?
@@ -223,14 +243,15 @@ public struct FlushedContents: Sendable {
     public init() {}
 }
 
-/// The state at a seal whose run is written.
+/// The result of `ReplicatedMachine.adopt`: the state at a flush whose history file is written.
 public struct AdoptedFlush: Sendable {
     public let snapshot: any MachineSnapshot
     /// About the size of the snapshot.
     public let rowBytes: Int
     /// What the state no longer needs. A worker frees it.
     public let released: any Sendable
-    /// Files can be removed or purged as soon as a snapshot has this seal.
+    /// Whether a snapshot should be saved soon, because files can be removed or purged only when a
+    /// snapshot includes this flush.
     public var wantsSnapshot = false
 
     public init(snapshot: any MachineSnapshot, rowBytes: Int, released: any Sendable) {

@@ -1,6 +1,6 @@
-// What a state machine and the search indexes of its runs know of each other.
+// The interface between a state machine and the search indexes of its history files.
 
-/// Stands for a word. Words with the same beginning have neighbouring keys, and an index may keep
+/// A word as a number. Words with the same prefix have neighbouring keys, and an index may keep
 /// only the highest bits.
 public typealias IndexKey = UInt64
 
@@ -16,13 +16,13 @@ public protocol ChunkIndexer: Sendable {
     ) throws(DecodeFailure)
 }
 
-/// Asks which sealed entries of some chats may have all words of a search.
+/// Asks which flushed entries of some chats may have all words of a search.
 public struct IndexQuestion: Sendable {
     /// The keys that each word can have; 1 to 128 words.
     public let words: [ClosedRange<IndexKey>]
     /// Ascending.
     public let chats: [ChatID]
-    /// The entries are in the runs up to here.
+    /// The number of the last flush whose entries are searched.
     public let lastFlush: UInt64
 
     public init(words: [ClosedRange<IndexKey>], chats: [ChatID], lastFlush: UInt64) {
@@ -32,9 +32,10 @@ public struct IndexQuestion: Sendable {
     }
 }
 
-/// For each chat of an `IndexQuestion`, positions among which are all that have the words. They
-/// have no order, and may overlap or reach past the chat's end.
+/// For each chat of an `IndexQuestion`, ranges of positions that include every entry with the
+/// words. The ranges may include other entries, have no order, and may overlap or reach past the
+/// chat's end.
 ///
-/// A message that may have the words only through an edit has a range of its own, or lies in the
-/// part that no index covers, whose range begins at 1.
+/// A message that may have the words only through an edit has a range of its own, unless no index
+/// covers it. The range of the entries that no index covers begins at 1.
 public typealias IndexAnswer = [[Range<UInt64>]]

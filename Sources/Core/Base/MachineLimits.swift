@@ -12,9 +12,9 @@ public struct MachineLimits: Hashable, Sendable {
 
     /// How long messages are kept at most; 0 for ever.
     public var retentionSeconds = 0
-    /// So many of a chat's newest messages are always counted exactly.
+    /// How many of a chat's newest messages are always counted exactly in unread counts.
     public var recentMessagesCount = 128
-    /// The threads of one chat in which a member has a read position.
+    /// The most threads of one chat in which a member can have a read position.
     public var threadPositionsMaximum = 64
 
     public init() {}
@@ -27,7 +27,7 @@ public struct MachineLimits: Hashable, Sendable {
         return limits
     }
 
-    /// With the default for each limit that a cluster of this format does not have yet.
+    /// These limits, with the default for each limit that `format` does not have yet.
     public func known(in format: ClusterFormat) -> MachineLimits {
         var limits = self
         for limit in Self.all where limit.format > format { limits[limit] = MachineLimits()[limit] }

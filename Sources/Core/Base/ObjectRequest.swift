@@ -1,4 +1,4 @@
-/// One request to the bucket that has a cluster's old attachments. It may be repeated.
+/// One request to the bucket that has a cluster's old attachments. It is safe to retry.
 public struct ObjectRequest: Hashable, Sendable {
     /// Keys are relative to the address.
     public enum Action: Hashable, Sendable {
@@ -11,7 +11,8 @@ public struct ObjectRequest: Hashable, Sendable {
         case list(token: String?)
     }
 
-    /// The object that names the only cluster which may change the prefix.
+    /// The key of the object that names the owner: the only cluster that may change objects under
+    /// the prefix.
     public static let ownerKey = "owner"
     public static let addressBytesMaximum = 512
 

@@ -13,8 +13,8 @@ public protocol ReplicatedMachine: Sendable {
     /// The empty state.
     init(group: ReplicaGroupID)
 
-    /// Applies a committed command. Total: any bytes lead to a reply; refusals are replies.
-    /// It never reads sealed entries.
+    /// Applies a committed command. It accepts any bytes and never traps: a refusal is a reply too.
+    /// It never reads flushed entries.
     mutating func apply(
         _ command: Bytes, at position: AppliedPosition, into effects: inout [Effect]
     ) -> Reply
@@ -23,30 +23,34 @@ public protocol ReplicatedMachine: Sendable {
     /// restore, because the bytes of the state do not contain them.
     mutating func follow(_ rules: MachineRules)
 
-    /// Whether the rules tell it of each timeline, before the first command or query there.
+    /// Whether the machine must learn of each new `Timeline`, through `follow`, before it gets a
+    /// command or a query in that timeline.
     static var followsTimelines: Bool { get }
 
-    /// Queries judge by this time, which the leader would stamp now. It is no part of the state.
+    /// Sets the time that queries take as the present, for example to hide expired messages. It is
+    /// the time that the leader would give to a command now, and is not part of the state.
     mutating func setQueryTime(_ time: WallTime)
 
-    /// Answers a query about the present state. Total, like `apply`.
+    /// Answers a query about the present state. Like `apply`, it accepts any bytes.
     func answer(_ query: Bytes) -> Bytes
 
-    /// The same answer, or a reading if the query needs sealed entries.
+    /// Like `answer`, but returns a read for a worker if the query needs flushed entries.
     func respond(to query: Bytes) -> MachineResponse
 
-    /// The same response. The state machine may keep what makes the next one cheaper. That is no
-    /// part of its state, and changes no answer.
+    /// Like `respond`, but may cache what makes the next query cheaper. Such a cache is not part of
+    /// the state, and changes no answer.
     mutating func serve(_ query: Bytes) -> MachineResponse
 
-    /// A worker has made this answer for a reading that `serve` returned.
+    /// Offers the machine the answer that a worker has computed for a read from `serve`, so that
+    /// the machine can cache it.
     mutating func keep(_ answer: Bytes, of reading: any HistoryReading)
 
     /// References to all partitions at this moment; cheap. A worker encodes it.
     var snapshot: any MachineSnapshot { get }
 
-    /// The state with which a successor begins: this one, cut to its partitions. It must behave
-    /// like a state that was restored from its snapshot. Slow; a worker calls it.
+    /// The state with which a successor begins after a split: this state, reduced to the
+    /// successor's partitions. It must behave like a state that was restored from its snapshot.
+    /// Slow; a worker calls it.
     func successor(_ share: GroupShare) -> Self
 
     /// The state that a snapshot's bytes describe.
@@ -58,44 +62,50 @@ public protocol ReplicatedMachine: Sendable {
 
     // MARK: History
 
-    /// Whether entries leave the state at seals. Other state machines need nothing below.
+    /// Whether the machine flushes entries to history files. If not, it needs none of the members
+    /// below.
     static var keepsHistory: Bool { get }
 
     var lastFlush: HistoryFlush { get }
 
-    /// How much memory a seal would set free.
+    /// How much memory a flush would set free.
     var openBytes: Int { get }
 
-    /// Whether a seal is due however little it sets free.
+    /// Whether a flush is due, however little memory it would set free.
     var wantsFlush: Bool { get }
 
     func flushCommand(stamp: UInt64) -> Bytes
 
-    /// Takes time for each attachment.
+    /// What the state needs on the disk. This visits every attachment, so it is slow.
     var flushedContents: FlushedContents { get }
 
     /// Detaches a backup's state from its cluster's bucket, and returns whether that changed it.
     ///
-    /// - Parameter address: a prefix without an owner, which gets the cold parts. With nil, all
-    ///   parts belong on the disks.
+    /// - Parameter address: a bucket prefix that no cluster owns yet, which gets the cold
+    ///   attachment parts. With nil, all parts belong on the nodes' disks.
     mutating func replaceBucket(with address: String?) -> Bool
 
-    /// For a command that depends on sealed entries: the same command with what they say. It holds
-    /// until the next seal. Nil for nearly all commands.
+    /// `apply` cannot read history files, so the leader reads them before it proposes a command.
+    ///
+    /// If `command` depends on flushed entries, the response is that command together with what the
+    /// entries say. It is valid until the next flush. The result is nil for nearly all commands.
     func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse?
 
-    /// Commands of the same chat must not overtake this one; nil if any may.
+    /// The chat whose later commands must wait while this command waits for `lookUp`. Nil if any
+    /// command may overtake this one.
     func chat(keepingOrderOf command: Bytes) -> ChatID?
 
-    /// The entries of the oldest seal that is not adopted yet.
+    /// The entries of the oldest flush that `adopt` has not completed yet.
     var pendingFlush: (any PendingFlush)? { get }
 
-    /// The run of `pendingFlush` is durable, and `rows` are what it has packed.
+    /// Completes `pendingFlush` when its history file is durable.
+    ///
+    /// - Parameter rows: the result of `PendingFlush.packRows`.
     mutating func adopt(rows: any Sendable) -> AdoptedFlush
 }
 
 extension ReplicatedMachine {
-    /// Most state machines need the rules only for commands, and get them with each.
+    /// Most state machines need the rules only in `apply`, which gets them in its position.
     public mutating func follow(_ rules: MachineRules) {}
 
     public static var followsTimelines: Bool { false }
@@ -156,7 +166,7 @@ extension MachineSnapshot {
 
 /// The bytes of a state, which a worker restores while the state machine goes on.
 public protocol MachineRestoration: Sendable {
-    /// The state in a form that its replica knows, or why there is none.
+    /// Returns the restored state or the failure, as a type that only the replica knows.
     func restore() -> any Sendable
 }
 

@@ -48,8 +48,9 @@ extension GroupShare: ByteCodable {
 /// snapshots of the successors. All voters have the same state at this index, so they make the same
 /// snapshots, at any time and again after a crash.
 ///
-/// - A successor has its parent's voters, and continues its log indexes, term, log time and seals.
-///   So nothing is copied between nodes, and positions in the parent's log stay meaningful.
+/// - A successor has its parent's voters, and continues its log indexes, term, log time and
+///   flushes. So nothing is copied between nodes, and positions in the parent's log stay
+///   meaningful.
 /// - A learner of the parent applies the end too, but makes no successors. Its replica is removed
 ///   when the parent is retired.
 /// - A node with an outdated map does no harm: the parent refuses its request, and the node's
@@ -127,7 +128,8 @@ extension GroupEnd: ByteCodable {
 }
 
 extension [GroupShare] {
-    /// Whether these are newer groups that have each partition of `parent` once, in order.
+    /// Whether these shares are a valid split of `parent`: newer groups that have each of its
+    /// partitions once, in order.
     public func divide(_ parent: GroupShare) -> Bool {
         var next = parent.partitions.lowerBound
         for share in self {
@@ -145,8 +147,8 @@ public struct Ancestor: Hashable, Sendable {
     public let share: GroupShare
     /// The log index of the ancestor's `GroupEnd`.
     public let lastIndex: LogIndex
-    /// The ancestor's last seal. The runs up to here are named after this ancestor or an earlier
-    /// one.
+    /// The ancestor's last flush. The history files up to this flush are named after this ancestor
+    /// or an earlier one.
     public let lastFlush: HistoryFlush
 
     public init(_ share: GroupShare, lastIndex: LogIndex, lastFlush: HistoryFlush) {
@@ -165,7 +167,8 @@ extension Ancestor: ByteCodable {
 }
 
 /// Where a successor comes from. It is in the successor's rules, and so in each snapshot. From it a
-/// replica knows its partitions, and under which groups' numbers its older runs are stored.
+/// replica knows its partitions, and under which groups' numbers its older history files are
+/// stored.
 public struct Descent: Hashable, Sendable {
     /// The successor itself.
     public let share: GroupShare

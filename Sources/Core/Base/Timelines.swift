@@ -26,9 +26,9 @@ public struct TimelineID: Identifier, ByteCodable {
 /// that one is due, so a crash in between changes nothing. If the timeline follows a loss, it sets
 /// off these repairs:
 ///
-/// - A membership group moves its ids and the numbers of its notes far ahead, and drops its
-///   one-time key packages, which it may have given out already. Tokens stay valid, even those
-///   whose revocation was lost.
+/// - A membership group moves its ids and the numbers of its cross-partition commands far ahead,
+///   and drops its one-time key packages, which it may have given out already. Tokens stay valid,
+///   even those whose revocation was lost.
 /// - A cursor names its timeline. A client with a cursor of another one is told to read its chats
 ///   again. Unlike ids, `seq` does not jump: new messages get the numbers of lost ones.
 /// - `ChatReconciler` compares the groups and repairs their differences. The membership group
@@ -49,9 +49,9 @@ public struct Timeline: Hashable, Sendable {
     public let id: TimelineID
     public let cause: Cause
     public let era: Era
-    /// The last log index that it shares with the timeline before.
+    /// The last log index that this timeline shares with the previous one.
     public let shared: LogIndex
-    /// What the clock of its first leader showed.
+    /// The time on the clock of the leader that began this timeline.
     public let time: WallTime
 
     public init(id: TimelineID, cause: Cause, era: Era, shared: LogIndex, time: WallTime) {
@@ -62,7 +62,7 @@ public struct Timeline: Hashable, Sendable {
         self.time = time
     }
 
-    /// Whether the timeline before may have gone on after `shared`.
+    /// Whether the previous timeline may have had entries after `shared`, which are now lost.
     public var followsLoss: Bool { cause == .recovery || cause == .restore }
 
     /// The id by which cursors name this timeline. An upgrade loses nothing, so it keeps the id
@@ -77,18 +77,18 @@ public struct Timelines: Hashable, Sendable {
 
     /// The oldest first.
     private var kept: [Timeline] = []
-    /// How many have begun, forgotten ones included.
+    /// How many timelines have begun, including the forgotten ones.
     public private(set) var count: UInt32 = 0
     /// The log index of the backup from which the state comes, until the next timeline begins.
     public private(set) var restoredAt: LogIndex?
 
     public init() {}
 
-    /// The one that began last; nil before format 3.
+    /// The latest timeline; nil before format 3.
     public var current: Timeline? { kept.last }
 
-    /// The creation, upgrade or restore with which the group's life in this cluster began; nil if
-    /// the group knows only of recoveries.
+    /// The creation, upgrade or restore with which the group began in this cluster; nil if the
+    /// group knows only of recoveries.
     public var origin: Timeline? { kept.last { $0.cause != .recovery } }
 
     /// Whether the group was restored from a backup after it had this timeline.
@@ -106,7 +106,7 @@ public struct Timelines: Hashable, Sendable {
         restoredAt = nil
     }
 
-    /// The state comes from a backup that was made at `index`.
+    /// Records that the state comes from a backup that was made at `index`.
     public mutating func markRestored(at index: LogIndex) { restoredAt = restoredAt ?? index }
 
     /// Whether the group has passed through this index of that timeline.

@@ -1,10 +1,13 @@
-// Format 3 adds parts to stored values. Such a part stands with a tag where earlier formats have a
-// boolean, and only if it is used. So values without it keep the bytes of their format.
+// Optional fields that format 3 added to stored values.
+//
+// A value that does not use the new field must keep the bytes of its older format. So the field is
+// written only if it is set, after a tag, and just before an existing boolean. A boolean is 0 or 1,
+// so a reader can tell the tag from it.
 
 extension ByteWriter {
     public static let additionTag: UInt8 = 96
 
-    /// A boolean must follow.
+    /// Writes the tag and the field, or nothing for nil. The caller must write a boolean next.
     @inlinable
     public mutating func write(addition: (some ByteField)?) {
         if let addition { write(tag: Self.additionTag, addition) }
@@ -17,7 +20,7 @@ extension ByteReader {
         try skipAdditionTag() ? try Value(from: &self) : nil
     }
 
-    /// Returns whether an addition follows. Otherwise it reads nothing.
+    /// Skips the tag and returns true if an added field follows. Otherwise it reads nothing.
     public mutating func skipAdditionTag() throws(DecodeFailure) -> Bool {
         var ahead = self
         guard try ahead.read(UInt8.self) == ByteWriter.additionTag else { return false }

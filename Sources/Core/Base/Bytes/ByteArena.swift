@@ -13,7 +13,7 @@ public struct ByteArena: Sendable {
     private static let counterBytes = MemoryLayout<Int>.size
 
     private let blockBytes: Int
-    /// Begins with the offset of its first free byte.
+    /// The current block. Its first word is the offset of its first free byte.
     private var block: [UInt8] = []
     @usableFromInline var scratch = ByteWriter()
 

@@ -1,7 +1,9 @@
-/// A part of an encoding: a `ByteCodable`, a number, a flag, a text, bytes, a list or an optional.
+/// Anything that can be a field of an encoded value: a `ByteCodable`, a number, a boolean, a
+/// string, bytes, a list or an optional.
 ///
-/// The last six are not `ByteCodable` themselves. Otherwise `reader.read()` would expect a flag
-/// wherever its result goes into an optional, and `encoded()` would put a length before bytes.
+/// The last six are not `ByteCodable` themselves, because that would change existing encodings
+/// unnoticed. `reader.read()` would expect a presence byte wherever its result is assigned to an
+/// optional, and `Bytes.encoded()` would put a length before the bytes.
 public protocol ByteField {
     func encode(into writer: inout ByteWriter)
     init(from reader: inout ByteReader) throws(DecodeFailure)

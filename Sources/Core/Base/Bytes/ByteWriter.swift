@@ -7,8 +7,8 @@
 /// `take()` returns the bytes and empties the writer. `ByteReader` reads them with functions of the
 /// same names.
 public struct ByteWriter: Sendable {
-    /// All allocated bytes, so that a write is a store and not an append to an array. Bytes after
-    /// `length` are never read.
+    /// The whole buffer, including its unused end, so that a write is a store and not an append to
+    /// an array. Bytes after `length` are never read.
     @usableFromInline var storage: [UInt8]
     @usableFromInline var length: Int
 

@@ -11,7 +11,8 @@ extension ByteWriter {
         store(UInt8(truncatingIfNeeded: rest))
     }
 
-    /// Takes few bytes near zero, on both sides.
+    /// Uses zigzag encoding, so that small negative numbers take as few bytes as small positive
+    /// ones.
     @inlinable
     public mutating func writeVarint(signed value: Int64) {
         writeVarint(UInt64(bitPattern: (value << 1) ^ (value >> 63)))

@@ -1,9 +1,9 @@
 extension Array {
-    /// Shows `body` an element where it is.
+    /// Passes an element to `body` without copying it.
     ///
     /// The compiler copies an element, with all its references, before it calls a method that it
     /// cannot see into: the method might change the array. It does not do so for an `inout`
-    /// parameter. So the element is passed as one, although nothing writes to it.
+    /// parameter. So the element is passed as `inout`, although nothing writes to it.
     @inlinable @inline(__always)
     public func read<Value>(at index: Int, _ body: (borrowing Element) -> Value) -> Value {
         invariant(indices.contains(index), "the index is out of range")
@@ -12,7 +12,7 @@ extension Array {
         }
     }
 
-    /// Shows `body` the first element without copying it. Nil for an empty array.
+    /// Passes the first element to `body` without copying it. Nil for an empty array.
     @inlinable @inline(__always)
     public func readFirst<Value>(_ body: (borrowing Element) -> Value?) -> Value? {
         isEmpty ? nil : read(at: 0, body)

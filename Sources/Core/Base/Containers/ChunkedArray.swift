@@ -62,7 +62,8 @@ public struct ChunkedArray<Element: Sendable>: Sendable {
         length -= number
     }
 
-    /// Removes the chunks that lie before `index` as a whole; returns how many elements that are.
+    /// Removes the chunks that lie entirely before `index`, and returns the number of removed
+    /// elements.
     @inlinable
     public mutating func removeChunks(before index: Int) -> Int {
         let number = min(index >> Self.chunkBits, chunks.count)
@@ -73,7 +74,7 @@ public struct ChunkedArray<Element: Sendable>: Sendable {
         return removed
     }
 
-    /// Shows `body` each element where it is. A copy would touch all that the element refers to.
+    /// Passes each element to `body` in place. A copy would retain all that the element refers to.
     @inlinable
     public func readEach(_ body: (borrowing Element) -> Void) {
         for chunk in chunks {

@@ -85,7 +85,7 @@ public struct DeadlineQueue<Key: Hashable & Sendable>: Sendable {
 
     @inlinable
     mutating func dropCancelled() {
-        // With one entry for each key, none is cancelled.
+        // If the heap has only one entry for each key, it has no cancelled entries.
         while heap.count > sequences.count, isCancelled(heap[0]) { removeFirst() }
         compactIfDue()
     }

@@ -1,9 +1,9 @@
-/// The directives of a component, in the order in which it gave them.
+/// The directives (requests for I/O or for other components) that a component has issued, in order.
 ///
-/// Two arrays take turns: the caller carries out one while the component fills the other. So a turn
-/// needs no new memory.
+/// The queue alternates between two arrays: the caller carries out the directives in one while the
+/// component fills the other. So an iteration of the event loop allocates no memory.
 public struct DirectiveQueue<Directive> {
-    /// Not yet taken. Instances that append to an array get this one.
+    /// The directives that have not been taken. Pass this array to code that appends to one.
     public var waiting: [Directive] = []
     @usableFromInline var buffers = DoubleBuffer<Directive>()
 

@@ -1,7 +1,7 @@
 /// Takes all elements out of an array that is filled again meanwhile. It alternates between two
 /// arrays, so it allocates no memory.
 ///
-/// Measured: copying the array and emptying the original allocates a new buffer each time.
+/// Copying the array and emptying the original would allocate a new buffer each time.
 public struct DoubleBuffer<Element> {
     @usableFromInline var spare: [Element] = []
 

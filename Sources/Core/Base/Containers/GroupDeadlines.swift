@@ -1,4 +1,5 @@
-/// When each of many groups needs a visit, so that none is visited just to find that out.
+/// The next deadline of each replica group, so that a node need not poll all its groups to find
+/// those that are due.
 public struct GroupDeadlines: Sendable {
     @usableFromInline var queue = DeadlineQueue<ReplicaGroupID>()
 
@@ -7,7 +8,7 @@ public struct GroupDeadlines: Sendable {
     @inlinable
     public var earliest: Instant? { queue.earliestNanoseconds.map(Instant.init(nanoseconds:)) }
 
-    /// - Parameter deadline: nil if the group waits for none.
+    /// - Parameter deadline: nil removes the group's deadline.
     @inlinable
     public mutating func set(_ deadline: Instant?, of group: ReplicaGroupID) {
         if let deadline {

@@ -7,7 +7,7 @@
 /// `sortedKeys` lists the keys.
 ///
 /// Growing moves all values at once (some 20 ns each). Call `reserve` if you expect many values and
-/// a turn must stay short.
+/// must not stall the event loop.
 public struct HashTable<Key: RawRepresentable & Sendable, Value>
 where Key.RawValue: FixedWidthInteger & UnsignedInteger {
     /// The key of each slot, valid only where there is a value.

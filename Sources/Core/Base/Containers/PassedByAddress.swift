@@ -1,4 +1,4 @@
-/// Makes a struct that stores it cheap to read when the struct is large.
+/// A marker field that keeps the compiler from copying a large struct for each method call.
 ///
 /// The compiler copies a struct of known layout before each call of a method that does not change
 /// it: some 30 ns for 1.5 KB. A struct with an existential inside is passed by its address instead.
@@ -6,9 +6,9 @@
 ///
 ///     private let byAddress = PassedByAddress()
 ///
-/// Mark small members that such a struct's own mutating methods ask `@inline(never)`: inlined, they
-/// work on a copy of everything, with all its references. A profile shows that as
-/// `initializeWithCopy` of the struct.
+/// If such a struct's mutating methods call its small non-mutating members, mark those
+/// `@inline(never)`. When inlined, they work on a copy of the whole struct, with all its
+/// references. A profile shows that as `initializeWithCopy` of the struct.
 public struct PassedByAddress: Sendable {
     private let none: (any Sendable)? = nil
 

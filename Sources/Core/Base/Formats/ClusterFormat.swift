@@ -1,7 +1,7 @@
 /// Says how logs, snapshots, commands, frames and tables are written.
 ///
-/// A program reads every format from the first to its newest, and writes the one in force, which
-/// the znode `/rookery/format` names.
+/// A program reads every format from the first to its newest, and writes the cluster's current
+/// format, which is stored in the znode `/rookery/format`.
 public struct ClusterFormat: Identifier {
     public static let symbol = "f"
     public let rawValue: UInt8
@@ -23,7 +23,7 @@ public struct ClusterFormat: Identifier {
     /// The format of the previous release. A node serves clients and talks to peers only from this
     /// format on. A cluster with older data first upgrades to it by itself.
     @inlinable public static var oldestServed: ClusterFormat { sixth }
-    /// All that this program reads from disk.
+    /// All formats that this program reads from disk.
     public static let supported = first...newest
 }
 

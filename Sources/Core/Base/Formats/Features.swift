@@ -23,21 +23,22 @@ extension MachineRules {
 extension Feature {
     // MARK: Format 2
 
-    /// A write to the tree names the leader's term, and obeys quotas. Before, it did neither.
+    /// A write to the coordination tree names the leader's term, and obeys quotas. Before, it did
+    /// neither.
     @inlinable public static var checkedTreeWrites: Self { Self(since: .second) }
     /// Every node has a replica of the tree. Before, a group had at most seven learners.
     @inlinable public static var learnersOnAllNodes: Self { Self(since: .second) }
-    /// Limits and the version of the rules stand in the tables and in each group's log. Before,
-    /// each replica followed its own configuration file.
+    /// Limits and the version of the rules are stored in the cluster's tables and in each group's
+    /// log. Before, each replica followed its own configuration file.
     @inlinable public static var loggedRules: Self { Self(since: .second) }
 
     // MARK: Format 3
 
-    /// A member's first message or mark in a chat has the effect `answered`, which accepts a chat
-    /// request. Before, there were no chat requests.
+    /// A member's first message or receipt in a chat has the effect `answered`, which accepts a
+    /// chat request. Before, there were no chat requests.
     @inlinable public static var acceptanceByAnswer: Self { Self(since: .third) }
-    /// A chat indexes its amendments in a tree. Before, it kept a list of records, and each
-    /// spelling of an emoji was another reaction.
+    /// A chat indexes its edits, deletions, reactions and pins in a tree. Before, it kept a list of
+    /// records, and each spelling of an emoji was another reaction.
     @inlinable public static var amendmentTrees: Self { Self(since: .third) }
     /// Attachments, and the messages that use them, record their times. Before, they had none.
     @inlinable public static var attachmentTimes: Self { Self(since: .third) }
@@ -47,8 +48,8 @@ extension Feature {
     @inlinable public static var expiry: Self { Self(since: .third) }
     /// A new friendship accepts the friend's chat requests. Before, there were no chat requests.
     @inlinable public static var friendshipAcceptsRequests: Self { Self(since: .third) }
-    /// Silenced members, bots and disabled accounts inherit a group chat last. Before, only the
-    /// role and the time of joining counted.
+    /// When an owner leaves a group chat, silenced members, bots and disabled accounts are the last
+    /// to become its owner. Before, only the role and the time of joining counted.
     @inlinable public static var heirsByStanding: Self { Self(since: .third) }
     /// An invite names its author, and ends with the author's rights. Before, it named nobody.
     @inlinable public static var inviteAuthors: Self { Self(since: .third) }
@@ -65,8 +66,8 @@ extension Feature {
     /// An account remembers whose friend request it has declined. Before, the sender could ask
     /// again at once.
     @inlinable public static var rememberedDeclines: Self { Self(since: .third) }
-    /// A report about a message that has changed is a new report. Before, it repeated the first
-    /// one.
+    /// A report about a message that has changed is a new report. Before, it counted as a duplicate
+    /// of the first one.
     @inlinable public static var reportsOfEdits: Self { Self(since: .third) }
     /// The tables and the file `marks` list the nodes, and a node can join through seeds. Before,
     /// only the configuration files named the nodes.
@@ -83,32 +84,36 @@ extension Feature {
 
     // MARK: Format 4
 
-    /// A change of what counts as unread has the effect `countingChanged`. Before, it had none.
+    /// A change of what counts as unread has the effect `countingChanged`. Before, such a change
+    /// had no effect.
     @inlinable public static var badgeCorrections: Self { Self(since: .fourth) }
-    /// A large chat streams the receipts of one command together. Before, each mark had its own
-    /// list of readers.
+    /// A large chat streams the delivery and read receipts of one command together. Before, each
+    /// receipt had its own list of readers.
     @inlinable public static var batchedReceipts: Self { Self(since: .fourth) }
     /// Logs, handshakes and the tables carry the cluster's id. Before, only its name told clusters
     /// apart.
     @inlinable public static var clusterID: Self { Self(since: .fourth) }
     /// An MLS commit that admits devices can have attachments. Before, it was refused.
     @inlinable public static var commitAttachments: Self { Self(since: .fourth) }
-    /// A sealed chat records the sender of each MLS commit. Before, all counted as one sender's.
+    /// An end-to-end encrypted chat records the sender of each MLS commit. Before, all MLS commits
+    /// counted as one sender's.
     @inlinable public static var commitSenders: Self { Self(since: .fourth) }
     /// A chat can be deleted, so its files are purged like deleted texts, and a pair of users can
     /// get a second direct chat. Before, chats stayed for ever.
     @inlinable public static var deletedChats: Self { Self(since: .fourth) }
-    /// A user's sealed chats get an entry when a device comes or goes. Before, they got none.
+    /// A user's end-to-end encrypted chats get an entry when a device is added or removed. Before,
+    /// they got none.
     @inlinable public static var deviceNotices: Self { Self(since: .fourth) }
     /// A chat remembers its last memberships that have ended. Before, it forgot a member who left.
     @inlinable public static var endedMemberships: Self { Self(since: .fourth) }
-    /// The findings of an amendment say whether its message was imported. Before, they did not.
+    /// When the leader looks up the flushed message that a command changes, the result says whether
+    /// that message was imported. Before, it did not.
     @inlinable public static var importedTargets: Self { Self(since: .fourth) }
     /// A member can set the expiry of a direct chat only if both may write. Before, the member's
     /// own right was enough.
     @inlinable public static var mutualExpiry: Self { Self(since: .fourth) }
-    /// An account records the senders of recent requests and additions, to decide which of them
-    /// ring. Before, it recorded none.
+    /// An account records the senders of recent chat requests, friend requests and additions to
+    /// chats, to decide which of them cause a notification. Before, it recorded none.
     @inlinable public static var requestNotifications: Self { Self(since: .fourth) }
     /// Threads have read positions, and a chat keeps `RecentMessages` to count what is unread.
     /// Before, a chat had one read position for all its messages.
@@ -128,22 +133,23 @@ extension Feature {
     /// A node offers the files of a group that it has left to the group's leader, which may lack
     /// them. Before, the node removed them at once.
     @inlinable public static var lastCopyOffers: Self { Self(since: .fifth) }
-    /// A purge spares the history files that have nothing to remove. Before, it rewrote all of
-    /// them.
+    /// A purge skips the history files that have nothing to remove. Before, it rewrote all of them.
     @inlinable public static var partialPurges: Self { Self(since: .fifth) }
-    /// After a group has handed over removed attachment parts, it pauses in proportion to the size
-    /// of its snapshot. Before, it made no pause.
+    /// After a flush has released attachment parts for removal, the group waits before it releases
+    /// more, in proportion to the size of its snapshot. Before, it did not wait.
     @inlinable public static var removalPauses: Self { Self(since: .fifth) }
 
     // MARK: Format 6
 
-    /// A successor keeps only the erasures of its own chats. Before, it kept all of its parent's.
+    /// After a split, a successor keeps only the erasures of its own chats. Before, it kept all of
+    /// its parent's.
     @inlinable public static var dividedErasures: Self { Self(since: .sixth) }
-    /// What refers to a deleted account counts towards no limit. Before, it counted.
+    /// References to deleted accounts do not count towards any limit. Before, they counted.
     @inlinable public static var limitsWithoutDeletedAccounts: Self { Self(since: .sixth) }
     /// New attachment parts lie in subdirectories. Before, all lay in the data directory itself.
     @inlinable public static var nestedParts: Self { Self(since: .sixth) }
-    /// A join is no activity in a channel. Before, it moved the channel up in all chat lists.
+    /// A join does not count as activity in a channel. Before, it moved the channel up in all chat
+    /// lists.
     @inlinable public static var quietChannelJoins: Self { Self(since: .sixth) }
     /// An account's updates record all that can outdate a row of its chat list. Before, they had
     /// only what is streamed to devices.
@@ -151,24 +157,26 @@ extension Feature {
 
     // MARK: Format 7
 
-    /// Replicas understand `wantAnyRun` and `wantAnyPiece`. Before, they lent only intact runs.
+    /// Replicas understand `wantAnyRun` and `wantAnyPiece`, which ask for a history file even if it
+    /// is damaged. Before, they sent each other only intact files.
     @inlinable public static var damagedRunsLent: Self { Self(since: .seventh) }
-    /// Assignments list their former voters. An earlier leader would never empty that list, and an
-    /// earlier controller would lose it.
+    /// A group's assignment lists its former voters. A leader of an older release would never empty
+    /// that list, and an older controller would lose it.
     @inlinable public static var formerVoters: Self { Self(since: .seventh) }
-    /// A backup's hold on every node covers attachments. Before, a node's hold might not.
+    /// While a backup is taken, every node's hold also covers attachments. Before, a node's hold
+    /// might not.
     @inlinable public static var heldAttachments: Self { Self(since: .seventh) }
-    /// Of only two clocks, the later one can count. Before, the earlier one always did, so an
-    /// earlier leader would refuse the message ids that a node makes by the later one.
+    /// If only two clocks are known, the later one can be chosen. Before, the earlier one always
+    /// was, so a leader of an older release would refuse message ids made by the later clock.
     @inlinable public static var laterClockMayCount: Self { Self(since: .seventh) }
     /// Every leader announces itself, so idle streams report their progress only once a second.
     /// Before, a node noticed a new leader by 300 ms of silence.
     @inlinable public static var quietStreams: Self { Self(since: .seventh) }
-    /// A message group keeps the stamp of each seal, and a purged run names that of its purge.
-    /// Before, it kept only the last one.
+    /// A message group keeps the stamp of each flush, and a purged history file names the stamp of
+    /// its purge. Before, the group kept only its last stamp.
     @inlinable public static var recordedStamps: Self { Self(since: .seventh) }
-    /// The marks of calls share commands. An earlier leader would not report a non-member's mark
-    /// among those of members, so its call would succeed.
+    /// Receipts from several API calls can share one command. A leader of an older release would
+    /// not report a non-member's receipt among those of members, so that call would succeed.
     @inlinable public static var sharedMarkCalls: Self { Self(since: .seventh) }
     /// The leader of a successor stores a recovery that it has inherited from its parent. Before,
     /// the controller copied it to all successors, also to one that had lost no majority.

@@ -1,20 +1,21 @@
-/// What `apply` follows besides the command: which version of the rules, and which limits.
+/// The input of `apply` besides the command: the version of its behaviour, and the limits.
 ///
-/// Only a log entry changes them, so all replicas of a group switch at the same index.
+/// Replicas would diverge if each took these from its own release or configuration file. Only a log
+/// entry changes them, so all replicas of a group switch at the same index.
 public struct MachineRules: Hashable, Sendable {
     /// One less than the number of the format that has introduced these rules.
     public var version: UInt32
-    /// The revision of the cluster's settings that the limits are of. 0 for those of a
+    /// The revision of the cluster's settings from which the limits come. 0 if they come from a
     /// configuration file.
     public var revision: UInt64
     /// How many message groups the cluster began with; 0 if the log does not say it.
     public var shardsCount: UInt16
     public var limits: MachineLimits
-    /// Each group has its own. Rules without `Feature.timelines` have none.
+    /// The timelines of this group. Rules without `Feature.timelines` have none.
     public var timelines = Timelines()
-    /// Nil for a group with which the cluster began.
+    /// The groups from whose splits this group comes. Nil for a group with which the cluster began.
     public var descent: Descent?
-    /// Nil while the group serves. Nothing changes the rules after it.
+    /// Set when the group has ended in a split. Nothing changes the rules after that.
     public var end: GroupEnd?
 
     public init(
@@ -47,8 +48,8 @@ public struct MachineRules: Hashable, Sendable {
     }
 }
 
-/// The version, then what it consists of. A program that does not know the version cannot read the
-/// rest.
+/// The encoding begins with the version, which decides the other fields. A program that does not
+/// know the version cannot read them.
 extension MachineRules: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(version)

@@ -1,4 +1,4 @@
-/// An enumeration that has a number in bytes and a name in JSON.
+/// An enumeration that is encoded as a number in binary formats, and as a name in JSON.
 public protocol JSONNamed: CaseIterable, Sendable {
     var jsonName: String { get }
 }

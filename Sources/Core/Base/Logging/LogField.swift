@@ -76,7 +76,8 @@ public enum LogField: Hashable, Sendable {
         }
     }
 
-    /// Ids drawn from 64 bits are texts, as in the client API: JSON numbers are not exact there.
+    /// Ids that use all 64 bits are strings, as in the client API, because a JSON number cannot
+    /// hold them exactly.
     public var value: Value {
         switch self {
         case .group(let group): .integer(Int64(group.rawValue))

@@ -1,5 +1,5 @@
 extension LogLine {
-    /// Characters of a whole text, and of a text among the fields.
+    /// The most characters of a line's text, and of a string that another program has sent.
     public static let textCharactersMaximum = 1_000
     public static let foreignCharactersMaximum = 100
 
@@ -30,7 +30,8 @@ extension LogLine {
         return writer.take().text ?? ""
     }
 
-    /// What another program sent, short enough to leave room for the rest of the line.
+    /// Shortens text that another program has sent, so that it leaves room for the rest of the
+    /// line.
     public static func foreign(_ value: some CustomStringConvertible) -> String {
         printable(value.description, foreignCharactersMaximum)
     }

@@ -17,7 +17,8 @@ public struct LogLine: Hashable, Sendable {
     public let event: String
     public private(set) var text: String
     public private(set) var fields: [LogField]
-    /// Whether `RepeatedLogLines` leaves out repeats. Never true for a change of state.
+    /// Whether `RepeatedLogLines` may leave out repetitions of this line. Never true for a change
+    /// of state.
     public private(set) var isLimited = false
 
     public init(_ level: LogLevel, _ event: String, _ text: String, _ fields: [LogField] = []) {
@@ -43,14 +44,14 @@ public struct LogLine: Hashable, Sendable {
         LogLine(.error, event, text, fields)
     }
 
-    /// The same, printed at most once a minute for each peer and group.
+    /// This line, limited to one a minute for each peer and group.
     public var oncePerMinute: LogLine {
         var line = self
         line.isLimited = true
         return line
     }
 
-    /// The same, said of a replica group.
+    /// This line, with a replica group as its subject.
     public func of(_ group: ReplicaGroupID) -> LogLine {
         var line = self
         line.text = "\(group) \(text)"
@@ -58,15 +59,15 @@ public struct LogLine: Hashable, Sendable {
         return line
     }
 
-    /// The same, said of a part of the node: `controller: creating 12 missing znodes`.
+    /// This line, with a component as its subject: `controller: creating 12 missing znodes`.
     public func of(_ part: String) -> LogLine {
         var line = self
         line.text = "\(part): \(text)"
         return line
     }
 
-    /// The same, standing for `count` lines that were left out. It names the age of the last one,
-    /// because the cause may have ended since.
+    /// This line as the summary of `count` lines that were left out. It names the age of the last
+    /// one, because the cause may have ended since.
     func repeated(_ count: Int, age: Duration) -> LogLine {
         var line = self
         let seconds = age.components.seconds

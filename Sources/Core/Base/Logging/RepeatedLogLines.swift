@@ -1,9 +1,9 @@
-/// Leaves out repeats of lines that are `isLimited`, so that a port scanner or a lost peer cannot
-/// fill the log.
+/// Leaves out repetitions of lines that are `isLimited`, so that a port scanner or a lost peer
+/// cannot fill the log.
 ///
-/// The same event of the same peer, group and hook passes once a minute. When the minute is over,
-/// the last line that was left out passes with the number of those that were. All other lines pass
-/// at once.
+/// The same event of the same peer, group and hook is printed once a minute. When the minute is
+/// over, the last line that was left out is printed, with the number of omitted lines. All other
+/// lines are printed at once.
 public struct RepeatedLogLines: Sendable {
     public static let interval: Duration = .seconds(60)
     /// Events of more peers and groups than this are counted together.
@@ -12,7 +12,7 @@ public struct RepeatedLogLines: Sendable {
     private struct Kind: Hashable, Comparable, Sendable {
         let event: String
         var subjects: [Int64]
-        /// The configuration bounds the number of names.
+        /// The name of a hook. The configuration limits how many names there are.
         var hook = ""
 
         init(_ line: LogLine) {
@@ -44,12 +44,12 @@ public struct RepeatedLogLines: Sendable {
 
     public init() {}
 
-    /// When a minute is over and has left lines out.
+    /// The next end of a minute in which lines were left out.
     public var nextDeadline: Instant? {
         minutes.values.lazy.filter { $0.omittedCount > 0 }.map(\.end).min()
     }
 
-    /// Appends what is to be printed: lines that are due, and `line` unless it is a repeat.
+    /// Appends what is to be printed: lines that are due, and `line` unless it must be left out.
     public mutating func add(_ line: LogLine, at now: Instant, into lines: inout [LogLine]) {
         guard line.isLimited else { return lines.append(line) }
         timeDidAdvance(to: now, into: &lines)

@@ -4,7 +4,8 @@ public struct AttachmentID: Identifier, ByteCodable {
     public let rawValue: UInt64
     public init(rawValue: UInt64) { self.rawValue = rawValue }
 
-    /// Nil for all other texts: apps may give messages ids of their own.
+    /// Parses an id as clients know it. Returns nil for all other texts, because apps may put
+    /// attachment ids of their own into messages.
     public init?(text: String) {
         guard text.utf8.count == 18, text.hasPrefix("a-"),
             let number = UInt64(text.dropFirst(2), radix: 16)
@@ -13,8 +14,8 @@ public struct AttachmentID: Identifier, ByteCodable {
         guard self.text == text else { return nil }
     }
 
-    /// The first id from `number` on that lies in the partition of the user's other attachments.
-    /// So one group knows how much each user has stored.
+    /// The first id from `number` on that lies in the same partition as the owner's other
+    /// attachments. So one group stores them all, and can enforce the owner's quota.
     public init(from number: UInt64, for owner: UserID) {
         let partition = PartitionID.of(chat: ChatID(owner.rawValue))
         var number = number
@@ -22,16 +23,17 @@ public struct AttachmentID: Identifier, ByteCodable {
         rawValue = number
     }
 
-    /// As clients know it.
+    /// The id as clients know it: `a-` and 16 hexadecimal digits.
     public var text: String { "a-" + HexDigits.encode(rawValue) }
 
-    /// Requests about it go where those about this chat would.
+    /// The chat id by which requests about the attachment are routed to a message group.
     public var route: ChatID { ChatID(rawValue) }
 }
 
-/// Consecutive bytes of an attachment. From their seal on they are a file.
+/// Consecutive bytes of an attachment. A part is in memory until the next flush, and from then on
+/// is a file of its own.
 public struct AttachmentPart: Hashable, Comparable, Sendable {
-    /// With its other fields, it fits one command.
+    /// A part of this size still fits into one command, together with the command's other fields.
     public static let bytesMaximum = 448 << 10
 
     public let group: ReplicaGroupID
@@ -54,7 +56,7 @@ public struct AttachmentPart: Hashable, Comparable, Sendable {
         self.hash = hash
     }
 
-    /// Within the attachment.
+    /// The positions of the part's bytes within the attachment.
     public var range: Range<Int> { Int(offset)..<Int(offset) + Int(bytesCount) }
 
     public func matches(_ bytes: Bytes) -> Bool {
@@ -69,7 +71,7 @@ public struct AttachmentPart: Hashable, Comparable, Sendable {
 
 /// The name of a part's file, which is also that of its object in the folder of its partition.
 ///
-///     attachment-<group>-<seal>-<id>-<offset>-<bytes>-<hash>
+///     attachment-<group>-<flush>-<id>-<offset>-<bytes>-<hash>
 extension AttachmentPart {
     public static let namePrefix = "attachment-"
 

@@ -47,7 +47,8 @@ extension ClientMessageID {
         digits = (digits | digits >> 4) & 0x00FF_00FF_00FF_00FF
         digits = (digits | digits >> 8) & 0x0000_FFFF_0000_FFFF
         let number = UInt32(truncatingIfNeeded: digits | digits >> 16)
-        // Invalid characters differ from the digits of the resulting number.
+        // This validates the input: an invalid character differs from the digit that the resulting
+        // number has in its place.
         let lowered = characters | (characters & 0x4040_4040_4040_4040) >> 1
         return HexText.characters(of: number) == lowered ? number : nil
     }

@@ -1,8 +1,10 @@
-/// Tells apart clusters that have the same name and secrets, such as one and its restored copy.
+/// Tells apart clusters that have the same name and secrets, such as a cluster and its restored
+/// copy.
 ///
-/// The id has two halves, because restored nodes must differ from the old ones before they have
-/// met each other, and a random number needs a leader that chooses it. A node may know both halves,
-/// only the origin, or nothing. It never changes a half that it knows.
+/// The id has two halves. The nonce is random, so a leader must choose it for all nodes. But
+/// restored nodes must differ from the old ones even before they have a leader, so they derive the
+/// origin from the backup. A node may know both halves, only the origin, or nothing. It never
+/// changes a half that it knows.
 public struct ClusterID: Hashable, Sendable {
     /// After a restore a hash of the backup, and otherwise 0. An empty disk does not know it.
     public let origin: UInt64?
@@ -19,7 +21,8 @@ public struct ClusterID: Hashable, Sendable {
 
     private init(origin: UInt64?, nonce: UInt64?) { (self.origin, self.nonce) = (origin, nonce) }
 
-    /// Whether nodes with these ids may belong together: each half is equal, or unknown to one.
+    /// Whether nodes with these ids may belong to one cluster: each half is equal in both ids, or
+    /// unknown in one of them.
     public func fits(_ other: ClusterID) -> Bool {
         completed(by: other) == other.completed(by: self)
     }
@@ -29,7 +32,7 @@ public struct ClusterID: Hashable, Sendable {
         ClusterID(origin: origin ?? other.origin, nonce: nonce ?? other.nonce)
     }
 
-    /// Whether the id says more than a file without one does, so that files must store it.
+    /// Whether files must store this id. A file without an id stands for `unknown` or `legacy`.
     public var mustBeStored: Bool { self != .unknown && self != .legacy }
 }
 
@@ -52,7 +55,7 @@ extension ClusterID: LosslessStringConvertible {
     }
 }
 
-/// The number of known halves, and then these.
+/// The encoding is the number of known halves, followed by those halves.
 extension ClusterID: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         let halves = [origin, nonce].compactMap(\.self)

@@ -7,7 +7,7 @@ public struct NodeID: Identifier {
     @inlinable public init(rawValue: UInt16) { self.rawValue = rawValue }
 }
 
-/// The replicas of one state machine. 0 is reserved for the coordination service.
+/// A replica group: the replicas of one state machine. Group 0 is the coordination service.
 public struct ReplicaGroupID: Identifier {
     public static let symbol = "g"
     public let rawValue: UInt32
@@ -84,7 +84,7 @@ public struct RingEpoch: Identifier {
     @inlinable public init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// One run of a node's process. No two runs of a node have the same number.
+/// One lifetime of a node's process, from its start to its exit. A node never uses a number twice.
 public struct Incarnation: Identifier {
     public static let symbol = "i"
     public let rawValue: UInt64

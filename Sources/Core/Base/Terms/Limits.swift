@@ -7,7 +7,7 @@ public enum Limits {
     public static let arcsCount: UInt16 = 16_384
     /// Unicode scalars in the text of a message. One more leads to the error `too_long`.
     public static let textScalarsMaximum = 100_000
-    /// Of a chat's expiry and of the operator's retention: ten years.
+    /// The longest expiry of a chat, and the longest retention that an operator can set: ten years.
     public static let lifetimeSecondsMaximum: UInt32 = 3_653 * 86_400
     /// Bytes of a WebSocket message or an HTTP body.
     public static let clientMessageBytesMaximum = 2 << 20
@@ -28,7 +28,7 @@ public enum Limits {
     public static let treeBytesMaximum = 256 << 20
     /// Znodes of the coordination tree, unless the configuration says otherwise.
     public static let znodesMaximum = 1_000_000
-    /// Expired messages wait no longer for their purge, so that it begins within a day.
+    /// The longest that expired messages wait for a purge, so that the purge begins within a day.
     public static let expiryDelayMaximum: Duration = .seconds(23 * 3_600)
 
     public static func nodesMaximum(in format: ClusterFormat) -> Int {

@@ -7,7 +7,7 @@ public struct LogEntry: Hashable, Sendable {
         case command = 1
         /// A set of voters.
         case configuration = 2
-        /// What the state machine follows from here on: a `RulesEntry`.
+        /// A `RulesEntry`, which changes the `MachineRules` from this index on.
         case rules = 3
     }
 

@@ -44,7 +44,7 @@ public struct WallTime: Hashable, Comparable, Sendable, CustomStringConvertible 
     public var description: String { "\(milliseconds)" }
 }
 
-/// The clocks' times after an event's bytes or completion were read.
+/// The times of both clocks, taken after the node has read an event.
 public struct Moment: Hashable, Sendable {
     public let monotonic: Instant
     public let wall: WallTime

@@ -1,9 +1,9 @@
 /// A role of a node.
 public enum NodeRole: String, Hashable, Sendable, CaseIterable {
-    /// May vote on coordination.
+    /// May be a voter of the coordination group.
     case coordination
     /// May hold replicas of messages and membership.
     case storage
-    /// Serves clients, and so owns arcs.
+    /// Serves clients, and so owns arcs of the ring that assigns users to nodes.
     case gateway
 }

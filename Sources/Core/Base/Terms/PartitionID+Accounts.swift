@@ -1,5 +1,7 @@
-// Membership groups have partitions of their own: bits 10 to 19 of XXH64 of an id or a key. With
-// the bits that place messages, all chats of one membership group would load one message group.
+// Partitions of the membership groups: bits 10 to 19 of the XXH64 of an id or a key.
+//
+// Message groups use bits 0 to 9. If both used the same bits, all chats of one membership group
+// would be in the same message group.
 extension PartitionID {
     /// The partition of the user's account.
     public static func inAccounts(_ user: UserID) -> PartitionID { inAccounts(id: user.rawValue) }

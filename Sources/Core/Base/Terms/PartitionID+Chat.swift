@@ -12,10 +12,10 @@ extension PartitionID {
 extension ChatID {
     private static let indexBit: UInt64 = 1 << 63
 
-    /// The id under which runs store the chat's index of amendments. Chats are numbered from 1, so
-    /// none has it.
+    /// The id under which history files store the chat's index of edits, deletions, reactions and
+    /// pins. Chats are numbered from 1, so no real chat has this id.
     public var amendmentIndex: ChatID { ChatID(rawValue | Self.indexBit) }
 
-    /// The chat whose entries or index runs store under this id.
+    /// The chat to which this id from a history file belongs: the inverse of `amendmentIndex`.
     public var storedChat: ChatID { ChatID(rawValue & ~Self.indexBit) }
 }

@@ -1,4 +1,4 @@
-/// A number that the signature of each token covers. Tokens of other epochs are void.
+/// A number that the signature of each token covers, so that changing it invalidates all tokens.
 ///
 /// A new cluster begins with a random one, and `clusterctl token void` draws another. It is no
 /// secret.
