@@ -35,7 +35,7 @@ public struct RefreshToken: Hashable, Sendable {
     public let user: UserID
     public let device: DeviceID
     public let generation: UInt32
-    /// A random number for the log-in from which the token comes.
+    /// A random number that identifies the log-in from which the token comes.
     public let logIn: UInt64
     /// 0 for the token of the log-in, 1 for the one that it was exchanged for, and so on.
     public let serial: UInt32

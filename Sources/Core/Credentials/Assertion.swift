@@ -3,9 +3,10 @@ public import Base
 /// What an app's server says about one of its users in a JSON Web Token (RFC 7519).
 public struct Assertion: Hashable, Sendable {
     public enum Signer: Sendable {
-        /// It has a shared secret.
+        /// The app's own server, which signs with a shared secret.
         case app
-        /// It has private keys. OpenID Connect providers choose their own ids and lifetimes.
+        /// A server that signs with a private key, such as an OpenID Connect provider. These choose
+        /// their own ids and lifetimes, so their limits are wider.
         case issuer
 
         public var subjectBytesMaximum: Int { self == .app ? 128 : 255 }
@@ -122,8 +123,8 @@ public struct Assertion: Hashable, Sendable {
         return text
     }
 
-    /// Clients put the address into pages, so it has only the characters of RFC 3986 §2, and no
-    /// quote.
+    /// Whether `text` is an acceptable `https` address. Clients put it into web pages, so it may
+    /// have only the characters of RFC 3986 §2, and no quote.
     public static func isAddress(_ text: String) -> Bool {
         let scheme = "https://".utf8
         guard text.utf8.starts(with: scheme) else { return false }

@@ -6,7 +6,7 @@ public struct AssertionVerifier: Sendable {
 
     private let keys: [(id: Bytes, code: HMAC)]
 
-    /// - Parameter keys: by the `kid` that selects each.
+    /// - Parameter keys: the shared secrets, by the `kid` in a token's header.
     public init(keys: SortedMap<String, Bytes> = SortedMap()) {
         self.keys = keys.map { (Bytes($0.key), HMAC(key: $0.value)) }
     }

@@ -1,8 +1,8 @@
 public import Base
 
 extension JSONObject {
-    /// The claim with this name, or else the one inside objects that a path such as
-    /// `realm_access.roles` names. Names may have dots themselves, as those that are URLs do.
+    /// The claim with this name, or else the nested claim at a path such as `realm_access.roles`.
+    /// The whole name is tried first, because names such as URLs contain dots themselves.
     public func claim(at path: String) -> JSONValue? {
         if let value = self[path] { return value }
         for dot in path.indices where path[dot] == "." {

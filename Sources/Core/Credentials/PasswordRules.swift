@@ -37,7 +37,7 @@ public enum PasswordRefusal: Error, Hashable, CustomStringConvertible {
 /// Source: OWASP ASVS 4.0.3 §2.1 — length matters, composition rules do not.
 public enum PasswordRules {
     public static let bytesMinimum = 8
-    /// Unicode scalars. Only `checkStrictly` asks for them.
+    /// Counted in Unicode scalars. Only `checkStrictly` enforces this minimum.
     public static let charactersMinimum = 8
     /// Unicode scalars.
     public static let charactersMaximum = 128

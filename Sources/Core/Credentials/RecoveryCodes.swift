@@ -20,7 +20,7 @@ public enum RecoveryCodes {
         }
     }
 
-    /// Case, spaces and dashes do not count.
+    /// The hash that is stored for a code. It ignores case, spaces and dashes.
     public static func hash(of typed: String) -> Bytes {
         let digits = typed.lowercased().filter { !$0.isWhitespace && $0 != "-" }
         return SHA256.hash(Bytes(digits))

@@ -31,7 +31,7 @@ public enum TOTP {
         return (max(present, 1) - 1...present + 1).last { self.code(of: secret, in: $0) == code }
     }
 
-    /// RFC 2104 §2. `HMAC` has only SHA-256.
+    /// HMAC-SHA-1 (RFC 2104 §2). The type `HMAC` supports only SHA-256.
     private static func hmac(of message: Bytes, key: Bytes) -> Bytes {
         invariant(key.count <= blockBytes, "a secret of \(key.count) bytes")
         let padded = key.array + repeatElement(0, count: blockBytes - key.count)

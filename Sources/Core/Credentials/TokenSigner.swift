@@ -16,8 +16,8 @@ public import Base
 /// | 130, refresh | log-in 8, generation 4, serial number 4 |
 ///
 /// Numbers are big-endian, and the HMAC covers everything before it. It also covers the
-/// `TokenEpoch`, unless that is the first. `verify` checks it before it uses any other field except
-/// the key id, which selects the key.
+/// `TokenEpoch`, unless that is `TokenEpoch.first`. `verify` checks the HMAC before it uses any
+/// other field except the key id, which selects the key.
 ///
 /// Several keys may be valid. One signs new tokens; tokens of the others are accepted as well, so
 /// that a change of keys logs nobody out.
@@ -118,7 +118,8 @@ public struct TokenSigner: Sendable {
             issued: claims.issued, expires: claims.expires, epoch: epoch)
     }
 
-    /// The user that a token names, also a forged one. It only says in which epoch to verify it.
+    /// The user that a token names, without verifying the token. Use it only to look up the
+    /// `TokenEpoch` in which to verify it.
     public static func uncheckedUser(of text: String) -> UserID? {
         guard text.utf8.count == textBytes, let bytes = Base64URL.decode(text),
             bytes.count == tokenBytes
@@ -128,7 +129,8 @@ public struct TokenSigner: Sendable {
 
     /// 128 bits that nobody without the key can calculate, even from the nonce.
     public func secret(from nonce: TokenNonce) -> TokenNonce {
-        // The message is shorter than the claims of a token, so its code signs none.
+        // This message is shorter than the claims of a token, so its HMAC can never pass as the
+        // signature of a token.
         var message = ByteWriter(reserving: 16)
         nonce.encode(into: &message)
         return current.code.code(for: message.take()).withUnsafeBytes { code in
@@ -138,7 +140,8 @@ public struct TokenSigner: Sendable {
         }
     }
 
-    /// The HMAC of a message that is no token, under each key. The key that signs comes first.
+    /// The HMACs of a message that is not a token, one for each valid key. That of the signing key
+    /// comes first.
     func codes(for message: Bytes) -> [Bytes] {
         ([current] + others).map { $0.code.code(for: message) }
     }
