@@ -20,7 +20,7 @@ struct DeflateBlock {
     private var symbolCounts: [Int] = Array(repeating: 0, count: 286)
     private var distanceCounts: [Int] = Array(repeating: 0, count: 30)
     private var bytes: [UInt8] = []
-    /// Bits that do not fill a byte yet. The first one says "final".
+    /// Bits that do not fill a byte yet. The initial 1 is the flag that marks the final block.
     private var pending: Int = 1
     private var pendingCount: Int = 1
 

@@ -2,9 +2,9 @@ public import Base
 
 /// Compresses a body for `Content-Encoding: gzip`.
 ///
-/// The result is one block with Huffman codes, which shrinks source text to about 30 %.
-/// Each start of a node waits for it, also in a build without the optimizer. There a `for` loop is
-/// many times slower than the `while` loops here.
+/// The result is one block with Huffman codes, which shrinks source text to about 30 %. A node
+/// compresses its static files at each start, also in a debug build. This code uses `while` loops
+/// because `for` loops are many times slower in such a build.
 public enum Gzip {
     // Source: RFC 1952 §2.3 — deflate, no flags, no time, unknown operating system.
     private static let header: [UInt8] = [0x1F, 0x8B, 8, 0, 0, 0, 0, 0, 0, 255]

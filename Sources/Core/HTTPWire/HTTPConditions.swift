@@ -10,7 +10,7 @@ public struct HTTPConditions: Hashable, Sendable {
         ifRange = headers["If-Range"]
     }
 
-    /// Whether the answer is 304.
+    /// Whether the client already has this version, so that the answer is 304.
     ///
     /// Source: RFC 9110 §13.1.2 — the comparison is weak. Proxies that compress add `W/`.
     ///
@@ -22,7 +22,8 @@ public struct HTTPConditions: Hashable, Sendable {
         }
     }
 
-    /// Whether `Range` counts. If not, the client has parts of something else, and gets the whole.
+    /// Whether the server may obey `Range`. If not, the client has parts of another version, and
+    /// gets the whole resource.
     ///
     /// Source: RFC 9110 §13.1.5 — the comparison is strong. No date matches, since this server
     /// sends no `Last-Modified`.

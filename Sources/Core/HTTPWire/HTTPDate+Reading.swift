@@ -29,7 +29,8 @@ extension HTTPDate {
         return WallTime(milliseconds: (days * 86_400 + hour * 3_600 + minute * 60 + second) * 1_000)
     }
 
-    /// To the first of the month. Years count from March, so that a leap day is their last.
+    /// The days from 1970 to the first of the month. The calculation begins each year in March, so
+    /// that a leap day is the year's last day.
     private static func daysSince1970(year: Int64, month: Int64) -> Int64 {
         let years = month <= 2 ? year - 1 : year
         let daysInYear = (153 * ((month + 9) % 12) + 2) / 5

@@ -25,8 +25,8 @@ public struct HTTPRequestDecoder: Sendable {
     /// derived from the head is still valid.
     public private(set) var isRepeat = false
 
-    /// - Parameter apiPrefix: how the paths begin whose queries the server reads. Other paths are
-    ///   pages, and their queries are dropped, because other sites add anything to links.
+    /// - Parameter apiPrefix: the prefix of the paths whose queries the server reads. Other paths
+    ///   are web pages. Their queries are dropped, because other sites add arbitrary text to links.
     public init(limits: HTTPLimits = HTTPLimits(), apiPrefix: String = "/") {
         self.limits = limits
         self.apiPrefix = apiPrefix

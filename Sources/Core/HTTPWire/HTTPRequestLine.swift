@@ -40,7 +40,8 @@ struct HTTPRequestLine: Sendable {
         return path
     }
 
-    /// Without its query, this probe would pass like the plain `/readyz`, which promises less.
+    /// Whether the request is `/readyz?replicas=…`. Its query must be kept: otherwise it would be
+    /// answered like the plain `/readyz`, which checks less.
     private static func isProbeForReplicas(path: Bytes, query: Bytes) -> Bool {
         path.equals("/readyz")
             && query.array.split(separator: UInt8(ascii: "&")).contains {

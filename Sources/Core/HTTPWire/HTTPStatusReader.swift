@@ -4,12 +4,13 @@ public import Base
 /// connection afterwards.
 ///
 /// Unlike `HTTPResponseDecoder` it is lenient. No second message follows, so the framing cannot be
-/// misread, and a server that has accepted a request must not get it again for a slip in its form.
+/// misread, and a server that has accepted a request must not get it again just because its answer
+/// was slightly malformed.
 public struct HTTPStatusReader: Sendable {
-    /// For all heads together, also those of interim responses.
+    /// The limit for all heads together, including those of interim responses.
     private static let bytesMaximum = 64 << 10
 
-    /// From 200 on; nil until its line is complete.
+    /// The final status, 200 or more. Nil until its line is complete.
     public private(set) var status: Int?
     /// The field `Retry-After` of the final response, for `RetryAfter`.
     public private(set) var retryAfter: String?

@@ -47,7 +47,7 @@ public struct HTTPTarget: Hashable, Sendable {
         let isPlain = rawPath.withUnsafeBytes {
             $0.allSatisfy { HTTPGrammar.isLetterOrDigit($0) || $0 == UInt8(ascii: "/") }
         }
-        // Other paths are decoded to check them.
+        // A path that is not plain is decoded here only to validate it.
         if !isPlain { _ = try Self.segments(of: rawPath) }
         queryItems = try Self.items(of: query)
     }
@@ -107,7 +107,7 @@ public struct HTTPTarget: Hashable, Sendable {
                     name: try decoded(name, plusIsSpace: true),
                     value: try decoded(value ?? Bytes(), plusIsSpace: true)))
         }
-        // A few names are compared sooner than hashed.
+        // For a few names, comparing all pairs is faster than hashing.
         let hasDuplicate =
             items.count > 8
             ? Set(items.map(\.name)).count < items.count
@@ -118,7 +118,8 @@ public struct HTTPTarget: Hashable, Sendable {
         return items
     }
 
-    /// In a query, and in a segment, which ends before a slash or a question mark.
+    /// Whether `byte` may appear unescaped in a query or a path segment. Slashes and question marks
+    /// occur only in queries, because they end a segment.
     private static func needsNoEscape(_ byte: UInt8) -> Bool {
         HTTPGrammar.isPlainURIByte(byte) || byte == UInt8(ascii: ":") || byte == UInt8(ascii: "@")
             || byte == UInt8(ascii: "/") || byte == UInt8(ascii: "?")

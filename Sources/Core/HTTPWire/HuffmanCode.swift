@@ -2,7 +2,8 @@
 struct HuffmanCode {
     /// In bits. 0 for a symbol without a code.
     let lengths: [Int]
-    /// A stream takes the lowest bit of a number first, but the highest bit of a code.
+    /// The codes with their bits reversed. The stream is written lowest bit first, but a Huffman
+    /// code must begin with its highest bit.
     let reversedCodes: [Int]
 
     init(lengths: [Int]) {

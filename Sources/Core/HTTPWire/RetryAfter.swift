@@ -2,7 +2,7 @@ public import Base
 
 /// The field `Retry-After` (RFC 9110 §10.2.3).
 public enum RetryAfter {
-    /// A wrong value or clock must not silence a receiver for longer.
+    /// The longest wait, so that a wrong value or clock cannot stop requests to a server for long.
     private static let secondsMaximum: Int64 = 3_600
 
     /// The wait that seconds or a date ask for, from zero to one hour; nil for another value.

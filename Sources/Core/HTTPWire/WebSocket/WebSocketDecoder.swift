@@ -42,7 +42,8 @@ public struct WebSocketDecoder: Sendable {
     private var unmaskedOffset = 0
     private var isUnmaskedASCII = false
 
-    /// Texts share a copy up to this size. One that is kept keeps the whole copy in memory.
+    /// Text messages that arrive together share one buffer of up to this size. It is small, because
+    /// a text that is kept keeps the whole buffer in memory.
     private static let sharedBytesMaximum = 4 << 10
 
     public init(role: Role, limits: WebSocketLimits) {
