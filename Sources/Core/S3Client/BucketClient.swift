@@ -1,7 +1,7 @@
 public import Base
 public import SystemIO
 
-/// Runs many requests to one S3 service on one thread, and repeats those that fail.
+/// Runs many requests to one S3 service on one thread, and retries those that fail.
 ///
 /// Requests make progress only during `wait`. The caller bounds their number.
 public final class BucketClient {
@@ -34,7 +34,7 @@ public final class BucketClient {
     public static let connectionsMaximum = 64
 
     private static let noticeInterval = Duration.seconds(30)
-    /// For all transfers together. Without this bound, a server that trickles would keep a
+    /// The minimum speed of all transfers together. Without it, a server that trickles would keep a
     /// scheduled backup from ever ending.
     private static let bytesPerSecondMinimum = 16 << 10
     /// The transfer that fetches the key of a role.
@@ -54,7 +54,8 @@ public final class BucketClient {
     private var running: [(pending: Pending, timeLeft: Duration)] = []
     private var finished: [Finished] = []
     private var rules: [String: ExpiryRules] = [:]
-    /// For each bucket whose rules are being read, the answers that wait, and their keys.
+    /// For each bucket whose lifecycle rules are being read, the answers that wait for the rules,
+    /// with the keys of their objects.
     private var ruleLookups: [String: (id: HTTPTransfer.ID, answers: [(Finished, String)])] = [:]
     private var roleKey: RoleKey?
     /// Nil unless the key of a role is being fetched.
@@ -72,7 +73,8 @@ public final class BucketClient {
     /// Whether `wait` has work even without a request.
     public var isRenewingKey: Bool { renewal != nil }
 
-    /// A sentence about a request that keeps failing and is repeated; at most two in a minute.
+    /// A sentence for the operator about a request that keeps failing and is being retried. There
+    /// are at most two in a minute.
     public func takeNotice() -> String? { notice.take() }
 
     /// Changes the server and the credentials for all attempts that have not begun.
@@ -81,7 +83,7 @@ public final class BucketClient {
         transfers.abort(Self.renewalID, with: .init(reason: "the credentials were replaced"))
     }
 
-    /// `wait` does the work, and returns the request exactly once.
+    /// Queues a request. `wait` does the work, and returns the request's result exactly once.
     ///
     /// - Parameter bucket: nil for that of the environment.
     public func start(_ request: BucketRequest, in bucket: String? = nil) -> HTTPTransfer.ID {
@@ -98,8 +100,8 @@ public final class BucketClient {
         return id
     }
 
-    /// Works until an attempt has ended, `deadline` has come or `wakeUp` has rung, and for a second
-    /// at most.
+    /// Works until an attempt has ended, `deadline` has come or `wakeUp` is signalled, and for a
+    /// second at most.
     public func wait(until deadline: Instant, or wakeUp: WakeUp? = nil) -> [Finished] {
         let now = SystemClock.instant()
         endOverdueRequests(at: now)
@@ -120,7 +122,8 @@ public final class BucketClient {
 
     // MARK: Lifecycle rules
 
-    /// In a bucket with versions, an answer that announces an expiry waits for the rules.
+    /// Finishes a request. If the answer announces an expiry in a versioned bucket, it first waits
+    /// until the bucket's lifecycle rules have been read (see `ExpiryRules`).
     private func finish(_ answer: Finished, for key: String, in bucket: String) {
         var answer = answer
         if answer.lifecycle.expiry != nil, answer.lifecycle.isVersioned,
@@ -251,7 +254,8 @@ public final class BucketClient {
                 ". The key needs s3:GetObject. Some servers also answer so for a missing object,"
                 + " unless the key has s3:ListBucket on the whole bucket"
         }
-        // Some services take one write a second for each key, and a claim writes its key twice.
+        // Some services allow one write a second for each key, and claiming a prefix writes the
+        // same key twice.
         if case .create = pending.request { failed.retryAfter = failed.retryAfter ?? .seconds(1) }
         if refusal.isStaleKey, case .role = environment.credentials {
             roleKey = nil
@@ -287,7 +291,8 @@ public final class BucketClient {
 
     // MARK: Keys
 
-    /// Nil while a role has no valid key. It starts the renewal when that is due.
+    /// Returns the signer for the next attempts, or nil while a role has no valid key. It also
+    /// starts the renewal of that key when it is due.
     private func signer(at now: Instant) -> RequestSigner? {
         switch environment.credentials {
         case .key(let signer): return signer

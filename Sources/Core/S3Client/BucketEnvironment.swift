@@ -139,7 +139,8 @@ struct Variables {
         try Self.word(in: lookUp(name) ?? "", called: name)
     }
 
-    /// Values from files may have a byte-order mark and a line end.
+    /// Trims a value and checks its characters. A value from a file may have a byte-order mark and
+    /// a line end.
     static func word(in text: String, called name: String) throws(BucketFailure) -> String? {
         var value = text.unicodeScalars.drop { $0 <= " " || $0 == "\u{FEFF}" }
         while let last = value.last, last <= " " { value = value.dropLast() }

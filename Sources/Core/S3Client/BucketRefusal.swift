@@ -1,7 +1,7 @@
 import Base
 import SystemIO
 
-/// An answer of a bucket's server or of the token service that is no success.
+/// An error response from a bucket's server or from the token service.
 struct BucketRefusal: CustomStringConvertible {
     private let status: Int
     private let code: String?
@@ -39,7 +39,7 @@ struct BucketRefusal: CustomStringConvertible {
             && (isServersFault || [408, 429].contains(status) || codes.contains(code ?? ""))
     }
 
-    /// Each server has its own code for that.
+    /// Whether the storage or the quota is exhausted. Servers report that with different codes.
     private var isFull: Bool {
         status == 507 || ["QuotaExceeded", "StorageFull"].contains { code?.hasSuffix($0) == true }
     }

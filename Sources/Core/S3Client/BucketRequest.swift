@@ -1,7 +1,7 @@
 import Base
 import SystemIO
 
-/// One request to a bucket. Each may be repeated without harm.
+/// One request to a bucket. Each is safe to retry.
 public enum BucketRequest: Sendable {
     /// One page of the keys that have this prefix. `ListingPage` reads the answer.
     case list(prefix: String, delimiter: String?, token: String?)
@@ -9,14 +9,15 @@ public enum BucketRequest: Sendable {
     case readRange(key: String, Range<Int>)
     case download(key: String, bytesMaximum: Int, path: String)
     case write(key: String, ObjectBody)
-    /// Writes unless the object exists. A repeat may find the object of its own first attempt.
-    /// A server without `If-None-Match` always writes, which the caller must test.
+    /// Writes unless the object exists. A retry may find the object of its own first attempt. A
+    /// server without `If-None-Match` always writes, so the caller must test whether its server
+    /// supports it.
     case create(key: String, ObjectBody)
     case delete(key: String)
     /// The bucket's lifecycle rules. `ExpiryRules` reads the answer.
     case rules
 
-    /// A page has 1,000 keys.
+    /// The limit for one page of a listing, which has up to 1,000 keys.
     private static let pageBytesMaximum = 8 << 20
     /// A larger upload first waits for `100 Continue`. libcurl 7.88 would spend that round trip on
     /// every upload, which doubles the time of a small one.
@@ -32,7 +33,7 @@ public enum BucketRequest: Sendable {
         }
     }
 
-    /// What failures call the request, and its key or prefix.
+    /// How error messages describe the request: a verb, and the key or prefix.
     var action: (verb: String, key: String) {
         switch self {
         case .list(let prefix, _, _): ("list", prefix)

@@ -6,9 +6,9 @@ import Base
 /// for a rule that deletes only noncurrent versions, which the manual advises. Only the rules
 /// themselves tell the two apart.
 struct ExpiryRules {
-    /// An operator may change the rules at any time.
+    /// How long the rules are cached. An operator may change them at any time.
     private static let lifetime: Duration = .seconds(60)
-    /// For this long, rules that were read stand in for a look-up that fails.
+    /// If reading the rules fails, the earlier rules are used until they are this old.
     private static let ageMaximum: Duration = .seconds(600)
 
     /// The prefixes of the rules that delete current objects. Nil if the server has not shown its

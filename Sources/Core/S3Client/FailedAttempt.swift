@@ -17,7 +17,7 @@ extension FailedAttempt {
     }
 
     init(_ failure: HTTPTransfer.Failure) {
-        // Only the reason for a certificate that was refused begins like this.
+        // A reason has this prefix only if the server's certificate was refused.
         let isUntrusted = failure.reason.hasPrefix("TLS: ")
         let advice = ". If the server has a private authority, set SSL_CERT_FILE to its file"
         let isTooLong = failure.reason.hasPrefix("the answer has over")

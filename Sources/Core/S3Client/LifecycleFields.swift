@@ -1,6 +1,6 @@
 import Base
 
-/// What the header of an answer says about the future of its object.
+/// What the headers of an answer say about the expiry and the versions of its object.
 public struct LifecycleFields: Hashable, Sendable {
     private static let expiration = "x-amz-expiration"
     private static let version = "x-amz-version-id"

@@ -1,7 +1,7 @@
 public import Base
 import SystemIO
 
-/// What a PUT stores, with its checksums. The server stores no body that has other ones.
+/// The body of a PUT, with its checksums. The server refuses a body that does not match them.
 public struct ObjectBody: Sendable {
     private static let pieceBytes = 1 << 20
 

@@ -1,13 +1,14 @@
 public import Base
 import SystemIO
 
-/// When a request is repeated. Only a deadline ends the attempts, never their number.
+/// When a request is retried. Only a deadline ends the attempts, never their number.
 ///
 /// Source: Amazon S3, "Timeouts and Retries for Latency-Sensitive Applications".
 public enum RetryPolicy: Sendable {
     /// Users wait for a node's requests, so each has one limit for all its attempts.
     case node(totalMaximum: Duration)
-    /// A command moves files of any size, so an attempt goes on for as long as bytes move.
+    /// For `clusterctl`, which moves files of any size. An attempt goes on for as long as bytes
+    /// move.
     case command(silenceMaximum: Duration)
 
     private static let firstPause = Duration.milliseconds(200)
@@ -25,11 +26,11 @@ public enum RetryPolicy: Sendable {
 
     var totalMaximum: Duration? { if case .node(let total) = self { total } else { nil } }
 
-    /// For how long a request is repeated: by a node from its start, and by a command from its
-    /// first failure.
+    /// How long a request is retried. A node counts from the request's start, and a command from
+    /// its first failure.
     ///
-    /// Until a request has succeeded, the address may be wrong, and no work is at stake. A deletion
-    /// must soon follow the check that has allowed it.
+    /// A command gives up early in two cases. Before any request has succeeded, the address may be
+    /// wrong, and no work is lost. And a deletion must follow soon after the check that allowed it.
     public func period(for request: BucketRequest, successesCount: Int) -> Duration {
         if let totalMaximum { return totalMaximum }
         let long = timeout * 15

@@ -5,7 +5,7 @@ public import Base
 /// Its times count from its arrival, so the clocks of this machine and the server need not agree.
 public struct RoleKey: Sendable {
     static let lifetimeSeconds = 3_600
-    /// A service may shorten the lifetime to 15 minutes.
+    /// Well below the requested lifetime, because a service may shorten that to 15 minutes.
     private static let renewalInterval = Duration.seconds(600)
     private static let retryDelay = Duration.seconds(10)
 

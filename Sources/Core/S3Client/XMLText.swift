@@ -18,7 +18,7 @@ struct XMLText {
         var (rest, found) = (bytes, [XMLText]())
         while let start = Self.find(opening, in: rest) {
             rest = rest[(start + opening.count)...]
-            // Otherwise the element has a longer name.
+            // Skip an element whose name only begins with `name`.
             guard let next = rest.first, next == UInt8(ascii: ">") || next <= 0x20 else { continue }
             guard let tagEnd = rest.firstIndex(of: UInt8(ascii: ">")),
                 let end = Self.find(closing, in: rest[tagEnd...])
