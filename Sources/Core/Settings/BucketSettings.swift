@@ -1,4 +1,5 @@
-/// The settings for attachments in a bucket. They have no effect until an operator turns one on.
+/// The settings for attachments in an S3 bucket. They have no effect until an operator turns a
+/// bucket on. An attachment part is cold if it is in the bucket and needs no file on the nodes.
 public struct BucketSettings: Hashable, Sendable {
     /// Requests that a node runs at a time to read cold parts.
     public static let downloadsMaximum = 32
@@ -7,8 +8,8 @@ public struct BucketSettings: Hashable, Sendable {
 
     /// The age at which an attachment is copied into the bucket.
     public var after: Duration = .seconds(7 * 24 * 60 * 60)
-    /// The pause between a leader's passes over the parts to copy. It also bounds how long a
-    /// copied part waits to become cold.
+    /// The pause between a leader's passes over the parts to copy. It also bounds how long a copied
+    /// part waits until its local copies are evicted.
     public var coolingInterval: Duration = .seconds(60 * 60)
     /// The time between the two deletions of an object. It must exceed the longest delay with
     /// which an earlier leader's write can reach the bucket.

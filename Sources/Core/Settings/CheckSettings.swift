@@ -2,7 +2,7 @@
 public struct CheckSettings: Hashable, Sendable {
     /// What becomes of a message if the hook gives no valid answer in time.
     public enum OnFailure: String, CaseIterable, Sendable {
-        /// The sender gets `overloaded`, and repeats the message.
+        /// The sender gets `overloaded`, and retries the message.
         case wait
         case accept
     }
@@ -14,7 +14,7 @@ public struct CheckSettings: Hashable, Sendable {
     /// How many of them may be for one user.
     public static let runningPerUserMaximum = 64
 
-    /// For a whole request, with the time to connect.
+    /// The time limit of a whole request, including the time to connect.
     public var timeout: Duration = .milliseconds(1_500)
     public var onFailure = OnFailure.wait
 

@@ -2,16 +2,17 @@ public import Base
 
 /// The settings of the coordination service's port.
 public struct CoordinationServiceSettings: Sendable {
-    /// Session timeouts are rounded up to multiples of it. Nodes report active clients to the
-    /// leader four times in this interval.
+    /// ZooKeeper's tick. Session timeouts are rounded up to multiples of it. Nodes report active
+    /// clients to the leader four times in each tick.
     public var tick: Duration = .seconds(2)
     /// The range of session timeouts that clients can choose from.
     public var sessionTimeoutMinimum: Duration = .seconds(4)
     public var sessionTimeoutMaximum: Duration = .seconds(40)
     /// Connections from one host; further ones are closed. 0 means no limit.
     public var connectionsPerHostMaximum = 60
-    /// Sessions outlive their connections. Of those that a host opened on this node, this many more
-    /// than `connectionsPerHostMaximum` may exist; any number if that is 0.
+    /// Sessions outlive their connections, so they need a limit of their own. A host may have this
+    /// many more sessions than `connectionsPerHostMaximum` on this node. If that setting is 0,
+    /// there is no limit.
     public var extraSessionsPerHostMaximum = 1_000
     /// Memory for the watches of one host; further ones are refused.
     public var watchBytesPerHostMaximum = 256 << 20
@@ -28,7 +29,8 @@ public struct CoordinationServiceSettings: Sendable {
     /// Unsent bytes at which a connection is closed: its client does not read, but its watches
     /// still fire.
     public var backlogBytesMaximum = 64 << 20
-    /// Read barriers that may be pending at the same time.
+    /// How many read barriers may be pending at the same time. A barrier confirms with the leader
+    /// that this node's replica is up to date, before reads are answered.
     public var barriersMaximum = 1
     /// How long connections wait while there is no leader. Then they are closed.
     public var leaderlessTimeout: Duration = .seconds(3)

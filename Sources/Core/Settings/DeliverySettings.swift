@@ -2,14 +2,16 @@ public import Base
 
 /// Limits and intervals of the streams that carry a group's effects to subscribed nodes.
 public struct DeliverySettings: Sendable {
-    /// Effects of a group kept in memory for subscribers that reconnect. Older ones become gaps.
+    /// Effects of a group kept in memory for subscribers that reconnect. For older effects, clients
+    /// get a `gap`, which tells them to fetch the entries.
     public var recentEffectsMaximum = 16_384
     /// The longest interval at which a subscriber learns the log's position.
     public var progressInterval: Duration = .seconds(1)
     /// A subscriber without messages from the leader for this long asks again, and looks for
     /// another leader.
     public var silenceMaximum: Duration = .seconds(3)
-    /// Whether the file gives one of these two intervals. They then hold in every format.
+    /// Whether the configuration file sets `progressInterval` or `silenceMaximum`. If so,
+    /// `effective(in:)` does not shorten them.
     public var hasIntervalsFromFile = false
     /// Effects in one batch.
     public var batchEffectsMaximum = 512
@@ -23,8 +25,9 @@ public struct DeliverySettings: Sendable {
     /// latest. It is also the shortest default of `silenceMaximum`.
     public static let answerTimeout: Duration = .milliseconds(300)
 
-    /// While some leaders may not announce themselves, only silence shows a change of leader.
-    /// So the default intervals are shorter then.
+    /// The settings that apply in `format`. Without `Feature.quietStreams`, a new leader may not
+    /// announce itself, and subscribers notice it only by the old leader's silence. So the default
+    /// intervals are shorter then.
     public func effective(in format: ClusterFormat) -> DeliverySettings {
         guard !format.has(.quietStreams), !hasIntervalsFromFile else { return self }
         var settings = self

@@ -1,6 +1,7 @@
 public import Base
 
-/// A replica group as the tables plan it, or the configuration of a new cluster.
+/// The planned members of a replica group, from the cluster's tables or, in a new cluster, from the
+/// configuration file.
 public struct GroupPlan: Hashable, Sendable {
     public enum Kind: String, Hashable, Sendable { case coordination, membership, messages }
 

@@ -1,6 +1,7 @@
-/// The settings of the runs that hold chat history.
+/// The settings of history files. The code calls such a file a run, like a sorted run of an LSM
+/// tree.
 public struct HistorySettings: Hashable, Sendable {
-    /// Runs that would become larger are not merged.
+    /// History files are not merged if the result would be larger than this.
     public var runBytesMaximum = 4 << 30
     /// Bytes that merging writes in a second.
     public var mergeBytesPerSecondMaximum = 40 << 20
@@ -8,20 +9,21 @@ public struct HistorySettings: Hashable, Sendable {
     public var scrubBytesPerSecondMaximum = 4 << 20
     /// The interval between the starts of two scrubs.
     public var scrubInterval: Duration = .seconds(14 * 24 * 60 * 60)
-    /// How long deleted texts may stay in the runs before these are rewritten.
+    /// How long deleted texts may stay in history files before these are rewritten.
     public var purgeDelay: Duration = .seconds(30 * 24 * 60 * 60)
     /// How long an attachment is kept after it was uploaded or sent, if nothing refers to it.
     public var unusedAttachmentLifetime: Duration = .seconds(24 * 60 * 60)
-    /// Memory for the directories of runs.
+    /// Memory for caching the directories (block indexes) of history files.
     public var directoryBytesMaximum = 64 << 20
     /// Bytes that a worker writes, merges or checks in one step.
     public var stepBytes = 1 << 20
-    /// How long a replica waits for another one's answer about a run.
+    /// How long a replica waits for another replica's answer about a history file.
     public var answerTimeout: Duration = .seconds(2)
 
-    // These belong to the format, so that all nodes make the same files. Only tests change them.
+    // The settings below belong to the file format, so that all nodes make the same files. Only
+    // tests change them.
 
-    /// Neighbouring runs that become one.
+    /// How many neighbouring history files are merged into one.
     public var runsMerged = 8
     /// Bytes of a block, unless it has a single chunk.
     public var blockBytes = 16 << 10

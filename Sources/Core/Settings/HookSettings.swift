@@ -9,7 +9,7 @@ public struct HookSettings: Hashable, Sendable {
     public static let emailConfirmation = "email_confirmation"
     /// Log-ins, and changes of how a user logs in.
     public static let account = "account"
-    /// These come from the node that serves a call, and not from a group's log.
+    /// The events that come from the node that serves a call, and not from a group's log.
     public static let accountKinds = [passwordReset, emailConfirmation, account]
     /// Push notifications.
     public static let notify = "notify"
@@ -28,7 +28,8 @@ public struct HookSettings: Hashable, Sendable {
     public static let kinds =
         entryKinds + [notify, added, friendRequest, unread, report] + accountKinds
 
-    /// The hook's positions and its secret are kept under it, so the address may change.
+    /// The hook's delivery positions and its secret are stored under this name, so its address may
+    /// change.
     public var name: String
     public var address: HookAddress
     /// Some of `kinds`, or only `check`.
@@ -52,7 +53,7 @@ public struct HookAddress: Hashable, Sendable {
     public let usesTLS: Bool
     /// The host and the port as they were written.
     public let authority: String
-    /// A name, or a number without brackets.
+    /// A host name, or an IP address without brackets.
     public let host: String
     public let port: UInt16
     /// The path with the query.

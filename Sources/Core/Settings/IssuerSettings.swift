@@ -27,7 +27,8 @@ public struct IssuerSettings: Hashable, Sendable {
         public let scope: String
         public let authorizationEndpoint: String
         public let tokenEndpoint: String
-        /// Whether nodes exchange codes for ID tokens. A client secret turns it on as well.
+        /// Whether nodes exchange authorization codes for ID tokens. Configuring a client secret
+        /// turns this on as well.
         public var exchangesCodes = false
         /// Whether the client secret goes into the form, and not into `Authorization`.
         public var hasSecretInBody = false
@@ -46,7 +47,7 @@ public struct IssuerSettings: Hashable, Sendable {
     public let name: String
     /// The claim `iss`.
     public let identifier: String
-    /// The claim `aud` must have one of them. The first is the web client's id.
+    /// The claim `aud` must contain one of these. The first is the web client's id.
     public let audiences: [String]
     public let keys: Keys
     public var demands: [Demand] = []

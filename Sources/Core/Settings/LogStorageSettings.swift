@@ -2,7 +2,8 @@
 public struct LogStorageSettings: Hashable, Sendable {
     /// Bytes of a segment. Higher: rarer rotation, longer recovery, more disk space.
     public var segmentBytes = 32 << 20
-    /// Bytes of one write; further ones wait for the next. This limits the duration of a sync.
+    /// Bytes of one write to the disk. Further records wait for the next write. This limits the
+    /// duration of a sync.
     public var batchBytesMaximum = 4 << 20
     /// Segments prepared in advance, so that rotation does not wait for zeros to be written. They
     /// are also the reserve for a full disk.

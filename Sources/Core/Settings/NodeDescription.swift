@@ -1,6 +1,7 @@
 public import Base
 
-/// What a node knows about itself and the others from the roster, or from its file.
+/// What a node knows about itself or another node, from the node list or from its configuration
+/// file.
 public struct NodeDescription: Hashable, Sendable {
     public var id: NodeID
     /// The URL for clients, such as `http://127.0.0.1:8081`.

@@ -18,7 +18,7 @@ public struct NodeSecrets: Sendable {
     public var coordinationUsers: [CoordinationUser] = []
     /// What signs the requests to each hook, by its name.
     public var hooks: SortedMap<String, Bytes> = SortedMap()
-    /// The secrets that are about to replace some of these. They sign each request as well.
+    /// The secrets that are about to replace some of `hooks`. Each request is signed with both.
     public var nextHooks: SortedMap<String, Bytes> = SortedMap()
     /// What proves the node to each push service, by the provider's name. For Web Push it is a
     /// private key of P-256 as 64 hexadecimal digits, for FCM the service account's file, and for

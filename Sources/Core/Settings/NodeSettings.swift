@@ -9,7 +9,8 @@ public struct NodeSettings: Sendable {
         get { storedBucket[0] }
         set { storedBucket[0] = newValue }
     }
-    /// One element. The array keeps it on the heap, so that the node stays small.
+    /// Always has one element. The array keeps the settings on the heap, so that `NodeInstance`
+    /// stays small.
     private var storedBucket = [BucketSettings()]
     public var gateway = GatewaySettings()
     public var coordination = CoordinationServiceSettings()
@@ -24,7 +25,8 @@ public struct NodeSettings: Sendable {
     /// The names of the secrets with which apps sign assertions.
     public var appKeys: [String] = []
     public var issuers: [IssuerSettings] = []
-    /// The first limits of a new cluster. Later its settings count, whatever the file says.
+    /// The initial limits of a new cluster. From then on the limits that the cluster stores apply,
+    /// whatever the configuration file says.
     public var limits = MachineLimits()
     /// The names of the limits that the configuration file contains.
     public var limitsInFile: [String] = []
@@ -32,7 +34,8 @@ public struct NodeSettings: Sendable {
     public var markInterval: Duration = .milliseconds(200)
     /// Bytes of the sections in one frame between nodes. Further ones are sent in the next frame.
     public var frameBytesMaximum = 1 << 20
-    /// Segments of the write-ahead log. Groups that need older ones save a snapshot.
+    /// How many segments the write-ahead log keeps. Groups that still need older segments save a
+    /// snapshot.
     public var logSegmentsMaximum = 4
     /// How long a stopping node waits for its clients to leave. Longer if
     /// `gateway.goawayPerSecondMaximum` demands it.
@@ -40,7 +43,8 @@ public struct NodeSettings: Sendable {
     /// The last backup is too old after this time; zero for never. A week and a day, so that
     /// weekly backups raise no warning.
     public var backupAgeMaximum: Duration = .seconds(8 * 24 * 60 * 60)
-    /// The configuration file sets that age, so it also counts for a cluster without any backup.
+    /// Whether the configuration file sets `backupAgeMaximum`. If so, a cluster without any backup
+    /// gets the warning too.
     public var expectsBackups = false
 
     public init() {}

@@ -18,10 +18,11 @@ extension PlantedFault {
         /// Whether this build can plant faults.
         public static let isAvailable: Bool = true
 
-        /// Each thread and task has its own, so tests can run side by side.
+        /// The planted fault of this thread or task, so that tests can run side by side.
         @TaskLocal public static var current: PlantedFault?
 
-        /// For all threads of a real node or of `clusterctl`. Set it before the first one starts.
+        /// The planted fault of all threads of a real node or of `clusterctl`. Set it before the
+        /// first thread starts.
         nonisolated(unsafe) public static var ofProcess: PlantedFault?
 
         /// Runs `body` with the fault planted, or with none.

@@ -19,7 +19,8 @@ public struct PushSettings: Hashable, Sendable {
     }
 
     public struct FCM: Hashable, Sendable {
-        /// For tests, in place of Google's. The account's file names where access tokens come from.
+        /// For tests, an address in place of Google's. The address for access tokens is in the
+        /// service account's file.
         public var address: HookAddress?
 
         public init() {}

@@ -11,7 +11,7 @@ public struct ReplicaSettings: Sendable {
     public var keptEntries = 4_096
     /// Bytes of those entries.
     public var keptBytesMaximum = 16 << 20
-    /// A leader proposes a seal when the entries in memory take this much.
+    /// A leader proposes a flush to a history file when the entries in memory take this many bytes.
     public var sealBytes = 8 << 20
     /// Bytes of one piece when a snapshot is sent to a follower.
     public var snapshotPartBytes = 256 << 10
