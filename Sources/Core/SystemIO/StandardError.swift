@@ -3,10 +3,11 @@ import Glibc
 
 /// The standard error of this process.
 public enum StandardError {
-    /// Some thousand lines of a log.
+    /// Enough for several thousand log lines.
     private static let queuedBytesMaximum = 1 << 20
 
-    /// Starts with the first line. Nil if the system has no thread or descriptor for it.
+    /// Created when the first line is offered. Nil if the system has no thread or descriptor for
+    /// it.
     private static let queue: QueuedOutput? = {
         do throws(SystemCallFailure) {
             let queue = try QueuedOutput.start(to: STDERR_FILENO, bytesMaximum: queuedBytesMaximum)
@@ -18,7 +19,8 @@ public enum StandardError {
         }
     }()
 
-    /// Writes `text` with its controls as escapes, and waits for that. Errors are ignored.
+    /// Writes `text` with its control characters escaped, and blocks until it is written. Errors
+    /// are ignored.
     public static func write(_ text: String) {
         QueuedOutput.write(text.escapingControls, to: STDERR_FILENO)
     }
@@ -35,6 +37,6 @@ public enum StandardError {
     /// Gives the offered lines 2 s to be written. `exit` does so by itself.
     public static func flush() { queue?.flush(timeout: .seconds(2)) }
 
-    /// Whether it is a full pipe or socket.
+    /// Whether standard error is a full pipe or socket, so that a write would block.
     public static var isBlocked: Bool { !QueuedOutput.hasRoom(STDERR_FILENO, timeout: .zero) }
 }

@@ -24,7 +24,8 @@ static inline int csystem_call_variadic(intptr_t function, void *handle, int nam
     return ((int (*)(void *, int, ...))function)(handle, name, value);
 }
 
-// Bytes to make a buffer from.
+// Zeros from which ByteWriter copies a small new buffer. Swift does that faster than it
+// allocates an uninitialized array.
 #define CSYSTEM_BLANK_BYTES 2048
 static inline const uint8_t *csystem_blank(void) {
     static const uint8_t blank[CSYSTEM_BLANK_BYTES];

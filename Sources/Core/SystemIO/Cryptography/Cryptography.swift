@@ -1,6 +1,6 @@
 import Base
 
-/// Why a key cannot be used. The text never has a part of the key.
+/// Why a key cannot be used. The text never reveals any of the key.
 public struct CryptographyFailure: Error, Hashable, Sendable, CustomStringConvertible {
     public let description: String
 
@@ -36,7 +36,7 @@ public final class Cryptography: @unchecked Sendable {
     let curve: CurveCalls
     let rsa: RSACalls
     let verifying: VerifyingCalls
-    /// Looked up once, since that costs more than a message.
+    /// The cipher is looked up once, because a lookup costs more than encrypting a message.
     private let cipher: OpaquePointer
     let kindOfKey: @convention(c) (Object) -> Int32
     private let newCipher: @convention(c) () -> Object
@@ -96,7 +96,7 @@ public final class Cryptography: @unchecked Sendable {
         var encrypted = [UInt8](repeating: 0, count: plain.count)
         var tag = [UInt8](repeating: 0, count: Self.tagBytes)
         var written: Int32 = 0
-        // GCM holds no bytes back, so the end writes none.
+        // GCM buffers no bytes, so `endCipher` writes none.
         guard beginCipher(context, cipher, key, nonce, nil) == 1,
             plain.isEmpty || updateCipher(context, &encrypted, &written, plain, count) == 1,
             endCipher(context, &tag, &written) == 1,

@@ -5,7 +5,7 @@ public struct TLSFailure: Error, Hashable, Sendable, CustomStringConvertible {
     public let description: String
     /// A file does not exist.
     public var isMissing = false
-    /// A certificate has not begun or has ended, by this machine's clock.
+    /// A certificate is not valid yet or has expired, by this machine's clock.
     public var dependsOnClock = false
 }
 
@@ -74,8 +74,9 @@ public struct OpenSSL: Sendable {
     private let nextError: @convention(c) () -> UInt
     private let errorText: @convention(c) (UInt) -> UnsafePointer<CChar>?
 
-    /// Chosen once for libssl and libcrypto, since each takes the other's objects. Version 3 comes
-    /// first: if libcurl uses it, it must be started here, without its cleanup at exit.
+    /// The major version, chosen once because libssl and libcrypto must match. Version 3 comes
+    /// first: if libcurl uses that version, this program must initialize it before libcurl does, to
+    /// turn off its cleanup at exit.
     private static let version = [3, 4].first { SharedLibrary("libssl.so.\($0)") != nil } ?? 3
     public static let libraryName = "libssl.so.\(version)"
     public static let cryptoLibraryName = "libcrypto.so.\(version)"
@@ -137,7 +138,8 @@ public struct OpenSSL: Sendable {
         clearErrors = try find("ERR_clear_error")
         nextError = try find("ERR_get_error")
         errorText = try find("ERR_reason_error_string")
-        // Other threads may still be inside the library when the process ends.
+        // Turn off OpenSSL's cleanup at exit, because other threads may still be inside the library
+        // then.
         let start: @convention(c) (UInt64, Object) -> Int32 = try find("OPENSSL_init_ssl")
         guard start(Self.noCleanupAtExit, nil) == 1 else { throw takeFailure() }
     }

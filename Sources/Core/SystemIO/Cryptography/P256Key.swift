@@ -1,6 +1,6 @@
 /// A private key on the curve P-256. Threads may share it, since it never changes.
 public final class P256Key: @unchecked Sendable {
-    /// Of a private key, a coordinate, and each half of a signature.
+    /// The size of a private key, of a coordinate, and of each half of a signature.
     private static let numberBytes = 32
     private static let pointBytes = 65
     /// The first byte of a point with both coordinates (SEC 1 §2.3.3), and OpenSSL's name for it.
@@ -15,7 +15,7 @@ public final class P256Key: @unchecked Sendable {
         try self.init(library) { library.curve.generate($0) == 1 }
     }
 
-    /// - Parameter secret: a number of 32 bytes, the highest first.
+    /// - Parameter secret: a big-endian number of 32 bytes.
     public convenience init(
         secret: [UInt8], using library: Cryptography
     ) throws(CryptographyFailure) {
@@ -61,7 +61,8 @@ public final class P256Key: @unchecked Sendable {
         try self.init(secret: secret, using: library)
     }
 
-    /// - Parameter fill: gives both halves to an empty key; false after a failure.
+    /// - Parameter fill: sets the private and the public half of an empty key, and returns false
+    ///   after a failure.
     private init(
         _ library: Cryptography, fill: (OpaquePointer) -> Bool
     ) throws(CryptographyFailure) {
@@ -92,7 +93,8 @@ public final class P256Key: @unchecked Sendable {
         guard let point = calls.newPoint(calls.group) else { throw library.takeFailure("ECDH") }
         defer { calls.freePoint(point) }
 
-        // Source: RFC 8291 §7 — a point off the curve can reveal the private key. Reading checks.
+        // Source: RFC 8291 §7 — a point off the curve can reveal the private key. `readPoint`
+        // refuses such a point.
         guard calls.readPoint(calls.group, point, peerPoint, peerPoint.count, nil) == 1 else {
             library.openSSL.clearErrors()
             throw CryptographyFailure("the public key is not on the curve P-256")

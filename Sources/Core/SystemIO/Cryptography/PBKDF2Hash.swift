@@ -14,7 +14,7 @@ public struct PBKDF2Hash: Sendable {
             Input, Int32, Input, Int32, Int32, OpaquePointer?, Int32, UnsafeMutablePointer<UInt8>?
         ) -> Int32
 
-    /// Each log-in occupies a worker for all of them.
+    /// Limits how long checking one log-in can occupy a worker.
     public static let roundsMaximum: Int32 = 5_000_000
 
     private let digest: String

@@ -2,15 +2,16 @@ import Base
 
 /// The blocks of a file in PEM (RFC 7468), however an editor or a shell has saved it.
 ///
-/// PEM is ASCII. Without all other bytes and all zeros, a file in UTF-16 or with a byte-order mark
-/// is plain again, and so is a file that was joined from parts in different encodings.
+/// PEM is ASCII. So the reader drops all zero bytes and all bytes that are not ASCII. That handles
+/// UTF-16, byte-order marks, and files that were joined from parts in different encodings.
 struct PEMFile {
     struct Block {
         let label: String
         /// Base64 without blanks.
         let body: [UInt8]
 
-        /// Whether it is a key that needs a passphrase, in the new form or the old one.
+        /// Whether it is a key that needs a passphrase, in PKCS #8 or with the older `Proc-Type`
+        /// header.
         var isEncrypted: Bool { label.hasPrefix("ENCRYPTED") || body.starts(with: "Proc".utf8) }
 
         /// The block as OpenSSL writes it.
@@ -27,7 +28,7 @@ struct PEMFile {
 
     let blocks: [Block]
 
-    /// - Parameter failure: begins the text of a failure.
+    /// - Parameter failure: the words with which an error message begins.
     init(_ path: String, failure: String) throws(TLSFailure) {
         let bytes: [UInt8]
         do throws(SystemCallFailure) {
@@ -54,7 +55,7 @@ struct PEMFile {
     private static func blocks(in text: [UInt8], failure: String) throws(TLSFailure) -> [Block] {
         var blocks: [Block] = []
         var open: (label: String, body: [UInt8])?
-        // Base64 has no dash, so this needs no line ends.
+        // Base64 contains no dash, so splitting at dashes works even if the line ends were lost.
         let parts = text.split(separator: UInt8(ascii: "-"))
         for (before, part) in zip([nil] + parts.map(Optional.some), parts) {
             let followsDashes = part.startIndex - (before?.endIndex ?? 0) >= 5

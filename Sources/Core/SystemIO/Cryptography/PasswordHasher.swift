@@ -5,8 +5,8 @@ import Glibc
 /// Hashes passwords with yescrypt (`crypt_r`), which is slow by design. Use it on a worker thread:
 /// a hash takes tens of milliseconds and, at the default cost, 16 MiB.
 public struct PasswordHasher: Sendable {
-    /// A hash that no password matches. Checking it for unknown names takes as long as for known
-    /// ones.
+    /// A hash that no password matches. A log-in with an unknown name is checked against it, so
+    /// that it takes as long as one with a known name.
     public let decoyHash: String
     private let cost: UInt
 

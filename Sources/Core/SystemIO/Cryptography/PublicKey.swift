@@ -21,7 +21,8 @@ public final class PublicKey: @unchecked Sendable {
 
     /// Its `kid`.
     public let id: Bytes?
-    /// A token can only choose among these. An RSA key without `alg` has several, others have one.
+    /// The algorithms that a token may name for this key. An RSA key without `alg` has several, and
+    /// every other key has one.
     public let algorithms: [Algorithm]
     private let key: OpaquePointer
     private let library: Cryptography
@@ -68,7 +69,7 @@ public final class PublicKey: @unchecked Sendable {
         defer { calls.freeContext(context) }
         defer { library.openSSL.clearErrors() }
 
-        // The context owns it.
+        // The context owns `options`, so it is not freed here.
         var options: OpenSSL.Object = nil
         guard calls.begin(context, &options, calls.hash(of: algorithm), nil, key) == 1 else {
             return false

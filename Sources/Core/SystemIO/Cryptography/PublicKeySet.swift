@@ -2,7 +2,7 @@ public import Base
 
 /// The keys in a JSON Web Key Set (RFC 7517 §5), or in a file in PEM.
 public struct PublicKeySet: Sendable {
-    /// A token without `kid` is tried with all keys.
+    /// This bounds the work for a token without `kid`, which is tried with all keys.
     private static let keysMaximum = 32
     private static let bytesMaximum = 64 << 10
 
@@ -10,7 +10,7 @@ public struct PublicKeySet: Sendable {
     /// Why a key was left out. A provider's set may have keys for other purposes.
     private var omission = "the set is empty"
 
-    /// Nil if there is a key.
+    /// Why the set is useless; nil if it has a key.
     public var lack: String? { keys.isEmpty ? "no key is usable: \(omission)" : nil }
 
     public init(json: Bytes, using library: Cryptography) throws(CryptographyFailure) {

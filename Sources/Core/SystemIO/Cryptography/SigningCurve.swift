@@ -13,6 +13,6 @@ struct SigningCurve {
     let id: Int32
     let der: [UInt8]
     let algorithm: PublicKey.Algorithm
-    /// Of a coordinate, and of each half of a signature.
+    /// The size of a coordinate, and of each half of a signature.
     let numberBytes: Int
 }

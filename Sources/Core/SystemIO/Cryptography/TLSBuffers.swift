@@ -1,7 +1,7 @@
 /// The two buffers through which OpenSSL takes and gives encrypted bytes, for all sessions of one
 /// thread. Such buffers never shrink, so a pair for each session would soon take 20 kB a socket.
 ///
-/// A session has them only during one call, and leaves them empty.
+/// A session borrows the buffers only during one call, and leaves them empty.
 final class TLSBuffers {
     struct Pair {
         let incoming: OpaquePointer

@@ -1,4 +1,5 @@
-/// What TLS sessions share, because reading certificates is slow. A session outlives it.
+/// OpenSSL's `SSL_CTX`, which TLS sessions share because reading certificates is slow. A session
+/// may outlive this object.
 final class TLSContext {
     // Source: the macros of openssl/ssl.h.
     private static let setMode: Int32 = 33
@@ -14,7 +15,8 @@ final class TLSContext {
         guard let object = library.newContext(library.method()) else { throw library.takeFailure() }
         self.library = library
         self.object = object
-        // These two return modes and cannot fail. Clients resume with tickets, which need no cache.
+        // These two calls return the modes and cannot fail. The session cache is off, because
+        // clients resume with tickets.
         _ = library.controlContext(object, Self.setMode, Self.releaseIdleBuffers, nil)
         _ = library.controlContext(object, Self.setSessionCache, 0, nil)
         try expect(
@@ -48,7 +50,7 @@ public struct TLSTrust: @unchecked Sendable {
         }
     }
 
-    /// Each of `certificates` is trusted, also if it is no root.
+    /// Trusts each of `certificates`, even if it is not a root.
     public init(_ library: OpenSSL, only certificates: [TLSCertificate]) throws(TLSFailure) {
         context = try TLSContext(library)
         self.certificates = certificates

@@ -1,7 +1,7 @@
 import Base
 
 extension TLSIdentity {
-    /// What a client makes of this server.
+    /// The result of a trial handshake: whether a client would accept this server.
     public struct Trial {
         /// Nil if the client accepts the server.
         public let failure: TLSFailure?

@@ -22,7 +22,7 @@ public final class TLSSession {
 
     private let library: OpenSSL
     private let session: OpaquePointer
-    /// OpenSSL has a pointer to them.
+    /// Kept alive here, because OpenSSL has a pointer to the keys.
     private var tickets: TLSTicketKeys?
     private var unsent = ByteWriter()
     /// What OpenSSL has written since the last `takeOutgoing`.
@@ -57,12 +57,12 @@ public final class TLSSession {
 
     /// The client's end.
     ///
-    /// - Parameter host: the name or the number that the server's certificate must have.
+    /// - Parameter host: the name or the IP address that the server's certificate must have.
     public convenience init(to host: String, trusting trust: TLSTrust) throws(TLSFailure) {
         try self.init(trust.context)
         library.beClient(session)
         library.setVerify(session, Self.verifyPeer, nil)
-        // Source: RFC 6066 §3 — a number is no server name.
+        // Source: RFC 6066 §3 — an IP address must not be sent as a server name.
         let isNumber = SocketAddress(host: host, port: 0) != nil
         guard library.expectHost(session, host) == 1,
             isNumber || library.control(session, Self.setServerName, 0, host) == 1

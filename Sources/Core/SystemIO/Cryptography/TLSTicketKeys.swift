@@ -17,17 +17,18 @@ public final class TLSTicketKeys: Sendable {
     static let lifetimeSeconds = 24 * 60 * 60
     static let nameBytes = 16
 
-    /// From a secret that no other process has.
+    /// Keys from a random secret that no other process has.
     public static let ofThisProcess = TLSTicketKeys(secret: Bytes(SystemRandom.bytes(32)))
 
     private let secret: HMAC
 
     public init(secret: Bytes) { self.secret = HMAC(key: secret) }
 
-    /// For new tickets.
+    /// The keys for new tickets.
     public func current(at time: WallTime) -> Day { keys(of: Self.day(of: time)) }
 
-    /// Nil if the name is too old or unknown. Tomorrow's counts, since clocks differ.
+    /// The keys with this name, if they are yesterday's, today's or tomorrow's. Tomorrow's are
+    /// accepted because the servers' clocks differ.
     public func find(_ name: Bytes, at time: WallTime) -> Day? {
         let today = Self.day(of: time)
         return [today, today - 1, today + 1].first { self.name(of: $0) == name }.map(keys)

@@ -36,7 +36,7 @@ struct TicketCalls: Sendable {
     /// The size of an initialization vector of AES.
     private static let vectorBytes = 16
 
-    /// Global, because the callback has no argument of ours.
+    /// Global, because OpenSSL passes no context pointer to the callback.
     static let loaded = Result { () throws(TLSFailure) in try TicketCalls() }
 
     private let setCallback: @convention(c) (Object, Int32, Callback) -> Int

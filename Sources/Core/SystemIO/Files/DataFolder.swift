@@ -3,9 +3,9 @@ import Glibc
 
 /// A node's data directory or the folder of a backup, whose files are known by their names alone.
 ///
-/// One directory of ext4 takes only about five million parts of attachments. So from format 6 on,
-/// a new part goes into `attachments/<its flush modulo 64>`. The parts of one seal then need only
-/// one more sync. No file is ever moved, so a crash cannot interrupt a migration.
+/// One directory of ext4 takes only about five million attachment parts. So from format 6 on, a new
+/// part goes into `attachments/<its flush modulo 64>`. The parts of one flush then need only one
+/// more sync. No file is ever moved, so a crash cannot interrupt a migration.
 ///
 /// A part at the top level takes precedence. Earlier releases have left their parts there, and an
 /// operator puts the replacement of a damaged one there.
@@ -70,7 +70,7 @@ public struct DataFolder: Sendable {
         return names.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
     }
 
-    /// The directories for parts that exist, and their parent.
+    /// The existing subdirectories for attachment parts, and their parent.
     public var subfolders: [Folder] {
         let parent = Folder(top.path(of: Self.partsName))
         guard parent.exists else { return [] }

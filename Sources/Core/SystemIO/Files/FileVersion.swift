@@ -1,6 +1,6 @@
 import Glibc
 
-/// Changes when a file is written or replaced, also behind a symbolic link.
+/// A value that changes when a file is written or replaced, even if the path is a symbolic link.
 public struct FileVersion: Hashable, Sendable {
     private let numbers: [Int]
 

@@ -1,16 +1,17 @@
 /// How much of a large file is written between two syncs.
 ///
-/// If each sync takes a second whatever its size, small pieces make one segment of the log take
-/// half a minute. So pieces double while syncs are slow and do not get slower. On a disk that lacks
-/// bandwidth they do get slower, and the pieces stay small.
+/// Small pieces keep a large file from delaying other syncs. But on some disks each sync takes a
+/// second whatever its size, and a log segment of 32 MiB would then take half a minute in pieces of
+/// 1 MiB. So the piece size doubles while syncs are slow and larger pieces make them no slower. On
+/// a disk that lacks bandwidth, larger pieces do take longer, so the pieces stay small.
 package struct PieceSize {
-    /// A sound disk writes this much in a few milliseconds.
+    /// A healthy disk writes this much in a few milliseconds.
     static let bytesMinimum = 1 << 20
     private static let bytesMaximum = 32 << 20
     private static let slowSync: Duration = .milliseconds(100)
 
     package private(set) var bytes = bytesMinimum
-    /// The last sync of a piece of the smallest size.
+    /// The duration of the last sync of a piece of the smallest size.
     private var baseline: Duration = .zero
 
     package init() {}

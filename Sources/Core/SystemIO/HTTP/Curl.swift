@@ -110,7 +110,8 @@ public struct Curl: Sendable {
     let add: @convention(c) (Handle, Handle) -> Int32
     let remove: @convention(c) (Handle, Handle) -> Int32
     let perform: @convention(c) (Handle, UnsafeMutablePointer<Int32>) -> Int32
-    /// `curl_waitfd` has the layout of `pollfd`, and the same bit for reading.
+    /// `curl_multi_poll`. It takes a `pollfd` here, because `curl_waitfd` has the same layout and
+    /// the same bit for reading.
     let poll: @convention(c) (Handle, UnsafeMutablePointer<pollfd>, UInt32, Int32, Handle?) -> Int32
     let poolErrorText: @convention(c) (Int32) -> UnsafePointer<CChar>
     private let nextMessage: @convention(c) (Handle, UnsafeMutablePointer<Int32>) -> Handle?
@@ -167,7 +168,8 @@ public struct Curl: Sendable {
             .contains { $0.map { String(cString: $0) } == "smtps" }
     }
 
-    /// Without this, the end of a transfer waits for its lookup, and so do all others of its pool.
+    /// Whether libcurl can abandon a DNS lookup. Otherwise a transfer that is ended waits for its
+    /// lookup, and blocks all other transfers of its pool meanwhile.
     var canAbandonLookups: Bool { version >= 0x07_57_00 }
 
     func requireSMTP() throws(CurlFailure) {
@@ -213,7 +215,7 @@ public struct Curl: Sendable {
         csystem_call_variadic(setPoolOption, pool, option.rawValue, value)
     }
 
-    /// A number or an address; 0 if libcurl does not know it.
+    /// Returns a number or an address from `curl_easy_getinfo`; 0 if libcurl does not know it.
     func fact(_ fact: Fact, of transfer: Handle) -> Int {
         var value = 0
         let code = withUnsafeMutablePointer(to: &value) {
@@ -222,7 +224,8 @@ public struct Curl: Sendable {
         return code == 0 ? value : 0
     }
 
-    /// Source: CURLMsg in curl/multi.h. The end of a transfer is its only kind.
+    /// The next transfer of the pool that has ended. Source: CURLMsg in curl/multi.h, which has no
+    /// other kind of message.
     func nextFinished(in pool: Handle) -> (transfer: Handle, code: Int32)? {
         var left: Int32 = 0
         guard let message = nextMessage(pool, &left) else { return nil }

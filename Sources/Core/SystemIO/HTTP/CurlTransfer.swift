@@ -23,7 +23,7 @@ final class CurlTransfer {
     private(set) var deadline: Instant
     /// The host and the port; nil for `http`, and if the transfer demands HTTP/1.1.
     let tlsAuthority: String?
-    /// Whether libcurl's pool has it.
+    /// Whether the transfer has been added to libcurl's pool.
     var isAdmitted = false
     private let curl: Curl
     private let limit: HTTPTransfers.TimeLimit
@@ -73,11 +73,13 @@ final class CurlTransfer {
         for list in lists { curl.freeLines(list) }
     }
 
-    /// A final status decides, whatever became of the rest: the server has acted on the request.
-    /// Only a stored object must also arrive whole.
+    /// The outcome of the transfer. A final status counts as an answer even if the body is cut off,
+    /// because the server has acted on the request. Only the body of a stored object must also
+    /// arrive whole.
     func result(code: Int32) -> Result<HTTPTransfer.Answer, HTTPTransfer.Failure> {
         if let interruption { return .failure(interruption) }
-        // The proxy's status must never count as the server's: a 410 would delete a device.
+        // The proxy's status must never count as the server's: after a 410 from a push service, the
+        // node deletes the device's push token.
         let tunnelStatus = curl.fact(.tunnelStatus, of: handle)
         if tunnelStatus >= 200, let refusal = HTTPProxy.refusal(status: tunnelStatus) {
             return .failure(.init(reason: refusal))
@@ -113,14 +115,14 @@ final class CurlTransfer {
     }
 
     private func setRequest(_ transfer: HTTPTransfer) throws(HTTPTransfer.Failure) {
-        // A field without a value removes the one that libcurl would add. Stored objects keep it,
-        // so that a store can refuse a large upload before it is sent.
+        // The empty `Expect:` removes the field that libcurl would add. Uploads to an object store
+        // keep it, so that the store can refuse a large upload before it is sent.
         try set(.headers, lines: transfer.headers + (transfer.method == nil ? ["Expect:"] : []))
         try set(.url, transfer.url)
         try set(.pathAsIs, 1)
         guard let content = transfer.body else { return }
         try set(.bodyBytes, content.count)
-        // Without an address libcurl would read the body from the standard input.
+        // With a null pointer, libcurl would read the body from the standard input.
         let code = (content.isEmpty ? [0] : content).withUnsafeBytes {
             curl.set(.body, of: handle, to: Int(bitPattern: $0.baseAddress))
         }
@@ -189,7 +191,8 @@ final class CurlTransfer {
             return isPrepared ? 0 : 1
         }
         try set(.socketFunction, unsafeBitCast(prepare, to: Int.self))
-        // The system's limit also ends an upload that the server has stopped reading.
+        // `TCP_USER_TIMEOUT` also ends an upload that the server has stopped reading, so it must
+        // not be shorter than the transfer's own limit.
         let unacknowledged = max(Self.unacknowledgedMaximum, limit.duration)
         try set(.socketContext, Int(EventPoll.milliseconds(of: unacknowledged)))
     }
@@ -213,7 +216,8 @@ final class CurlTransfer {
         }
     }
 
-    /// A receiver that takes fewer bytes than it was given ends the transfer.
+    /// Sets the callbacks for headers and body. One that takes fewer bytes than it was given ends
+    /// the transfer.
     private func setReceivers() throws(HTTPTransfer.Failure) {
         let header: Callback = { start, _, count, transfer in
             CurlTransfer.at(transfer).receiveHeader(.init(start: start, count: count))
@@ -227,7 +231,7 @@ final class CurlTransfer {
         try set(.bodyReceiver, address)
     }
 
-    /// What libcurl hands back to each callback.
+    /// The context pointer that libcurl passes to each callback.
     private var address: Int { Int(bitPattern: Unmanaged.passUnretained(self).toOpaque()) }
 
     private static func at(_ address: UnsafeRawPointer) -> CurlTransfer {

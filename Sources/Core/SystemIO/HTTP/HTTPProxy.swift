@@ -3,7 +3,7 @@ import Base
 /// An outgoing proxy. Each connection through it is a tunnel (CONNECT), so TLS still ends at the
 /// server, and the proxy reads nothing of an `https` request.
 public struct HTTPProxy: Hashable, Sendable {
-    /// A name, or a number without brackets.
+    /// A host name, or an IP address without brackets.
     public let host: String
     public let port: UInt16
     /// Nil if the proxy needs no log-in.
@@ -43,7 +43,7 @@ public struct HTTPProxy: Hashable, Sendable {
         }
     }
 
-    /// Says that the proxy itself gave no answer, for `reason`.
+    /// The error text for a proxy that could not be reached.
     public static func absence(_ reason: String) -> String {
         "the proxy was not reached: \(reason)"
     }
@@ -66,7 +66,8 @@ public struct HTTPProxy: Hashable, Sendable {
             ?? host.dropLast(host.hasSuffix(".") ? 1 : 0).lowercased()
     }
 
-    /// At the proxy, these hosts would mean the proxy's own machine.
+    /// Loopback hosts never go through the proxy, because there they would mean the proxy's own
+    /// machine.
     private static func isLoopback(_ host: String) -> Bool {
         guard SocketAddress(host: host, port: 0) != nil else {
             return host == "localhost" || host.hasSuffix(".localhost")

@@ -32,7 +32,7 @@ public struct HTTPTransfer: Sendable {
         public let status: Int
         /// The field `Retry-After` as it came.
         public let retryAfter: String?
-        /// What has arrived of it, up to `answerBytesMaximum`.
+        /// As much of the body as has arrived, up to `answerBytesMaximum`.
         public let body: [UInt8]
         /// Those of `wantedFields` that the answer has.
         public var fields: [String: String] = [:]
@@ -44,12 +44,12 @@ public struct HTTPTransfer: Sendable {
         }
     }
 
-    /// No final status has arrived, or a body that must be whole has not.
+    /// A transfer got no final status, or only part of a body that must be whole.
     public struct Failure: Error, Hashable, Sendable, CustomStringConvertible {
-        /// It has no part of the URL, since URLs hold tokens.
+        /// The reason never quotes the URL, because URLs can contain tokens.
         public let reason: String
         public let isTimeout: Bool
-        /// A file on this machine could not be read or written, so a repeat would not help.
+        /// A file on this machine could not be read or written, so a retry would not help.
         public private(set) var isLocal = false
 
         public var description: String { reason }
@@ -74,12 +74,12 @@ public struct HTTPTransfer: Sendable {
     public let url: String
     /// Whole lines without their ends, such as `TTL: 60`.
     public let headers: [String]
-    /// Of a POST; nil for a GET.
+    /// The body of a POST; nil for a GET.
     public let body: [UInt8]?
     public let version: Version
     /// The transfer ends after so many bytes of the answer's body.
     public var answerBytesMaximum = 64 << 10
-    /// Only counts for a PUT.
+    /// The body of a PUT. Other methods ignore it.
     public var source = Source.bytes([])
     /// The file that takes the body of a 2xx answer. It is replaced at the start, and not synced.
     public var destination: String?
@@ -111,7 +111,7 @@ public struct HTTPTransfer: Sendable {
     /// The host and the port.
     var authority: Substring { url.dropFirst(usesTLS ? 8 : 7).prefix { !"/?#".contains($0) } }
 
-    /// A name, or a number without brackets.
+    /// A host name, or an IP address without brackets.
     var host: String {
         let isBracketed = authority.hasPrefix("[")
         return String(
@@ -124,7 +124,7 @@ public struct HTTPTransfer: Sendable {
     /// Whether the handshake of TLS may choose HTTP/2.
     var mayNegotiate: Bool { usesTLS && version != .http1 }
 
-    /// Refuses what libcurl would guess at, cut off, or send as a further line.
+    /// Refuses a URL or a header that libcurl would guess at, cut off, or split into several lines.
     func check() throws(Failure) {
         guard usesTLS || url.prefix(7).lowercased() == "http://" else {
             throw Failure(reason: "the address is neither http nor https")
@@ -132,7 +132,8 @@ public struct HTTPTransfer: Sendable {
         guard url.utf8.allSatisfy({ (0x21..<0x7F).contains($0) }) else {
             throw Failure(reason: "the address has a character that must be escaped")
         }
-        // What precedes the sign would pass for `host`, which decides about the proxy.
+        // A user name before an `@` would be mistaken for `host`, which decides whether the proxy
+        // is used.
         guard !authority.contains("@") else { throw Failure(reason: "the address has a user name") }
         guard headers.allSatisfy({ $0.utf8.allSatisfy { $0 >= 0x20 && $0 != 0x7F } }) else {
             throw Failure(reason: "a header has a control character")

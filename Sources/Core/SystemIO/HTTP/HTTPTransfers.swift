@@ -8,9 +8,10 @@ import Glibc
 public final class HTTPTransfers {
     /// When a transfer fails as timed out.
     public enum TimeLimit: Sendable {
-        /// For the whole transfer, with its wait for a connection.
+        /// A limit for the whole transfer, including its wait for a connection.
         case total(Duration)
-        /// For each time in which no byte moves, so a large file may take as long as it needs.
+        /// A limit for each period in which no byte moves, so a large file may take as long as it
+        /// needs.
         case silence(Duration)
 
         var duration: Duration {
@@ -71,7 +72,8 @@ public final class HTTPTransfers {
         _ = curl.freePool(pool)
     }
 
-    /// `wait` does the work, and returns the transfer exactly once, also if it could not begin.
+    /// Queues a transfer. `wait` does the work, and returns the transfer exactly once, even if it
+    /// could not begin.
     public func start(_ request: HTTPTransfer) {
         do throws(HTTPTransfer.Failure) {
             let transfer = try CurlTransfer(
@@ -89,7 +91,7 @@ public final class HTTPTransfers {
         finish(at: index, with: .failure(failure))
     }
 
-    /// Works until a transfer has finished, `wakeUp` has rung, or `deadline` has come.
+    /// Works until a transfer has finished, `wakeUp` is signalled, or `deadline` has come.
     ///
     /// It does not clear `wakeUp`.
     public func wait(until deadline: Instant?, or wakeUp: WakeUp?) -> [HTTPTransfer.Finished] {
@@ -103,7 +105,7 @@ public final class HTTPTransfers {
                 defer { finished = [] }
                 return finished
             }
-            // A deadline that has moved means that bytes have, so the last round was not in vain.
+            // If a deadline has moved, bytes were transferred, so the loop is not spinning.
             let nextExpiry = running.lazy.map(\.deadline).min()
             if nextExpiry != expiry { (expiry, hastyRounds) = (nextExpiry, 0) }
             let end = Instant.earliest(deadline, expiry)
@@ -158,7 +160,8 @@ public final class HTTPTransfers {
         }
     }
 
-    /// After a failure of the pool, libcurl leaves the state of its transfers open.
+    /// Fails all transfers unless `code` is 0. After a failure of the pool, libcurl leaves their
+    /// state undefined.
     private func failAll(unless code: Int32) {
         while code != 0, !running.isEmpty { finish(at: 0, with: .failure(failure(code: code))) }
     }

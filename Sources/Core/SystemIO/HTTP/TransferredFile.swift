@@ -1,8 +1,9 @@
 import Base
 
-/// A file that a transfer sends or receives. Its failures are local ones.
+/// A file that a transfer sends or receives. Its errors are reported with `isLocal`, so they are
+/// not retried.
 final class TransferredFile {
-    /// At the opening, and what was appended since.
+    /// The size when the file was opened, plus what has been appended since.
     private(set) var byteCount = 0
     private let file: OpenFile
     private let path: String

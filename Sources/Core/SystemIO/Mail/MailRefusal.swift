@@ -4,9 +4,11 @@ public import Base
 public struct MailRefusal: Sendable {
     private static let bytesMaximum = 1_024
     private static let shownBytesMaximum = 200
-    /// Servers cut and wrap what they quote, so each piece of a secret of this length is hidden.
+    /// Servers cut and wrap what they quote, so every substring of a secret with this length is
+    /// hidden.
     private static let pieceBytes = 6
-    /// EHLO and MAIL come before RCPT. A log-in between them has other statuses than 250.
+    /// The commands that get status 250 before RCPT: EHLO and MAIL. A log-in between them gets
+    /// other statuses.
     private static let commandsBeforeRecipient = 2
 
     /// Nil unless the last reply had status 4xx or 5xx.

@@ -6,7 +6,7 @@ public struct MailServer: Sendable {
     public struct Failure: Error, Hashable, Sendable {
         /// Printable ASCII, without the password, the recipient and the mail's secret.
         public let reason: String
-        /// The server's status was 5xx, so a repeat would fail too.
+        /// The server's status was 5xx, so a retry would fail too.
         public var isFinal = false
         /// The server has refused the recipient, so other mails may pass.
         public var concernsRecipient = false
@@ -27,7 +27,8 @@ public struct MailServer: Sendable {
         }
     }
 
-    /// For the whole mail. The wait for the reply to `QUIT` may take as long again.
+    /// The time limit for sending one mail. The wait for the reply to `QUIT` may take as long
+    /// again.
     public var timeout: Duration = .seconds(20)
     /// Lets `smtp` go on without STARTTLS, and accept any certificate: local relays usually have
     /// one that they signed themselves. It changes nothing for `smtps`.
@@ -47,8 +48,8 @@ public struct MailServer: Sendable {
         self.logIn = logIn
     }
 
-    /// libcurl greets with the URL's path. Without one it takes the machine's short name, which
-    /// strict servers refuse (RFC 5321 §2.3.5).
+    /// The URL with the sender's domain as its path. libcurl sends that path in EHLO. Without one
+    /// it sends the machine's short name, which strict servers refuse (RFC 5321 §2.3.5).
     var urlWithGreeting: String {
         let domain = sender.drop { $0 != "@" }.dropFirst()
         let isName = domain.allSatisfy { $0.isLetter || $0.isNumber || "-.".contains($0) }
@@ -57,9 +58,8 @@ public struct MailServer: Sendable {
 
     /// Blocks this thread, since libcurl waits for some replies of SMTP even in a pool.
     ///
-    /// - Parameters:
-    ///   - text: headers and body with CRLF. libcurl doubles a dot at the start of a line.
-    ///   - secret: a part of `text` that a failure must not repeat. Empty for none.
+    /// - Parameters: - text: headers and body with CRLF. libcurl doubles a dot at the start of a
+    ///   line. - secret: a part of `text` that a failure must not quote. Empty for none.
     public func send(_ text: Bytes, to recipient: String, hiding secret: String) throws(Failure) {
         guard (sender + recipient).utf8.allSatisfy({ $0 > 0x20 && !"<>".utf8.contains($0) }) else {
             throw Failure(reason: "an address would end its command of SMTP", isFinal: true)

@@ -58,7 +58,7 @@ final class MailTransfer {
         try set(.proxy, "")
         try set(.noSignal, 1)
         try set(.totalMilliseconds, milliseconds)
-        // Only this limit holds for QUIT.
+        // libcurl applies only this limit to the wait for the reply to QUIT.
         try set(.replySeconds, max(1, milliseconds / 1_000))
         if curl.canAbandonLookups { try set(.abandonLookups, 1) }
         let prepare: @convention(c) (UnsafeRawPointer?, Int32, Int32) -> Int32 = { _, socket, _ in

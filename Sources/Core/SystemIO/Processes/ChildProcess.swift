@@ -4,7 +4,7 @@ import Glibc
 public struct ChildProcess: ~Copyable {
     /// The process id, valid until the process is reaped.
     public let id: Int32
-    /// The process or its group, as `kill` takes it.
+    /// The target of `kill`: the process id, or its negative for a process group.
     private let victims: Int32
     private var status: ExitStatus?
 

@@ -15,8 +15,8 @@ public struct ProcessSignals: ~Copyable, Pollable {
 
     public let descriptor: Int32
 
-    /// Keeps a SIGHUP waiting until `init`. It would otherwise end a process that is still
-    /// starting, and systemd takes that for a clean end.
+    /// Blocks SIGHUP, so that it waits until `init`. The signal would otherwise end a process that
+    /// is still starting, and systemd takes that for a clean end.
     public static func deferReloads() {
         var set = sigset_t()
         sigemptyset(&set)

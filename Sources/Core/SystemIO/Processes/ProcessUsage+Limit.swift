@@ -78,7 +78,7 @@ extension ProcessUsage {
         return limits
     }
 
-    /// The statistics have the lowest limit of the groups above, even if they are not mounted.
+    /// `memory.stat` has the lowest limit of the parent groups, even if those are not mounted.
     private static func limitsOfVersion1(_ group: Folder) throws(SystemCallFailure) -> [Substring] {
         let label = "hierarchical_memory_limit "
         let inherited = try lines(of: "memory.stat", in: group).filter { $0.hasPrefix(label) }
@@ -87,7 +87,8 @@ extension ProcessUsage {
     }
 
     /// The process's group, then those above it up to `mount`. A container may have its own group
-    /// mounted there while `path` still starts at the machine's root, so only its end exists.
+    /// mounted there while `path` still starts at the machine's root, so only the end of `path`
+    /// exists as a directory.
     private static func visibleGroups(of path: [Substring], in mount: String) -> [Folder] {
         func folder(_ names: ArraySlice<Substring>) -> String {
             mount + "/" + names.joined(separator: "/")
@@ -97,7 +98,7 @@ extension ProcessUsage {
         return (0...names.count).map { Folder(folder(names.dropLast($0))) }
     }
 
-    /// None if this system does not show the file.
+    /// The lines of a file, or none if this system does not have it.
     private static func lines(
         of name: String, in folder: Folder
     ) throws(SystemCallFailure) -> [Substring] {

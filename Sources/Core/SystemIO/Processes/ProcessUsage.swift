@@ -77,7 +77,7 @@ public enum DescriptorLimit {
 public enum OpenDescriptors {
     private static let path = "/proc/self/fd"
 
-    /// Their number, without a look at each. Nil before Linux 6.2, which does not tell it.
+    /// Their number, without listing them. Nil before Linux 6.2, which does not report it.
     public static func quickCount() -> Int? {
         var status = stat()
         return stat(path, &status) == 0 && status.st_size > 0 ? Int(status.st_size) : nil

@@ -9,7 +9,8 @@ public enum Processors {
         do throws(SystemCallFailure) {
             return try ProcessUsage.processorsMaximum(of: machine)
         } catch {
-            // The count only sizes pools of threads, so a limit that cannot be read stops no start.
+            // The count only sizes thread pools, so an unreadable limit must not keep the program
+            // from starting.
             return machine
         }
     }

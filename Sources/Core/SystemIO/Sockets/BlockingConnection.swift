@@ -1,8 +1,8 @@
 public import Base
 import Glibc
 
-/// A connection to a server, with or without TLS, for a thread that may wait. All calls together
-/// end at one deadline; only the system's search for a name has time limits of its own.
+/// A connection to a server, with or without TLS, for a thread that may wait. All calls share one
+/// deadline; only the DNS lookup has time limits of its own.
 ///
 /// Calls throw `NameFailure`, `SystemCallFailure` or `TLSFailure`.
 public final class BlockingConnection {
@@ -26,7 +26,8 @@ public final class BlockingConnection {
             do {
                 let connection = BlockingConnection(
                     try StreamSocket.connect(to: address), until: deadline)
-                // A silent address leaves time for the others.
+                // Each address gets only its share of the time, so that a silent one leaves time
+                // for the others.
                 let now = SystemClock.instant()
                 try connection.wait(
                     for: POLLOUT, until: now + (deadline - now) / (addresses.count - index))
@@ -56,8 +57,8 @@ public final class BlockingConnection {
         try write(try tls.takeOutgoing(using: buffer))
     }
 
-    /// The next bytes; nil at their end. With TLS, what was sent leaves during this call at the
-    /// latest.
+    /// The next bytes, or nil at the end of the stream. With TLS, this call also writes any bytes
+    /// of `send` that have waited for the handshake.
     ///
     /// - Parameter wakeUp: ends the wait, and the result is empty.
     public func receive(unless wakeUp: WakeUp? = nil) throws -> Bytes? {

@@ -3,12 +3,13 @@ import Glibc
 /// Ends all connections of this process when it crashes.
 ///
 /// Writing the crash report takes a second and more, in which clients and peers would wait on
-/// sockets that look alive. Before a full pipe it never ends, so a timer kills the process after
-/// a minute.
+/// sockets that look alive. If the report goes to a full pipe, writing it never ends, so a timer
+/// kills the process after a minute.
 public enum CrashSockets {
     /// Call it once, on the first thread.
     ///
-    /// - Parameter descriptorsLimit: of this process; sockets above a million are left alone.
+    /// - Parameter descriptorsLimit: the limit of this process. Descriptors above a million are
+    ///   left alone.
     public static func endAtOnce(descriptorsLimit: Int) throws(SystemCallFailure) {
         descriptorsEnd = Int32(min(descriptorsLimit, 1 << 20))
         var event = sigevent()
@@ -16,7 +17,7 @@ public enum CrashSockets {
         guard timer_create(CLOCK_MONOTONIC, &event, &killTimer) == 0 else {
             throw .last("timer_create")
         }
-        // By signal number.
+        // The earlier signal actions, by signal number.
         let actions = UnsafeMutablePointer<sigaction>.allocate(capacity: 32)
         actions.initialize(repeating: sigaction(), count: 32)
         actionsBefore = actions

@@ -28,7 +28,7 @@ public struct EventPoll: ~Copyable {
         /// There are bytes to read or connections to accept, or the other side has ended.
         public let isReadable: Bool
         public let isWritable: Bool
-        /// The other side has ended its direction. Its last bytes may still be unread.
+        /// The other side has shut down its sending direction. Its last bytes may still be unread.
         public let isEnded: Bool
         /// The connection is closed in both directions or has failed. Reading tells which.
         public let isBroken: Bool

@@ -7,9 +7,10 @@ import Synchronization
 /// a hanging disk.
 public final class QueuedOutput: ThreadBody {
     private struct Backlog {
-        /// Taken, and not written yet.
+        /// Bytes that were accepted and are not written yet.
         var bytes = 0
-        /// No line is taken until all are written. So a gap is one piece, which one line can name.
+        /// Once the queue is full, it accepts no line until it is empty. So the dropped lines are
+        /// consecutive, and one line can report them.
         var isFull = false
     }
 
@@ -23,8 +24,8 @@ public final class QueuedOutput: ThreadBody {
         to descriptor: Int32, bytesMaximum: Int
     ) throws(SystemCallFailure) -> QueuedOutput {
         let output = try QueuedOutput(descriptor: descriptor, bytesMaximum: bytesMaximum)
-        // The thread inherits this mask. It may be older than `ProcessSignals`, and must not take
-        // the signals that those wait for.
+        // The thread inherits this mask. It may start before `ProcessSignals` exists, and must not
+        // receive the signals that `ProcessSignals` waits for.
         var (blocked, before) = (sigset_t(), sigset_t())
         sigemptyset(&blocked)
         for signal in [SIGTERM, SIGINT, SIGHUP, SIGPIPE] { sigaddset(&blocked, signal) }

@@ -6,9 +6,9 @@ public struct NameFailure: Error, Hashable, Sendable, CustomStringConvertible {
     public let description: String
 }
 
-/// These calls wait for the system's resolver, unless the host is a number.
+/// These calls wait for the system's resolver, unless the host is an IP address.
 extension SocketAddress {
-    /// The first of `all(of:port:)`: a server and its clients choose alike.
+    /// Uses the first of `all(of:port:)`, so that a server and its clients choose the same address.
     public init(resolving host: String, port: UInt16) throws(NameFailure) {
         self = try Self.all(of: host, port: port)[0]
     }

@@ -8,7 +8,7 @@ public struct StreamSocket: ~Copyable, Pollable {
         case read(count: Int)
         /// There are no bytes now.
         case wouldBlock
-        /// The other side has ended its direction.
+        /// The other side has shut down its sending direction.
         case ended
     }
 
@@ -121,7 +121,7 @@ public struct StreamSocket: ~Copyable, Pollable {
         throw .last("send")
     }
 
-    /// Ends this side's direction. Reading is still possible.
+    /// Shuts down the sending direction. Reading is still possible.
     public func endWriting() throws(SystemCallFailure) {
         guard shutdown(descriptor, Int32(SHUT_WR)) == 0 else { throw .last("shutdown") }
     }
@@ -140,7 +140,7 @@ extension SocketAddress {
     }
 }
 
-/// The buffer that sockets read into, and those of TLS; one for each thread.
+/// The buffer that sockets read into, together with the TLS buffers. Each thread has one.
 public struct ReadBuffer: ~Copyable {
     let space: UnsafeMutableRawBufferPointer
     let tls = TLSBuffers()

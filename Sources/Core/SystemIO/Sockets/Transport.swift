@@ -8,7 +8,7 @@ public final class Transport: @unchecked Sendable {
     public let socket: StreamSocket
     /// Set it before the first `append`.
     public var tls: TLSSession?
-    /// For the socket, so encrypted if there is TLS.
+    /// The bytes for the socket, already encrypted if there is TLS.
     private var queue = SendQueue()
     /// Whether `flush` has written anything.
     public private(set) var hasWritten = false
@@ -48,7 +48,7 @@ public final class Transport: @unchecked Sendable {
     @discardableResult
     public func flush(using buffer: borrowing ReadBuffer, isLast: Bool = false) throws -> Int {
         if let tls { queue.append(try tls.takeOutgoing(using: buffer)) }
-        // What still waits for the handshake comes later.
+        // These bytes are not the last if plain text still waits for the handshake.
         let count = try queue.flush(to: socket, isLast: isLast && tls?.hasUnsent != true)
         if count > 0 { hasWritten = true }
         return count

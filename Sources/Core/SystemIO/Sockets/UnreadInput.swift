@@ -1,14 +1,16 @@
-/// What a poll has reported about a socket, and no read has used up yet.
+/// Remembers that a socket is readable, for edge-triggered polling.
 ///
-/// With `changesOnly` the poll reports new input once. So a caller that reads later, or only a
-/// part, needs no system call to keep the socket out of the poll's results meanwhile.
+/// With `changesOnly` the poll reports new input only once. A caller can therefore postpone a read,
+/// or read only a part, without a system call to take the socket out of the poll. But it must
+/// remember that input is left.
 ///
 /// Source: epoll(7) — a short read has emptied a stream socket.
 public struct UnreadInput: Sendable {
     /// A read would return bytes, the end or an error.
     public private(set) var isReadable = false
     public private(set) var isBroken = false
-    /// The end takes a read of its own after the last bytes, and is not reported again.
+    /// The other side has closed. It takes one more read after the last bytes to see that, and the
+    /// poll does not report it again.
     private var isEnded = false
 
     public init() {}
