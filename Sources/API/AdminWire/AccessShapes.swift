@@ -1,12 +1,12 @@
 public import Base
 
-/// How the user of an account logs in and gets it back. It contains no secret.
+/// How a user logs in, and can recover the account. It contains no secret.
 public struct AccessSummary: AdminShape {
     /// How far the recovery address is known to belong to the user.
     public enum Standing: String, CaseIterable, Hashable, Sendable {
         /// The user has only typed it, so it gets no reset codes.
         case entered
-        /// A server key, the operator, or an earlier release.
+        /// A server key or the operator has set it, or it comes from an earlier release.
         case vouched
         /// The user has shown a code that was sent to it.
         case confirmed
@@ -18,7 +18,7 @@ public struct AccessSummary: AdminShape {
     public var recoveryEmail: String?
     /// Nil without an address.
     public var standing: Standing?
-    /// It replaces a confirmed address once it is confirmed itself.
+    /// A new address that waits for its confirmation, and then replaces the confirmed one.
     public var nextEmail: String?
 
     public init(hasPassword: Bool) { self.hasPassword = hasPassword }
@@ -51,7 +51,7 @@ public struct LogInStatus: AdminShape {
     /// Nil for the row that stands for a device's log-ins from before an upgrade.
     public var began: WallTime?
     public var refreshed: WallTime?
-    /// From where it began or was refreshed last.
+    /// The address from which the log-in began or was last refreshed.
     public var ip: String?
 
     public init(id: String, device: DeviceID, client: String) {
@@ -93,7 +93,7 @@ public struct LogInStatusList: AdminShape {
     }
 }
 
-/// The name of a user at an app or a provider.
+/// An outside identity: a user's id at an app or an OpenID Connect provider.
 public struct IdentityStatus: AdminShape {
     public var id: String
     public var external: String

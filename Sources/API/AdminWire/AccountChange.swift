@@ -12,11 +12,13 @@ public struct AccountChange: AdminShape {
         case revoke
         /// Delete the account, its name, its texts and its attachments.
         case erase
-        /// End one log-in. As a field of `revoke`, an earlier node would ignore it and end all.
+        /// End one log-in. This is not a field of `revoke`, because a node of an older release
+        /// would ignore the field and end all log-ins.
         case revokeLogIn = "revoke-login"
         /// Turn the second factor off.
         case resetFactor = "reset-totp"
-        /// Leave only the outside identities, and log the user out everywhere.
+        /// Remove the password, so that only outside identities can log in, and log the user out
+        /// everywhere.
         case removePassword = "remove-password"
         /// Remove an outside identity.
         case unlink

@@ -36,7 +36,7 @@ public struct UserImport: AdminShape {
 /// The response to an import: the account's number.
 public struct UserImported: AdminShape {
     public var user: UserID
-    /// Whether the account lacks the e-mail address, because it has a control character.
+    /// Whether the e-mail address was left out of the account because it has a control character.
     public var isEmailLeftOut = false
 
     public init(user: UserID) { self.user = user }

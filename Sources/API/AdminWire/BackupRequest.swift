@@ -1,27 +1,31 @@
 public import Base
 
 /// One step of a backup: the body of `POST /admin/v1/backup`.
+///
+/// A backup captures the groups' states one after another, and those states must fit together. So
+/// it begins with a hold, during which the nodes keep what is in transit between groups: outboxes
+/// and cross-partition commands.
 public struct BackupRequest: AdminShape {
     public enum Step: Hashable, Sendable {
-        /// Ends any other backup on this node, and holds outboxes and notes.
+        /// Ends any other backup on this node, and begins the hold.
         case begin
         /// Captures the message groups that this node leads.
         case captureMessages
-        /// Captures the membership groups that this node leads. That of `g1` ends the hold.
+        /// Captures the membership groups that this node leads. Capturing `g1` ends the hold.
         case captureAccounts
         /// A piece of a captured state. The node forgets it after the first piece that is not full.
         case state(ReplicaGroupID, offset: Int)
-        /// The runs that a captured state needs.
+        /// Lists the history files that a captured state needs.
         case runs(ReplicaGroupID)
-        /// All runs that the node's replica of the group reads now, also damaged ones and those of
-        /// ancestors. Early releases take it for `runs`.
+        /// Lists all history files that the node's replica of the group reads now, including
+        /// damaged ones and those of ancestors. Early releases treat this step as `runs`.
         case allRuns(ReplicaGroupID)
-        /// A piece of a run or of an attachment, by the name of its file.
+        /// A piece of a history file or of an attachment part, by the name of its file.
         case run(String, offset: Int)
-        /// Says that all is captured and the backup goes on. It ends the hold.
+        /// Says that all groups are captured and the backup is still running. It ends the hold.
         case keep
         case end
-        /// The folder has the whole backup. Any node has the cluster remember the time.
+        /// The backup is complete in its folder. Any node can record that time for the cluster.
         case completed
     }
 
@@ -33,7 +37,8 @@ public struct BackupRequest: AdminShape {
     public static let laterStatus = 202
     /// The status of a refusal that means: another backup has begun on this node.
     public static let supersededStatus = 409
-    /// The status of a refusal that means: the part is not on the disk, and the bucket fails.
+    /// The status of a refusal that means: the attachment part is not on the disk, and reading it
+    /// from the bucket has failed.
     public static let bucketFailureStatus = 502
 
     /// A random number, the same in all steps.
@@ -100,7 +105,7 @@ public struct BackupStatus: AdminShape {
     public struct Capture: AdminShape {
         public var group: ReplicaGroupID
         public var index: LogIndex
-        /// Of the group's runs; 0 before its first seal.
+        /// The lineage of the group's history files (see `HistoryFlush`); 0 before its first flush.
         public var lineage: UInt64
 
         public init(group: ReplicaGroupID, index: LogIndex, lineage: UInt64) {

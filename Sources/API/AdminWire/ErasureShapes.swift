@@ -2,18 +2,18 @@ public import Base
 
 /// One thing that was deleted or erased. It has ids and a time, and no content.
 public enum Erasure: AdminShape, Comparable {
-    /// The chat with all its entries. It sorts first, so that its messages need no deletion of
-    /// their own, which only a member could make.
+    /// The chat with all its entries. It sorts first, so that its messages need not be deleted one
+    /// by one, which only a member could do.
     case deletedChat(ChatID)
-    /// Only a message that was written until `notAfter` is meant: after a restore, a younger one
-    /// can have the same `seq`.
+    /// It applies only if the message was written by `notAfter`, because after a restore a newer
+    /// message can have the same `seq`.
     case deletedMessage(ChatID, SequenceNumber, notAfter: WallTime)
     /// The user's messages remain.
     case deletedAccount(UserID)
     /// The account with its name, texts and files.
     case erasedUser(UserID)
 
-    /// What a message group has noted as deleted, where `seq` 0 stands for the whole chat.
+    /// From a message group's record of a deletion, in which `seq` 0 stands for the whole chat.
     public init(deletionOf seq: SequenceNumber, in chat: ChatID, notAfter time: WallTime) {
         self = seq == .zero ? .deletedChat(chat) : .deletedMessage(chat, seq, notAfter: time)
     }
@@ -93,17 +93,19 @@ public struct ErasureQuery: AdminShape, AdminInput {
 /// The response to an `ErasureQuery`.
 public struct ErasurePage: AdminShape {
     public var erasures: [Erasure]
-    /// Nil on the last page. Others may be empty.
+    /// Nil on the last page. A page can be empty although more pages follow.
     public var next: Int?
-    /// Only on pages of `g1`: the other groups that a list must ask. After `g1` was split, any node
-    /// answers for its deleted messages, and names the membership groups too.
+    /// Only on pages of `g1`: the other groups that the caller must ask for a complete list. After
+    /// `g1` was split, any node answers the query for its deleted messages, and names the
+    /// membership groups too.
     public var groups: [ReplicaGroupID] = []
 
     public init(_ erasures: [Erasure], next: Int?) { (self.erasures, self.next) = (erasures, next) }
 
     public func writeMembers(into json: inout JSONWriter) {
         json.member("erasures", erasures.filter { !$0.isChat })
-        // Chats stand apart, because released programs refuse a kind that they do not know.
+        // Deleted chats have a list of their own, because programs of older releases refuse a kind
+        // of erasure that they do not know.
         if erasures.contains(where: \.isChat) { json.member("chats", erasures.filter(\.isChat)) }
         json.member("next", ifAny: next.map { Int64($0) })
         if !groups.isEmpty { json.member("groups", ids: groups) }
@@ -118,10 +120,10 @@ public struct ErasurePage: AdminShape {
     }
 }
 
-/// The body of `POST /admin/v1/erasures/apply`. It may be repeated.
+/// The body of `POST /admin/v1/erasures/apply`. It is safe to retry.
 public struct ErasureOrder: AdminShape, AdminInput {
     public var erasure: Erasure
-    /// The node only looks whether the cluster has the user, the chat or the message.
+    /// The node changes nothing, and only checks whether the user, the chat or the message exists.
     public var isDryRun: Bool
 
     public init(_ erasure: Erasure, isDryRun: Bool) {
@@ -144,7 +146,7 @@ public struct ErasureOrder: AdminShape, AdminInput {
 public struct ErasureResult: AdminShape {
     public enum Outcome: String, CaseIterable, Hashable, Sendable {
         case applied
-        /// Of a dry run: it would be applied.
+        /// The outcome of a dry run: the erasure would be applied.
         case pending
         /// It was deleted or erased before.
         case unchanged

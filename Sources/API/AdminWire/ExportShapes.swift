@@ -29,7 +29,8 @@ public struct ViewQuery: AdminShape, AdminInput {
 /// Where a page of a user's entries begins.
 public struct EntriesCursor: AdminShape {
     public var group: ReplicaGroupID
-    /// The group's first one. It finds the place in the successors if the group ends.
+    /// The group's first partition. If the group is split meanwhile, this finds the successor in
+    /// which to go on.
     public var partition: PartitionID?
     /// Nil at the start of the group.
     public var chat: ChatID?
@@ -47,7 +48,7 @@ public struct EntriesCursor: AdminShape {
         json.member("group", numbered: group)
         if let partition { json.member("partition", Int64(partition.rawValue)) }
         if let chat { json.member("chat", named: chat) }
-        // As a string, since the end of a chat is a number that JSON readers cannot hold.
+        // A string, because the `seq` that marks the end of a chat is too large for a JSON number.
         json.member("seq", String(seq.rawValue))
     }
 
@@ -90,10 +91,10 @@ public struct EntriesPage: AdminShape {
     /// The code of the 503 if no replica can read the entry right after the cursor.
     public static let unreadableCode = "internal"
 
-    /// JSON objects of the client protocol. They are texts here, because the `data` of many entries
-    /// can have more values than a reader takes in one document.
+    /// JSON objects of the client protocol. They are strings here, because the `data` of many
+    /// entries together can exceed the parser's limit of values in one document.
     public var entries: [String]
-    /// Nil on the last page. Others may be empty.
+    /// Nil on the last page. A page can be empty although more pages follow.
     public var next: EntriesCursor?
 
     public init(_ entries: [String], next: EntriesCursor?) {

@@ -22,7 +22,7 @@ public struct GroupChange: AdminShape {
     public var node: NodeID
     /// The operator accepts that the group cannot lose another replica.
     public var allowsFewerReplicas: Bool
-    /// For a recovery: nodes that answer, but do not have the replica that could vote there.
+    /// For a recovery: nodes that answer, but no longer have their voting replica of the group.
     public var nodesWithout: [NodeID] = []
 
     public init(_ action: Action, _ node: NodeID, allowsFewerReplicas: Bool = false) {

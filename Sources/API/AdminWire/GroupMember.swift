@@ -19,8 +19,8 @@ public struct GroupMember: AdminShape {
     /// The last index at which its log is known to match the leader's. Only the leader reports it,
     /// for the other replicas.
     public var match: LogIndex?
-    /// Whether it answers its leader and has the whole log, but for what is on its way. Only the
-    /// leader reports it; nil from nodes of an earlier version.
+    /// Whether the replica is in step: it answers its leader and has the whole log, except for
+    /// entries in transit. Only the leader reports this; nil from nodes of an earlier version.
     public var isInStep: Bool?
 
     public init(

@@ -1,7 +1,7 @@
 public import Base
 
-/// One step of giving a group without any replica a first one: the body of
-/// `POST /admin/v1/groups/<group>/rebuild`. All steps go to one node, and each may be repeated.
+/// One step of rebuilding a group that has lost all its replicas: the body of `POST
+/// /admin/v1/groups/<group>/rebuild`. All steps go to one node, and each is safe to retry.
 public struct RebuildRequest: AdminShape {
     public enum Step: Hashable, Sendable {
         /// Ends any other rebuild on this node. Without a backup, the group begins empty.
@@ -46,19 +46,20 @@ public struct RebuildRequest: AdminShape {
     }
 }
 
-/// What a backup's manifest says of one group. The state itself names the parts.
+/// What a backup's manifest says of one group. The attachment parts are not listed here, because
+/// the group's state names them.
 public struct SavedGroup: AdminShape {
     /// The node keeps the state in memory. It allocates only what has arrived.
     public static let stateBytesMaximum = 64 << 30
-    /// Their list must fit one request.
+    /// The most history files. Their list must fit into one request.
     public static let runsMaximum = 10_000
 
     public var index: LogIndex
     public var stateBytes: Int
     public var runs: [BackupStatus.File]
-    /// Whether the operator has accepted that `runs` do not cover all seals.
+    /// Whether the operator has accepted that the history files in `runs` do not cover all flushes.
     public var lacksRuns = false
-    /// The names of the parts that the backup lacks. They count towards `runsMaximum`.
+    /// The names of the attachment parts that the backup lacks. They count towards `runsMaximum`.
     public var lostParts: [String] = []
 
     public init(index: LogIndex, stateBytes: Int, runs: [BackupStatus.File]) {
@@ -100,7 +101,7 @@ public struct RebuildPiece: AdminInput {
     public static let bytesMaximum = 1 << 20
 
     public let rebuild: UInt64
-    /// The name of a run or a part; empty for the state.
+    /// The name of a history file or an attachment part; empty for the state.
     public let file: String
     public let offset: Int
     public let bytes: Bytes
@@ -136,11 +137,12 @@ public struct RebuildPiece: AdminInput {
 
 /// The answer to each step and piece of a rebuild. It says what to send next.
 public enum RebuildProgress: AdminShape {
-    /// A piece with exactly these bytes. The name is empty for the state.
+    /// The node wants a piece with exactly these bytes of this file. The name is empty for the
+    /// state.
     case wants(String, Range<Int>)
-    /// Poll.
+    /// The node is busy. Send the step `poll`.
     case working
-    /// Finish.
+    /// The node has everything. Send the step `finish`.
     case ready
     /// The node has the replica.
     case done
@@ -197,9 +199,9 @@ public struct BackupTimelines: AdminShape, AdminInput {
 
 /// What one node's replicas say of `BackupTimelines`.
 public enum BackupOrigin: String, CaseIterable, AdminShape {
-    /// One of them has passed through one of these timelines.
+    /// One of the replicas has passed through one of these timelines.
     case thisCluster = "this"
-    /// None has, although one of them remembers its whole past.
+    /// No replica has, although at least one remembers all its timelines.
     case otherCluster = "other"
     case unknown
 

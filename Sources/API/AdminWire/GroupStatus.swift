@@ -52,9 +52,10 @@ public struct GroupStatus: AdminShape {
     public var waitsFor: [NodeID] = []
     /// Nil for the coordination group, and from nodes of an earlier version.
     public var partitions: PartitionRange?
-    /// Of a membership group; nil from nodes of an earlier version.
+    /// The number of accounts in a membership group; nil from nodes of an earlier version.
     public var accounts: UInt64?
-    /// Successors serve its partitions. It stays until they are in step.
+    /// The group was split, and its successors serve its partitions. It stays until their voters
+    /// have caught up.
     public var hasEnded = false
 
     public init(

@@ -91,10 +91,10 @@ public struct GroupSummary: Hashable {
         (left.term, left.commit, left.applied) < (right.term, right.commit, right.applied)
     }
 
-    /// Nil for the coordination group, and if no replica says them.
+    /// Nil for the coordination group, and if no replica reports its partitions.
     public var partitions: PartitionRange? { replicas.compactMap(\.partitions).first }
 
-    /// Of a membership group, in the replica that has applied most.
+    /// The number of accounts in a membership group, according to its most advanced replica.
     public var accounts: UInt64? {
         replicas.filter { $0.accounts != nil }.max { $0.applied < $1.applied }?.accounts
     }
@@ -112,14 +112,15 @@ public struct GroupSummary: Hashable {
         }
     }
 
-    /// The nodes whose votes count; while joint, the old and the new ones decide separately.
+    /// The sets of voters that must each give a majority: one set, or the old and the new one while
+    /// the configuration is joint.
     public var electorates: [[GroupMember]] {
         let new = members.filter { [.voter, .incoming].contains($0.standing) }
         let old = members.filter { [.voter, .outgoing].contains($0.standing) }
         return isJoint ? [old, new] : [new]
     }
 
-    /// While joint, those that remain.
+    /// The voters. While the configuration is joint, these are the new voters.
     public var voters: [NodeID] { nodes(.voter, .incoming) }
 
     public func nodes(_ standings: GroupMember.Standing...) -> [NodeID] {

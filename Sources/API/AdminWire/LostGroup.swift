@@ -1,6 +1,7 @@
 public import Base
 
-/// Why a group cannot go on from a backup or empty. Nodes and `clusterctl` say it alike.
+/// The reasons why a group cannot be rebuilt from a backup or as an empty group. Nodes and
+/// `clusterctl` share these texts.
 public enum LostGroup {
     public static let adviceForCoordination =
         "no backup has the coordination group. If a node has a replica of it, stop all nodes and"

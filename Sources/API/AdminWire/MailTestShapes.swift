@@ -17,11 +17,11 @@ public struct MailTestRequest: AdminShape, AdminInput {
     }
 }
 
-/// What the mail server has made of a test mail.
+/// The mail server's response to a test mail.
 public struct MailTestReport: AdminShape {
     public enum Outcome: String, Sendable {
         case accepted
-        /// Status 5xx: a repeat would fail too.
+        /// Status 5xx: a retry would fail too.
         case rejected
         case failed
     }

@@ -28,8 +28,9 @@ public struct NodeStatus: AdminShape {
     /// The URL for clients.
     public var url: String
     public var state: State
-    /// The node has served clients since its start, and is fenced. Its `state` is then `starting`,
-    /// because released programs know no other word. False from nodes of an earlier version.
+    /// The node has served clients since its start, but is fenced now. Its `state` is then
+    /// `starting`, because programs of older releases know no other word. False from nodes of an
+    /// earlier version.
     public var isFencedAgain = false
     public var incarnation: Incarnation
     public var uptimeSeconds: Double
@@ -39,7 +40,7 @@ public struct NodeStatus: AdminShape {
     public var rssBytes: UInt64
     /// Client connections that are open.
     public var connections: UInt64
-    /// The longest turn of the node's loop since the start.
+    /// The longest iteration of the node's event loop since the start.
     public var longestTurnMicroseconds: UInt64
     /// Messages from peers that matched no replica on this node, by reason. Counts of 0 are left
     /// out.
@@ -50,7 +51,7 @@ public struct NodeStatus: AdminShape {
     /// What operators should know although the node works, as sentences. Left out if there is
     /// nothing.
     public var problems: [String] = []
-    /// Why the node takes no part, or not in all groups, until an operator acts, as sentences.
+    /// Sentences that say why the node stays out of some or all groups until an operator acts.
     public var obstacles: [String] = []
     /// Nil until the cluster has drawn an id.
     public var clusterID: ClusterID?

@@ -1,8 +1,10 @@
 public import Base
 
-/// What `chatbench plan-costs` measures and `clusterctl plan` multiplies.
+/// The unit costs of a cluster. `chatbench plan-costs` measures them, and `clusterctl plan`
+/// multiplies them by a workload.
 public struct PlanCosts: AdminShape {
-    /// Accounts, chats and messages count for one replica. Bytes do not include a message's text.
+    /// The costs of accounts, chats and messages are for one replica. Bytes do not include a
+    /// message's text.
     public enum Cost: String, CaseIterable, Sendable {
         case accountMemory = "account_memory_bytes"
         case chatMemory = "chat_memory_bytes"
@@ -13,13 +15,15 @@ public struct PlanCosts: AdminShape {
         case connectionTime = "connection_cpu_us"
         case deliveryNetwork = "delivery_network_bytes"
         case deliveryTime = "delivery_cpu_us"
-        /// The share of all time, besides TLS and log-ins, that a node's first thread takes.
+        /// The share of all processor time, apart from TLS and log-ins, that a node's event loop
+        /// takes.
         case firstThreadPercent = "first_thread_percent"
         case logInTime = "log_in_cpu_us"
         case messageDisk = "message_disk_bytes"
         case messageNetwork = "message_network_bytes"
         case messageTime = "message_cpu_us"
-        /// The typing and the receipts of a message, for each device that receives it from another.
+        /// The typing indicators and the delivery and read receipts of one message, for each device
+        /// of another user that receives it.
         case receiptTime = "receipt_cpu_us"
         /// These three are what TLS adds to a connect, a connection and a delivery.
         case tlsConnectTime = "tls_connect_cpu_us"
@@ -51,9 +55,8 @@ public struct PlanCosts: AdminShape {
     /// Divides the time of a direct message among its replicas, its two deliveries (to the sender
     /// and the receiver), and its typing and receipts. Set `deliveryTime` first.
     ///
-    /// - Parameters:
-    ///   - microseconds: of all nodes together, with typing and receipts.
-    ///   - plainShare: the part of this that remains without typing and receipts.
+    /// - Parameters: - microseconds: the processor time of all nodes together, with typing and
+    ///   receipts. - plainShare: the part of this that remains without typing and receipts.
     public mutating func divideDirectMessage(
         microseconds: Double, plainShare: Double, replicas: Double
     ) {

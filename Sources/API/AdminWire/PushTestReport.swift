@@ -7,9 +7,9 @@ public struct PushTestReport: AdminShape {
         case delivered
         /// The token will never work again.
         case dead
-        /// A repeat would fail too.
+        /// A retry would fail too.
         case rejected
-        /// A repeat may succeed.
+        /// A retry may succeed.
         case failed
         /// Nothing was sent, because a hook gets the notifications for this token.
         case hooks
@@ -67,7 +67,7 @@ public struct PushTestReport: AdminShape {
     public var user: UserID
     /// The node that has sent them, with its settings and keys.
     public var node: NodeID
-    /// Those with a push token, ascending.
+    /// The devices that have a push token, ascending.
     public var devices: [Device]
 
     public init(user: UserID, node: NodeID, devices: [Device]) {

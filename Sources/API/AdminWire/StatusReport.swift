@@ -7,7 +7,7 @@ public struct StatusReport: AdminShape {
     public var groups: [GroupStatus]
     /// Nil from nodes of an earlier version.
     public var health: NodeHealth?
-    /// Nil in a format without a roster.
+    /// Nil in a format without a node list.
     public var holdings: NodeHoldings?
 
     public init(cluster: String, node: NodeStatus, groups: [GroupStatus]) {

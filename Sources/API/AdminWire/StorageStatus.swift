@@ -6,22 +6,22 @@ public struct StorageStatus: AdminShape {
     public struct Group: AdminShape {
         public var group: ReplicaGroupID
         public var flushes: UInt64 = 0
-        /// Seals whose run is still being written.
+        /// Flushes whose history file is still being written.
         public var unwrittenFlushes: UInt64 = 0
-        /// Seals that no intact run covers.
+        /// Flushes that no intact history file covers.
         public var missingFlushes: UInt64 = 0
         public var runs: UInt64 = 0
         public var runBytes: UInt64 = 0
-        /// Entries in memory that are not sealed.
+        /// The size of the entries in memory that are not flushed yet.
         public var openBytes: UInt64 = 0
-        /// The packed rows of all chats.
+        /// The size of the packed state of all chats, without their entries.
         public var rowBytes: UInt64 = 0
         public var chats: UInt64 = 0
-        /// The size of the runs that are due to be merged.
+        /// The size of the history files that are due to be merged.
         public var mergeDebtBytes: UInt64 = 0
-        /// Runs that still have texts which the last purge covers.
+        /// History files that still have texts which the last purge must remove.
         public var unpurgedRuns: UInt64 = 0
-        /// Runs of an ended group that still have chats of other groups.
+        /// History files from before a split that still have chats of other groups.
         public var sharedRuns: UInt64 = 0
         public var attachments: UInt64 = 0
         public var attachmentBytes: UInt64 = 0
@@ -101,13 +101,14 @@ public struct StorageStatus: AdminShape {
     public static let eventsMaximum = 64
 
     public var node: NodeID
-    /// Of the disk with the data directory.
+    /// The space of the disk with the data directory.
     public var freeBytes: UInt64 = 0
     public var totalBytes: UInt64 = 0
-    /// Of the cache for the directories of runs.
+    /// The hits and misses of the cache for the directories (block indexes) of history files.
     public var cacheHits: UInt64 = 0
     public var cacheMisses: UInt64 = 0
-    /// Written since the start: by seals, by merges, and for runs fetched from other replicas.
+    /// Bytes written since the start: by flushes, by merges, and for history files fetched from
+    /// other replicas.
     public var flushedBytes: UInt64 = 0
     public var mergedBytes: UInt64 = 0
     public var fetchedBytes: UInt64 = 0
@@ -124,9 +125,11 @@ public struct StorageStatus: AdminShape {
     public var groups: [Group] = []
     /// The newest last; at most `eventsMaximum`.
     public var events: [Event] = []
-    /// Groups that the node leads, and whose purges spare expired messages after a jump of time.
+    /// Groups that the node leads whose time has jumped. Their purges keep expired messages until
+    /// an operator accepts the time.
     public var jumpedGroups: [ReplicaGroupID] = []
-    /// In the answer to a purge: it spares expired messages, since the node knows too few clocks.
+    /// In the answer to a purge: the purge keeps expired messages, because the node knows too few
+    /// clocks to be sure of the time.
     public var lacksClocks = false
 
     public init(node: NodeID) {

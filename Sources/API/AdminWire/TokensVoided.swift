@@ -1,8 +1,9 @@
 public import Base
 
-/// All nodes reject the tokens that were issued before.
+/// The response to `POST /admin/v1/tokens/void`. All nodes now reject the tokens that were issued
+/// before.
 public struct TokensVoided: AdminShape {
-    /// Of the command in the log of one of the membership groups.
+    /// The log index of the command in one of the membership groups.
     public var index: LogIndex
 
     public init(index: LogIndex) { self.index = index }

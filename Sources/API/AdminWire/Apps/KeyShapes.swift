@@ -3,7 +3,7 @@ import ChatTypes
 
 /// The body of `POST /admin/v1/keys`. The caller makes the secret, and no node ever stores it.
 public struct KeyCreation: AdminShape {
-    /// Of the bot.
+    /// The name of the bot: the account to which the key belongs.
     public var name: String
     /// SHA-256 of the key's text.
     public var hash: Bytes
@@ -114,7 +114,7 @@ extension AdminFields {
         return name
     }
 
-    /// Each one once, in the order of `KeyRight`.
+    /// The rights in the field `may`, without duplicates and in the order of `KeyRight`.
     fileprivate func rights() throws(AdminFailure) -> [KeyRight] {
         let given = try textsIfAny("may").map { KeyRight(jsonName: $0) }
         guard !given.contains(nil) else {

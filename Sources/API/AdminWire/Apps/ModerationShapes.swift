@@ -29,7 +29,7 @@ public struct ReportStatus: AdminShape {
         json.member("closed", ifAny: closed?.milliseconds)
     }
 
-    /// The members that the event of a hook has too.
+    /// Writes the fields that a hook's `report` event also has.
     public func writeReport(into json: inout JSONWriter) {
         json.member("report", named: report)
         json.member("time", time.milliseconds)

@@ -1,6 +1,7 @@
 public import Base
 
-// The steps of `clusterctl bucket check`. A part is written as the key of its object.
+// The steps of `clusterctl bucket check`. An attachment part is cold if it is in the bucket and
+// needs no file on the nodes. In JSON, a part is written as the key of its object.
 
 /// Where a page of cold parts begins, in the group that has the partition.
 public struct ColdPartsQuery: AdminShape, AdminInput {
@@ -104,7 +105,8 @@ extension ListedObject: AdminShape {
     }
 }
 
-/// Asks about parts of one partition, which no split can divide.
+/// Asks a group what it knows of these attachment parts. They must be of one partition, so that
+/// they belong to one group even during a split.
 public struct StandingsQuery: AdminShape, AdminInput {
     public static let partsMaximum = 1_024
 
@@ -130,12 +132,13 @@ public struct StandingsQuery: AdminShape, AdminInput {
     }
 }
 
-/// It leaves out parts that are being copied or deleted, whose objects may exist or not.
+/// The answer to a `StandingsQuery`. It leaves out parts that are being copied or deleted, because
+/// their objects may or may not exist.
 public struct PartStandings: AdminShape {
     public var cold: [AttachmentPart] = []
     /// Parts that the group does not have, and can never get.
     public var stray: [AttachmentPart] = []
-    /// Parts of seals that the group has not reached, as after a recovery.
+    /// Parts of flushes that the group has not reached, as after a recovery.
     public var unknown: [AttachmentPart] = []
 
     public init() {}
@@ -168,7 +171,7 @@ public struct PartQuery: AdminInput {
     }
 }
 
-/// Has a node read the object of a part, and compare it with the part's hash.
+/// Asks a node to read the object of a part, and to compare it with the part's hash.
 public struct ContentQuery: AdminInput {
     public let part: AttachmentPart
     public let address: String
@@ -240,7 +243,7 @@ public enum RepairOutcome: String, CaseIterable, AdminShape {
     case unchanged
     case restored
     case lost
-    /// The object has wrong bytes. That may pass, so it does not count as a loss.
+    /// The object has wrong bytes. That may be temporary, so it does not count as a loss.
     case damaged
 
     public func writeMembers(into json: inout JSONWriter) { json.member("outcome", rawValue) }

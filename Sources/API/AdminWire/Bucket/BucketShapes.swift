@@ -5,7 +5,7 @@ public struct BucketStatus: AdminShape {
     public enum State: String, Sendable {
         case off
         case on
-        /// The nodes fetch the files back.
+        /// The bucket is being turned off: the nodes fetch the files back.
         case leaving
         /// The groups differ, because an order was interrupted or a group was rebuilt.
         case partial
@@ -51,7 +51,8 @@ public struct BucketStatus: AdminShape {
     }
 
     public var groups: [Group]
-    /// Attachments that were created by this time count as waiting. Nil if each leader chose one.
+    /// Attachments that were created by this time count as waiting. Nil if each leader chose its
+    /// own time.
     public let dueBy: WallTime?
 
     public init(groups: [Group], dueBy: WallTime? = nil) {
@@ -114,7 +115,8 @@ public struct BucketStatus: AdminShape {
     }
 }
 
-/// A caller that waits passes the first answer's `dueBy`, since more files become old all the time.
+/// Asks for a `BucketStatus`. A caller that waits for the copying to end passes the first answer's
+/// `dueBy`. Otherwise the wait might never end, because more files become old all the time.
 public struct BucketProgressQuery: AdminInput {
     public let dueBy: WallTime?
 
@@ -176,7 +178,7 @@ public struct BucketAccess: AdminShape {
     public var expiry: String?
     /// Whether the bucket keeps deleted objects as old versions.
     public var isVersioned = false
-    /// The parts whose objects the node doubts.
+    /// The parts whose objects have failed this node's probes.
     public var failedParts: [AttachmentPart] = []
 
     public init(isOwned: Bool) { self.isOwned = isOwned }

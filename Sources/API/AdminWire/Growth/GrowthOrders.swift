@@ -79,7 +79,7 @@ public struct MoveCancelled: AdminShape {
     public var group: ReplicaGroupID
     /// The voters that the group keeps.
     public var voters: [NodeID]
-    /// `unchanged` if they were not changing.
+    /// `unchanged` if the voters were not changing.
     public var outcome: GroupChanged.Outcome
 
     public init(group: ReplicaGroupID, voters: [NodeID], outcome: GroupChanged.Outcome) {

@@ -2,7 +2,7 @@ public import Base
 
 /// The body of `POST /admin/v1/nodes/add`: where a new node will run.
 public struct NodeAddition: AdminShape, AdminInput {
-    /// The longest name in the DNS. It also bounds zones.
+    /// The longest DNS name. It also limits the names of zones.
     public static let nameBytesMaximum = 253
 
     /// A name, or an IP address without brackets.

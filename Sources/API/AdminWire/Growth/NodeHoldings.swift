@@ -5,7 +5,7 @@ public import Base
 public struct NodeHoldings: AdminShape {
     public struct Replica: AdminShape {
         public var group: ReplicaGroupID
-        /// Of its last snapshot and its runs.
+        /// The size of its last snapshot and its history files.
         public var bytes: UInt64
         /// Files of attachments that it still has to fetch.
         public var missingParts: UInt64

@@ -1,18 +1,18 @@
 public import Base
 
-/// The nodes and groups of the cluster, as one node read them last in its tables.
+/// The roster (the cluster's node list) and the groups, as one node last read them in its tables.
 public struct RosterStatus: AdminShape {
     /// The node that answers.
     public var node: NodeID
     /// That node rejects clients, so its answer may be out of date.
     public var isFenced: Bool
-    /// In a format without a roster, `nodes` are those of the node's configuration file.
+    /// In a format without a node list, `nodes` come from the node's configuration file.
     public var format: ClusterFormat
-    /// Ascending, with those that are gone.
+    /// Ascending. It includes nodes that were removed.
     public var nodes: [RosterNode] = []
-    /// Ascending, with ended parents and planned successors.
+    /// Ascending. It includes groups that have ended in a split, and planned successors.
     public var groups: [RosterGroup] = []
-    /// The voters that each group should have; nil while the configuration files say it.
+    /// How many voters each group should have; nil while the configuration files decide that.
     public var replicas: UInt16?
 
     public init(node: NodeID, isFenced: Bool, format: ClusterFormat) {
@@ -44,7 +44,7 @@ public struct RosterStatus: AdminShape {
     }
 }
 
-/// A node of the roster, and what it has.
+/// A node of the node list, with its arcs, replicas and addresses.
 public struct RosterNode: AdminShape {
     public enum State: String, CaseIterable, Hashable, Sendable {
         case active, draining, leaving, gone
@@ -57,7 +57,7 @@ public struct RosterNode: AdminShape {
     public var arcs: UInt16 = 0
     /// The groups in which it votes or shall vote, ascending.
     public var replicas: [ReplicaGroupID] = []
-    /// Ascending.
+    /// The groups that it leads, ascending.
     public var leads: [ReplicaGroupID] = []
     /// A sentence for each thing that still has to move, with the bytes left or the obstacle.
     public var waitsFor: [String] = []
@@ -118,14 +118,14 @@ public struct RosterNode: AdminShape {
 public struct RosterGroup: AdminShape {
     public var group: ReplicaGroupID
     public var kind: GroupStatus.Kind
-    /// The voters that its leader has written down. Empty until it had a leader.
+    /// The voters that its leader has published in the tables. Empty until it has had a leader.
     public var voters: [NodeID] = []
-    /// The voters that it shall have.
+    /// The voters that the controller has assigned to it.
     public var assigned: [NodeID] = []
     public var leader: NodeID?
-    /// Of a message group.
+    /// The partitions of a message group.
     public var partitions: PartitionRange?
-    /// The group from which it goes on, until all its voters have begun it.
+    /// The group from whose split it comes, until all its voters have started their replicas.
     public var parent: ReplicaGroupID?
     /// The groups that take over from it.
     public var successors: [ReplicaGroupID] = []

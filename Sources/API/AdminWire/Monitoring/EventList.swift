@@ -30,7 +30,7 @@ public struct EventList: AdminShape {
 
     public init(events: [Event]) { self.events = events }
 
-    /// Keeps the newest `limit` of both.
+    /// Merges the events of `other` into this list, and keeps the newest `limit`.
     public mutating func add(_ other: EventList, limit: Int) {
         events = (events + other.events).sorted { ($0.time, $0.node) < ($1.time, $1.node) }
             .suffix(limit)

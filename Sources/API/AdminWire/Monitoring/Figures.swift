@@ -34,7 +34,8 @@ public struct Figures: AdminShape {
     private static let seriesCount = Series.allCases.count
     private static let valueRange = 0.0...1e18
 
-    /// The series, then the sends within each of `Metric.boundsMicroseconds`.
+    /// The values of all `Series`, followed by the sends within each of
+    /// `Metric.boundsMicroseconds`.
     private var values = [Double](
         repeating: 0, count: seriesCount + Metric.boundsMicroseconds.count)
 

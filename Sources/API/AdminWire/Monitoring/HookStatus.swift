@@ -6,14 +6,15 @@ public struct HookStatus: AdminShape {
         /// The last request has succeeded, or none was made.
         case fine
         case failing
-        /// It has failed for so long that the node seldom tries it.
+        /// It has failed for so long that the node retries only rarely.
         case parked
     }
 
     public let name: String
     public let events: [String]
     public var state = State.fine
-    /// Entries and reports that the hook has yet to pass, in the groups that the node leads.
+    /// Entries and reports whose delivery to the hook is still pending, in the groups that the node
+    /// leads.
     public var waitingCount: UInt64 = 0
     /// Since the node started. Both are nil if no request has failed.
     public var lastError: String?

@@ -70,7 +70,7 @@ public enum Metric: String, CaseIterable, Sendable {
     public var name: String { rawValue }
     public var kind: Kind { row.kind }
     public var labels: [String] { row.labels }
-    /// One line without backslashes.
+    /// The description: one line without backslashes.
     public var help: String { row.help }
 
     private var row: (kind: Kind, labels: [String], help: String) {
@@ -88,7 +88,7 @@ public enum Metric: String, CaseIterable, Sendable {
         case .roundTripSeconds: (.gauge, ["peer"], "Round trip to another node.")
         case .requests: (.counter, ["route", "status"], "Answered HTTP requests of clients.")
         case .refused: (.counter, ["code"], "Errors sent to clients.")
-        case .overloaded: (.gauge, [], "1 while the node sheds load.")
+        case .overloaded: (.gauge, [], "1 while the node sheds load because it is behind itself.")
         case .shed: (.counter, ["kind"], "Load that was shed: typing, message, request.")
         case .pushes: (.counter, [], "Entries pushed to sessions.")
         case .gaps: (.counter, [], "Gaps pushed to sessions.")
@@ -99,7 +99,7 @@ public enum Metric: String, CaseIterable, Sendable {
         case .reconnects: (.counter, [], "Sessions that began with a cursor or asked to resume.")
         case .requestsWaiting: (.gauge, [], "Requests without a result yet.")
         case .hookWaiting:
-            (.gauge, ["hook"], "Entries that a hook has yet to pass, in up to 2,048 chats a group.")
+            (.gauge, ["hook"], "Entries that wait for a hook, in up to 2,048 chats a group.")
         case .checks:
             (
                 .counter, ["result"],
@@ -114,7 +114,7 @@ public enum Metric: String, CaseIterable, Sendable {
         case .notificationsWaiting:
             (
                 .gauge, ["provider"],
-                "Entries whose notifications are not through, in up to 2,048 chats a group."
+                "Entries whose notifications are still pending, in up to 2,048 chats a group."
             )
         case .groupLeader: (.gauge, ["group"], "1 if this node leads the group.")
         case .elections: (.counter, ["group"], "Elections in which this node was a candidate.")
@@ -128,7 +128,7 @@ public enum Metric: String, CaseIterable, Sendable {
         case .accounts: (.gauge, ["group"], "Accounts in a membership group.")
         case .crossPartitionCommandsWaiting:
             (.gauge, ["group"], "Changes that a membership group has yet to pass to others.")
-        case .nodes: (.gauge, ["state"], "Nodes in the roster: active, draining, leaving, gone.")
+        case .nodes: (.gauge, ["state"], "Nodes in the node list: active, draining, leaving, gone.")
         case .groupsChanging: (.gauge, ["change"], "Groups of the cluster that move or split.")
         case .replicasToMove: (.gauge, [], "Replicas that leaving nodes still have.")
         case .moveBytesLeft:
@@ -144,14 +144,18 @@ public enum Metric: String, CaseIterable, Sendable {
         case .bucketDeletions:
             (.gauge, ["group"], "At the leader, objects that have yet to be deleted.")
         case .bucketReads:
-            (.counter, ["result"], "Parts wanted from the bucket: read, cached, failed.")
+            (.counter, ["result"], "Attachment parts wanted from the bucket: read, cached, failed.")
         case .lastBackupSeconds:
             (.gauge, [], "Unix time at which the last backup was completed; 0 if none was.")
         case .cpuSeconds: (.counter, [], "Processor time of all threads.")
         case .residentBytes: (.gauge, [], "Resident memory.")
-        case .longestTurnSeconds: (.gauge, [], "Longest turn of the node's thread.")
+        case .longestTurnSeconds: (.gauge, [], "Longest iteration of the node's event loop.")
         case .clockOffsetSeconds:
-            (.gauge, [], "How far this clock is ahead of the median of all nodes.")
+            (
+                .gauge, [],
+                "How far this clock is ahead of the median of itself and the clocks heard in the"
+                    + " last 10 s. Of only two clocks, one stands for the median."
+            )
         case .dropped: (.counter, ["reason"], "Messages of peers that were dropped, by reason.")
         case .buildInfo: (.gauge, ["version", "commit"], "Always 1.")
         }

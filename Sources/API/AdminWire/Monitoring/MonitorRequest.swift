@@ -29,8 +29,8 @@ public struct EventFilter: AdminInput {
     public var before = WallTime(milliseconds: .max)
     public var level = LogLevel.info
     public var limit = 100
-    /// True for only the routine events of Raft and replication, false for only the others. A start
-    /// logs many of the first kind. Warnings and errors are never routine.
+    /// True for only the routine events of Raft and replication, false for only the others. A node
+    /// logs many routine events when it starts. Warnings and errors are never routine.
     public var wantsRaft: Bool?
 
     public init() {}

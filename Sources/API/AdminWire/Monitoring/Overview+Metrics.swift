@@ -2,7 +2,8 @@ import Base
 
 /// The cluster's problems, and how much of its changes is left, in numbers.
 extension Overview {
-    /// All values of the metrics that describe the whole cluster. A larger cluster has no more.
+    /// All values of the metrics that describe the whole cluster. Their number does not grow with
+    /// the cluster.
     public var metricSamples: [MetricSample] {
         func samples(_ metric: Metric, _ counts: [(String, Int)]) -> [MetricSample] {
             counts.map { MetricSample(metric, labels: [$0], value: $1) }
@@ -40,7 +41,7 @@ extension Overview {
         (roster?.nodes ?? []).filter { $0.state == .leaving }.reduce(0) { $0 + $1.replicas.count }
     }
 
-    /// What the leaders of moving groups have, and their new replicas have not.
+    /// The bytes that the new replicas of moving groups still lack, compared with their leaders.
     private var moveBytesLeft: UInt64 {
         moving.reduce(0) { sum, group in
             let whole = bytes(of: group.group, on: group.leader)

@@ -1,8 +1,9 @@
 public import Base
 
-/// Lets the operator's page read until a time, so that the admin token stays out of browsers.
+/// A short-lived, read-only token for the operator's web page, so that the admin token stays out of
+/// browsers.
 public struct PageToken: Sendable {
-    /// Its raw value stands in the token, and is signed.
+    /// What the token may read. The raw value is part of the token's signed text.
     public enum Scope: String, Sendable {
         case usual = ""
         /// Also the reports of users, which quote private messages.
@@ -19,7 +20,8 @@ public struct PageToken: Sendable {
         expires = WallTime(milliseconds: now.milliseconds + Self.lifetimeMilliseconds)
     }
 
-    /// What `text` claims. It is true only if signing it gives the same text.
+    /// Reads the claims of `text` without verifying them. They are authentic only if
+    /// `text(signedWith:)` gives the same text.
     public init?(claimedBy text: String) {
         guard let milliseconds = Int64(text.prefix { $0 != "." }) else { return nil }
         expires = WallTime(milliseconds: milliseconds)

@@ -2,14 +2,16 @@ public import Base
 
 /// The query of `GET /readyz`.
 public struct ReadinessQuery: AdminInput {
-    /// The node must also have had all its replicas whole.
+    /// Whether the node counts as ready only once all its replicas have caught up, which the API
+    /// calls whole.
     public let wantsWholeReplicas: Bool
 
     public init(wholeReplicas: Bool) { wantsWholeReplicas = wholeReplicas }
 
     public var parts: AdminParts { AdminParts(query: wantsWholeReplicas ? "replicas=whole" : "") }
 
-    /// A mistyped value must not pass for the weaker probe. Other parameters never had a meaning.
+    /// Refuses a mistyped value of `replicas`, which must not be answered like the weaker plain
+    /// probe. Other parameters are ignored.
     public init(parts: AdminParts) throws(AdminFailure) {
         let given = parts.query.split(separator: "&").filter {
             $0 == "replicas" || $0.hasPrefix("replicas=")
@@ -25,7 +27,8 @@ public struct ReadinessQuery: AdminInput {
 public struct Readiness: AdminShape {
     public enum Status: String, CaseIterable, Hashable, Sendable {
         case ready, starting, stopping, draining
-        /// The node serves clients, but the query has asked for whole replicas.
+        /// The node serves clients, but the query has asked for whole replicas, and some are still
+        /// catching up.
         case catchingUp = "catching_up"
     }
 

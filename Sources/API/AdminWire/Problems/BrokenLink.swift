@@ -9,7 +9,8 @@ struct BrokenLink {
     private(set) var details: [String] = []
     private(set) var seconds: UInt32 = 0
 
-    /// A node that is silent for one peer, but sends a report, has a broken link as well.
+    /// All broken links. A node that one peer reports as silent, but that sends a report itself,
+    /// counts as having one too.
     static func all(in survey: ClusterSurvey) -> [BrokenLink] {
         let answering = survey.reports.map(\.node.node)
         let codes = [ProblemCode.linkBroken.rawValue, ProblemCode.nodeSilent.rawValue]

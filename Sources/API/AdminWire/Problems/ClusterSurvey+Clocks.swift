@@ -1,11 +1,14 @@
 public import Base
 
 /// Nodes compare their clocks over open links only. But a clock that is years off makes its node
-/// refuse all certificates, so that node has no links, and blames the certificates.
+/// refuse all certificates, so that node has no links, and blames the certificates. So the program
+/// that collects the reports also compares the clocks.
 extension ClusterSurvey {
-    /// The nodes' times are in whole seconds, and smaller errors close no link.
+    /// Smaller errors are ignored: the nodes' times are in whole seconds, and such an error closes
+    /// no link.
     private static let clockErrorMillisecondsMaximum: Int64 = 5_000
-    /// A clock that is less far ahead reports the end of a certificate only a little early.
+    /// From this error on, a node's reports of expiring certificates are dropped. A clock that is
+    /// less far ahead makes such a report only a little early.
     private static let misjudgingMillisecondsMinimum: Int64 = 3_600_000
 
     /// Adds `clock_off` for each node whose clock is wrong and that has not noticed it. If two
@@ -23,7 +26,8 @@ extension ClusterSurvey {
         var right = clocks[(clocks.count - 1) / 2]
         if clocks.count == 2 {
             guard !clocks.contains(where: { reportsOwnClock($0.node) }) else { return }
-            // The clock of the machine that asks is no proof: it may be one of the two.
+            // Prefer the clock that is closer to that of the machine that asks. This is only a
+            // guess, because that machine may be one of the two.
             let distances = clocks.map { abs($0.time - time.milliseconds) }
             if distances[1] < distances[0] { right = clocks[1] }
         }
@@ -48,7 +52,8 @@ extension ClusterSurvey {
             }
         }
         var symptom = Symptom.clockOff(node, aheadMilliseconds: aheadMilliseconds, of: other)
-        // Nobody has watched it, so it would stay pending for ever.
+        // No node tracks how long this symptom has lasted, so it would otherwise stay pending for
+        // ever.
         symptom.seconds = ProblemCode.clockOff.delaySeconds
         reports[index].health?.symptoms.append(symptom)
     }

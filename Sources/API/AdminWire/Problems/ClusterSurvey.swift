@@ -22,7 +22,8 @@ public struct ClusterSurvey: AdminShape {
             queried: reports.map(\.node.node) + silent)
     }
 
-    /// The report of the node with the newest tables, among those that tell what these expect.
+    /// The report with the newest copy of the cluster's tables, among the reports that list the
+    /// planned groups.
     var newestReport: StatusReport? {
         func applied(_ report: StatusReport) -> LogIndex {
             report.groups.first { $0.kind == .coordination }?.applied ?? .zero
@@ -32,10 +33,11 @@ public struct ClusterSurvey: AdminShape {
         }
     }
 
-    /// These count more than `planned`: a file knows nothing of splits or of `set replicas`.
+    /// The groups that the cluster's tables plan. They take precedence over `planned`, because a
+    /// configuration file knows nothing of splits or of `set replicas`.
     var groupsInTables: [PlannedGroup]? { newestReport?.health?.planned }
 
-    /// Of all nodes together.
+    /// The figures of all nodes together.
     public var figures: Figures {
         reports.compactMap(\.health).reduce(into: Figures()) { $0.add($1.figures) }
     }

@@ -1,12 +1,14 @@
 public import Base
 import Settings
 
-/// Turns the nodes' reports into the list of problems. Whatever shows problems shows this list.
+/// Turns the nodes' reports into the list of problems. Every place that shows problems uses this
+/// list, so all agree.
 public struct Diagnosis {
     /// A longer list of names ends with a count.
     private static let namesMaximum = 6
 
-    /// A change that has advanced this recently is under way, and not even a pending problem.
+    /// A move or split that has made progress within this time is running normally, and is not even
+    /// a pending problem.
     private static let changeSecondsMinimum: UInt32 = 15
 
     private let survey: ClusterSurvey
@@ -16,7 +18,8 @@ public struct Diagnosis {
 
     /// The most severe first, including pending ones.
     public static func problems(in survey: ClusterSurvey) -> [Problem] {
-        // A parent without partitions and a successor without them yet serve nobody.
+        // Leave out groups that serve nobody: a parent that has been split, and a successor that
+        // has no partitions yet.
         let serving = survey.groupsInTables.map { Set($0.map(\.group)) }
         let diagnosis = Diagnosis(
             survey: survey, groups: survey.groups.filter { serving?.contains($0.group) ?? true },
@@ -81,7 +84,8 @@ public struct Diagnosis {
     /// One problem for each node, although both ends of a link may report it.
     private func slowNodes(_ code: ProblemCode) -> [Problem] {
         var reports = SortedMap<NodeID, [Symptom]>()
-        // `disk_stalled` says more, but ends with each sync that returns.
+        // A stalled disk is not also reported as slow. `disk_stalled` says more, but it ends
+        // whenever a sync returns.
         let stalled = code == .diskSlow ? seen(.diskStalled).map(\.node) : []
         for symptom in seen(code) where !stalled.contains(symptom.node) {
             if let node = symptom.node { reports[node, default: []].append(symptom) }
@@ -92,7 +96,8 @@ public struct Diagnosis {
             let worst = all.contains(where: \.isCritical) ? all.filter(\.isCritical) : all
             let symptom = worst.first(where: own.contains) ?? worst[0]
             var found = ofOneNode(code, symptom)
-            // A disk that is as slow as such a link is reported as soon.
+            // A disk that is slow enough to cost leaderships is reported after the same short delay
+            // as a slow link.
             if symptom.milliseconds != nil, symptom.seconds >= ProblemCode.linkSlow.delaySeconds {
                 found?.isPending = false
             }
@@ -146,7 +151,7 @@ public struct Diagnosis {
             on: nil, seconds: link.seconds)
     }
 
-    /// For each secret, names the nodes that do not fit the node that most others fit.
+    /// For each secret, names the nodes whose keys differ from those of the majority.
     private var differingSecrets: [Problem] {
         var users = SortedMap<String, [(node: NodeID, prints: SecretPrints)]>()
         for report in survey.reports {
@@ -228,7 +233,7 @@ public struct Diagnosis {
         return found
     }
 
-    /// Unless another problem gives the reason.
+    /// The nodes that are not ready, unless another problem already gives the reason.
     private var notReady: [Problem] {
         let fenced = seen(.nodeFenced).map(\.node)
         return nodes.filter {
@@ -267,7 +272,7 @@ public struct Diagnosis {
 
     // MARK: Groups
 
-    /// Whether the group has had data, and has none although all that may vote in it answer.
+    /// Whether the group once had data, and now has none although all its possible voters answer.
     private func isLost(_ group: GroupSummary) -> Bool {
         guard group.replicas.allSatisfy(\.members.isEmpty),
             let planned = survey.groupsInTables?.first(where: { $0.group == group.group }),
@@ -476,7 +481,8 @@ public struct Diagnosis {
         Set(seen(code).map(\.detail)).sorted().map { problem(code, $0) }
     }
 
-    /// The longest, since a node that has just started has seen little.
+    /// How long the symptom has lasted. The longest report counts, because a node that has just
+    /// started has seen only its end.
     private func age(
         _ code: ProblemCode, on node: NodeID? = nil, in groups: [ReplicaGroupID] = []
     ) -> UInt32? {
@@ -507,8 +513,8 @@ public struct Diagnosis {
 }
 
 extension ProblemCode {
-    /// A node does not know how the others were started, so this names no tool that starts them.
-    /// `clusterctl` puts in such a command where it knows one.
+    /// The command to try first. A node does not know how the other nodes were started, so this
+    /// never names a command that starts one. `clusterctl` adds such a command where it knows it.
     fileprivate var command: String? {
         switch self {
         case .replicaDamaged, .nodeNotReady: "clusterctl events --level warn"

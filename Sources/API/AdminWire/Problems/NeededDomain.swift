@@ -3,8 +3,8 @@ public import Base
 /// A node, host or zone that must not fail: without it somebody would not be served.
 public struct NeededDomain: AdminShape, CustomStringConvertible {
     public let domain: FailureDomain
-    /// The groups that need it. Empty if it is needed only for clients, or as the way between two
-    /// other nodes.
+    /// The groups that need it. Empty if it is needed only to serve clients, or as the relay
+    /// between two other nodes.
     public let groups: [ReplicaGroupID]
 
     public init(_ domain: FailureDomain, by groups: [ReplicaGroupID]) {

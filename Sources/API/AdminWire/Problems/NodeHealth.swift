@@ -6,21 +6,23 @@ public struct NodeHealth: AdminShape {
     /// What the node's program was built from. Nil if it does not know, and from version 0.4.
     public var commit: String?
     public var symptoms: [Symptom] = []
-    /// Of the last 10 seconds.
+    /// The figures of the last 10 seconds.
     public var figures = Figures()
     /// The error codes that clients got in that time.
     public var refusals: [String] = []
     /// The replicas as they were when an operator last asked for digests.
     public var digested: [GroupStatus] = []
-    /// Groups whose replica here lacks runs or parts, which it fetches or cannot get.
+    /// Groups whose replica on this node lacks history files or attachment parts, which it is
+    /// fetching or cannot get.
     public var groupsLackingHistory: [ReplicaGroupID] = []
     /// Empty from version 0.4.
     public var secrets: [SecretPrints] = []
-    /// The groups that should serve, as the node's tables say. Empty if they have no roster.
+    /// The groups that should serve, as the node's tables say. Empty if they have no node list.
     public var planned: [PlannedGroup] = []
     /// The hooks in the node's configuration file. Empty from earlier releases.
     public var hooks: [HookStatus] = []
-    /// What the node's log, snapshots, runs and attachments take. Nil from earlier releases.
+    /// The disk space of the node's log, snapshots, history files and attachments. Nil from earlier
+    /// releases.
     public var filesBytes: UInt64?
     /// The node's groups with a bucket, except those that another node leads.
     public var bucket: [BucketStatus.Group] = []

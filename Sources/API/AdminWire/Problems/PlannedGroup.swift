@@ -5,12 +5,13 @@ public import Settings
 public struct PlannedGroup: AdminShape {
     public var group: ReplicaGroupID
     public var kind: GroupStatus.Kind
-    /// With fewer voters it lacks some.
+    /// How many voters the group should have.
     public var votersCount: UInt16
-    /// The voters that its leader has last written down. Empty for a group that has never had a
-    /// leader, and from nodes of an earlier version.
+    /// The voters that its leader has last published in the tables. Empty for a group that has
+    /// never had a leader, and from nodes of an earlier version.
     public var lastVoters: [NodeID] = []
-    /// Other nodes that vote if a change has ended unreported. Empty from earlier releases.
+    /// Other nodes that may be voters, if a change of voters was completed but never published.
+    /// Empty from earlier releases.
     public var possibleVoters: [NodeID] = []
 
     public init(_ plan: GroupPlan, replicasCount: Int) {

@@ -1,11 +1,11 @@
 public import Base
 
-/// Something that an operator should know, in sentences. They are text, never markup.
+/// Something that an operator should know. Its sentences are plain text, never markup.
 public struct Problem: AdminShape {
     /// A `ProblemCode`, or one that a later version adds.
     public var code: String
     public var severity: String
-    /// Nil if no node knows it.
+    /// When the problem began; nil if no node knows that.
     public var since: WallTime?
     /// It has not lasted long enough to count. Only `clusterctl status` shows it.
     public var isPending: Bool
@@ -13,7 +13,7 @@ public struct Problem: AdminShape {
     public var what: String
     public var means: String
     public var todo: String
-    /// A first step, for a shell.
+    /// A shell command to try first.
     public var command: String?
 
     public var isEndedCertificate: Bool {
@@ -21,7 +21,8 @@ public struct Problem: AdminShape {
             && severity == ProblemCode.Severity.critical.rawValue
     }
 
-    /// An older cluster had nodes of this one.
+    /// Whether this is a critical `other_cluster`: the other cluster is older, and once had nodes
+    /// that are now in this one.
     var isClaimOfOlderCluster: Bool {
         code == ProblemCode.otherCluster.rawValue
             && severity == ProblemCode.Severity.critical.rawValue

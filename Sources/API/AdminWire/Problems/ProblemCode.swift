@@ -1,4 +1,4 @@
-/// The kinds of problems. Causes come before their effects.
+/// The kinds of problems. They are listed, and shown, with causes before their effects.
 public enum ProblemCode: String, CaseIterable, Sendable {
     case nodeSilent = "node_silent"
     case groupLost = "group_lost"
@@ -66,7 +66,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         }
     }
 
-    /// How long the problem is pending.
+    /// How long a problem must last before it counts. Until then it is pending.
     var delaySeconds: UInt32 {
         switch self {
         case .nodeFenced, .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing,
@@ -90,11 +90,11 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .nodeSilent: "A node has not answered for 5 s."
         case .groupLost: "All voters of a group answer, and no node that answers has its data."
         case .otherCluster:
-            "A node with the cluster's name and secret, but another cluster id, was heard in the last 30 s. It is critical if that node's cluster is older and had nodes of this one, unless this one is restored."
+            "A node with the cluster's name and secret, but another cluster id, was heard in the last 30 s. It is critical if the other cluster is older and once had nodes that are now in this cluster, unless this cluster was restored from a backup."
         case .badlyPlaced:
-            "A group needs one node, host or zone, although other voters would not."
+            "A group depends on one node, host or zone, although another choice of voters would avoid that."
         case .singlePoint:
-            "A group or the clients need one of several nodes, hosts or zones, and no other choice of voters would help. It also appears if pods in Kubernetes do not know their zones."
+            "A group or the clients depend on one node, host or zone although the cluster has several, and no other choice of voters would help. It also appears if pods in Kubernetes do not know their zones."
         case .groupLeaderless: "A group has had no leader for 2 s."
         case .nodeFenced: "A node cannot confirm its registration."
         case .replicaDamaged:
@@ -105,7 +105,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .diskStalled: "Reads or writes on a node's disk do not return."
         case .historyKept:
             "A node has files of a former replica that the group lacks, or that no leader has released for an hour."
-        case .historyUnreadable: "A run or an attachment is damaged, and no replica supplies it."
+        case .historyUnreadable:
+            "A history file or an attachment is damaged, and no replica supplies it."
         case .secretsDiffer: "A node does not accept what another signs with a secret."
         case .linkBroken: "Two running nodes have had no working link of their own for 5 s."
         case .nodeUnreported: "A node answers, but sends no report that can be read."
@@ -116,7 +117,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "A voter is not in step with its leader, and its lag has not shrunk for 30 s."
         case .votersMissing: "A group has fewer voters than the setting `replicas` asks for."
         case .changeStuck:
-            "A move, a removal or a split has made no progress for a minute. It is critical while partitions wait."
+            "A move, a removal or a split has made no progress for a minute. It is critical while a split leaves partitions without a serving group."
         case .filesDiffer:
             "The nodes' files name different `hooks`, `accounts.appKeys` or `accounts.issuers`."
         case .groupLarge:
@@ -133,11 +134,10 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .memoryFullSoon:
             "A node uses over 80% of its control group's memory, or of its share of the machine's."
         case .clockOff:
-            "A node's clock has been more than 1 s from the median of all clocks for 5 s."
-                + " `clusterctl status` also compares the clocks of nodes that have no link."
+            "For 5 s, a node's clock has been more than 1 s from the median of its own clock and those that it has heard in the last 10 s. If there are only two clocks, one of them stands for the median. `clusterctl status` also compares the clocks of nodes that have no link."
         case .versionsMixed: "Nodes have run different versions or commits for 24 hours."
         case .certificateEnds:
-            "A certificate of a node, of its chain or of an authority is in the last quarter of its life, and ends within 14 days. It is critical from its end on."
+            "A certificate of a node, of its chain or of an authority is in the last quarter of its validity, and ends within 14 days. It is critical from its end on."
         case .backupOld:
             "The last complete backup is older than `backup.ageSecondsMaximum`. If a file sets"
                 + " that key, a cluster without any backup counts from its first start."
@@ -166,9 +166,9 @@ public enum ProblemCode: String, CaseIterable, Sendable {
             "Nobody can use the chats or accounts of that group. It does not begin anew by itself."
         case .otherCluster:
             "That node gets no link and no data, so it does no harm. Clients that reach it see other data."
-        case .badlyPlaced: "If it fails, these groups lose their majority."
+        case .badlyPlaced: "If that node, host or zone fails, the groups lose their majority."
         case .singlePoint:
-            "If it fails, these groups lose their majority, or no node serves clients."
+            "If that node, host or zone fails, the groups lose their majority, or no node serves clients."
         case .groupLeaderless: "The group takes no writes and answers no reads."
         case .nodeFenced: "The node rejects clients until it reaches the leader of g0 again."
         case .replicaDamaged:
@@ -177,11 +177,12 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .diskFull:
             "The node serves reads. Groups need a majority of nodes with space to take writes."
         case .diskStalled: "The node leads no groups. Its groups have one replica fewer."
-        case .historyKept: "They may be the last copies, so they stay. No purge reaches them."
+        case .historyKept:
+            "The files may be the last copies, so the node keeps them. Purges do not remove deleted texts from them."
         case .historyUnreadable: "Users cannot read the messages or the attachment in that file."
         case .secretsDiffer: "Tokens work on some nodes only, so users must log in again and again."
         case .linkBroken:
-            "A third node passes their messages on, if one reaches both. Then they depend on it."
+            "A third node relays their messages, if one reaches both. Then they depend on it."
         case .nodeUnreported: "The node's problems are missing from this list."
         case .restartBlocked: "The node works now, but would stay away after a stop or a crash."
         case .nodeNotReady: "Load balancers send it no clients."
@@ -190,7 +191,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .changeStuck:
             "A node cannot leave, or other moves and splits wait. While partitions wait, nobody serves their chats or accounts."
         case .filesDiffer:
-            "A leader without a hook holds up its events, and a key works on some nodes only."
+            "A hook's events wait while a node without that hook leads their group, and a key works on some nodes only."
         case .groupLarge: "The controller does not split it, since its users would wait for long."
         case .nodeDraining:
             "The node gives up its arcs and leaderships. Load balancers send it no clients."
@@ -201,7 +202,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         case .linkSlow:
             "Messages wait longer if a majority needs this node. While the problem is critical, the node may be too slow for an election."
         case .nodeOverloaded:
-            "Some requests get `overloaded`. Clients repeat them, so users see delays."
+            "Some requests get `overloaded`. Clients retry them, so users see delays."
         case .memoryFullSoon: "The kernel ends a node that runs out of memory."
         case .clockOff:
             "The times in its log are wrong, and it may refuse valid certificates. If most clocks"

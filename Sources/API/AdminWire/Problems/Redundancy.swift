@@ -1,8 +1,10 @@
-/// The problems that cost service or redundancy. `clusterctl status` exits with 0 only without any.
+/// The problems that cost service or redundancy. `clusterctl status` exits with 0 only if there are
+/// none.
 public struct Redundancy {
-    /// Why the loss of one more node could stop something, as far as waiting may help.
+    /// Reasons why losing one more node could stop a service, and that may pass if the operator
+    /// waits.
     public let exceptions: [String]
-    /// The same, where an operator should repair something.
+    /// Reasons of the same kind that need a repair by the operator.
     public let problems: [String]
 
     /// - Parameter diagnosis: including pending problems.

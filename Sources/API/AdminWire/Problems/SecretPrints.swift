@@ -5,9 +5,9 @@ public import Base
 public struct SecretPrints: AdminShape {
     /// The name of its file, such as `tokens`.
     public var name: String
-    /// Of the key with which the node signs.
+    /// The fingerprint of the key with which the node signs.
     public var signs: String
-    /// Of all keys that the node accepts. During a rotation there are two.
+    /// The fingerprints of all keys that the node accepts. During a rotation there are two.
     public var accepts: [String]
 
     public init(name: String, signs: String, accepts: [String]) {

@@ -1,10 +1,10 @@
 public import Base
 public import Settings
 
-/// Whether the other nodes would serve everybody without some nodes.
+/// Decides whether the cluster would still serve everybody if some nodes stopped.
 ///
-/// It is the only judge of that question. `clusterctl status --may-stop` asks it about the nodes
-/// that it names, and `clusterctl status` about each node, host and zone.
+/// `clusterctl status --may-stop` asks this about the nodes that it names, and `clusterctl status`
+/// about each node, host and zone. Both use this type, so they cannot disagree.
 public struct StopCheck {
     private let survey: ClusterSurvey
     private let groups: [GroupSummary]
@@ -20,7 +20,8 @@ public struct StopCheck {
         brokenLinks = BrokenLink.all(in: survey)
     }
 
-    /// A sentence for each reason against stopping the nodes together. They must also come back.
+    /// A sentence for each reason against stopping the nodes together. One such reason is that a
+    /// node could not start again.
     public func obstacles(toStopping nodes: [NodeID]) -> [String] {
         let unreported = found(.nodeUnreported).filter { $0.node.map(nodes.contains) != true }
         return groups.compactMap { obstacle(in: $0, without: nodes) }
@@ -73,8 +74,8 @@ public struct StopCheck {
         voter.isInStep ?? voter.match.map { $0 >= group.commit } ?? false
     }
 
-    /// A voter that answers heartbeats is in step, even if it could not store or send a vote in
-    /// time.
+    /// Why a voter must not be counted, or nil. A voter that answers heartbeats counts as in step,
+    /// even if its disk or link would keep it from storing or sending a vote in time.
     private func trouble(of voter: NodeID) -> String? {
         let symptoms = survey.reports.first { $0.node.node == voter }?.health?.symptoms ?? []
         let stopsOnlyUploads: Bool = symptoms.contains { $0.stopsUploads && !$0.isCritical }
@@ -118,9 +119,10 @@ public struct StopCheck {
             ? ["no other node is ready for clients"] : []
     }
 
-    // MARK: The way back
+    // MARK: Starting again
 
-    /// Open connections outlive a certificate, but a node that starts needs new ones.
+    /// Why these nodes could not join again after a stop. An expired certificate is one reason:
+    /// open connections outlive it, but a node that starts needs new ones.
     private func noWayBack(for nodes: [NodeID]) -> [String] {
         let blocked = found(.restartBlocked).filter { $0.node.map(nodes.contains) == true }
         return (blocked + problems.filter(\.isEndedCertificate)).map(\.what)

@@ -1,6 +1,7 @@
 public import Base
 
-/// What one node has seen in each of its last samples. `Diagnosis` decides what it amounts to.
+/// Something wrong that one node has seen in each of its last samples. `Diagnosis` combines the
+/// symptoms of all nodes into problems.
 public struct Symptom: AdminShape {
     /// A `ProblemCode`, or one that a later version adds.
     public var code: String

@@ -1,7 +1,7 @@
 public import Base
 public import ChatTypes
 
-// What routes take. Each type writes and reads its part of a request.
+// The input of a route that takes none. Each input type writes and reads its part of a request.
 
 public struct NoInput: AdminInput {
     init() {}
@@ -169,7 +169,7 @@ public enum AccountsQuery: AdminInput {
     case page(PageQuery)
     /// `user=` as in a path.
     case only(UserReference)
-    /// The account with this id of the app.
+    /// The account with this external id, which is the app's own id for the user.
     case external(String)
     /// The accounts with a name, or a word of a name, that begins with the text.
     case search(String, PageQuery)
@@ -197,7 +197,7 @@ public enum AccountsQuery: AdminInput {
     }
 }
 
-/// A chat by its own id, or by the id of the app.
+/// A chat by its id, or by its external id, which is the app's own id for it.
 public enum ChatQuery: AdminInput {
     case id(ChatID)
     case external(String)
@@ -220,7 +220,7 @@ public enum ChatQuery: AdminInput {
 
 public struct AuditQuery: AdminInput {
     public let page: PageQuery
-    /// Nil for the entries of all.
+    /// Nil for the entries of all actors.
     public let actor: AuditActor?
 
     public init(_ page: PageQuery = PageQuery(), of actor: AuditActor? = nil) {

@@ -82,7 +82,8 @@ public struct AdminPath: Hashable, Sendable {
 
     /// Takes a received request apart. Nil if it has another path.
     public func parts(of target: String, body: Bytes) -> AdminParts? {
-        // Each request asks all routes, and to split texts is slow.
+        // Each request is matched against all routes, and splitting strings is slow. So compare the
+        // prefix first.
         guard target.utf8.starts(with: pattern.utf8.prefix { $0 != UInt8(ascii: "*") }) else {
             return nil
         }

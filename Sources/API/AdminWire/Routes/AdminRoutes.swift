@@ -9,7 +9,8 @@ public enum AdminRoutes {
 
     /// Whether the process still runs its loop.
     public static let health = Read<Bytes>(.get, "/healthz", for: .anybody)
-    /// Whether the node serves clients, and if the query asks for that, has had its replicas whole.
+    /// Whether the node serves clients. With `replicas=whole`, also whether its replicas have
+    /// caught up.
     public static let readiness = AdminRoute<ReadinessQuery, Readiness>(
         .get, "/readyz", for: .anybody)
     public static let metrics = Read<Bytes>(.get, "/metrics")
@@ -64,7 +65,7 @@ public enum AdminRoutes {
     public static let roster = Read<RosterStatus>(.get, "/admin/v1/roster")
     /// The same with `waits_for`, for which it asks all nodes.
     public static let progress = Read<RosterStatus>(.get, "/admin/v1/roster/progress")
-    /// Gives an address the id of its node, which is a new one if the roster has none there.
+    /// Returns the id of the node at an address. If the node list has no node there, it adds one.
     public static let addNode = AdminRoute<NodeAddition, NodeAdded>(.post, "/admin/v1/nodes/add")
     /// Drains, undrains or removes a node. Any node takes this order and the next three.
     public static let changeNode = AdminRoute<ChangeOf<NodeID, NodeChange>, RosterNode>(
@@ -84,19 +85,20 @@ public enum AdminRoutes {
         .get, "/admin/v1/chats", for: .pages)
     /// A chat as this node's replica has it.
     public static let chat = AdminRoute<ChatID, ChatStatus>(.get, "/admin/v1/chats/*")
-    /// Deletes a chat of any kind. It may be repeated.
+    /// Deletes a chat of any kind. It is safe to retry.
     public static let deleteChat = AdminRoute<ChatID, ErasureResult>(
         .post, "/admin/v1/chats/*/delete")
     /// The history on this node's disk.
     public static let storage = Read<StorageStatus>(.get, "/admin/v1/storage")
     /// Begins a scrub of all files of this node now.
     public static let scrub = AdminRoute<NoInput, StorageStatus>(.post, "/admin/v1/storage/scrub")
-    /// Orders all message groups to take deleted and expired texts out of their runs now.
+    /// Orders all message groups to take deleted and expired texts out of their history files now.
     public static let purge = AdminRoute<NoInput, StorageStatus>(.post, "/admin/v1/storage/purge")
     /// Tells all message groups that their time is right, although it has jumped.
     public static let acceptTime = AdminRoute<NoInput, StorageStatus>(
         .post, "/admin/v1/storage/accept-time")
-    /// Steps that read a state or a run answer with its bytes instead.
+    /// One step of a backup. Steps that read a state or a file answer with its bytes, not with a
+    /// `BackupStatus`.
     public static let backup = AdminRoute<BackupRequest, BackupStatus>(.post, "/admin/v1/backup")
     /// Linearizable. Only the group's leader can answer.
     public static let erasures = AdminRoute<ErasureQuery, ErasurePage>(
@@ -111,7 +113,7 @@ public enum AdminRoutes {
         .get, "/admin/v1/bucket")
     public static let bucketOn = AdminRoute<BucketOrder, BucketStatus>(.post, "/admin/v1/bucket/on")
     public static let bucketOff = AdminRoute<NoInput, BucketStatus>(.post, "/admin/v1/bucket/off")
-    /// Has this node read the object `owner`, and try its right to delete.
+    /// Makes this node read the object `owner`, and test whether it may delete objects.
     public static let testBucket = AdminRoute<BucketOrder, BucketAccess>(
         .post, "/admin/v1/bucket/test")
     public static let coldParts = AdminRoute<ColdPartsQuery, ColdPartsPage>(
@@ -159,7 +161,8 @@ public enum AdminRoutes {
     public static let userEntries = AdminRoute<EntriesQuery, EntriesPage>(
         .post, "/admin/v1/exports/entries")
 
-    /// A name goes into the query, where nodes of all versions know that digits are not an id.
+    /// Looks up a user. A name goes into the query, where nodes of all releases know that a name
+    /// made of digits is not an id.
     public static func user(_ user: UserReference) -> AdminCall<UserStatus> {
         switch user {
         case .id: userInPath(user)
@@ -175,7 +178,7 @@ public enum AdminRoutes {
         .post, "/admin/v1/keys/revoke")
     public static let reports = AdminRoute<PageQuery, ReportList>(
         .get, "/admin/v1/reports", for: .pagesWithReports)
-    /// It may be repeated.
+    /// It is safe to retry.
     public static let closeReport = AdminRoute<ReportID, ReportClosed>(
         .post, "/admin/v1/reports/*/close")
     public static let audit = AdminRoute<AuditQuery, AuditList>(.get, "/admin/v1/audit")

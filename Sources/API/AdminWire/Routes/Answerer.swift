@@ -1,9 +1,9 @@
 public import Base
 
-/// The node that gives an answer on the admin port, as two headers of each answer name it.
+/// Identifies the node that has answered on the admin port. Each answer names it in two headers.
 ///
-/// An address may lead to another node than the caller's file says, also to one of a restored copy
-/// of the cluster, which has the same admin token.
+/// Callers need this because an address may lead to another node than their configuration file
+/// says. It may even lead to a restored copy of the cluster, which accepts the same admin token.
 public struct Answerer: Hashable, Sendable {
     public static let nodeHeader = "Rookery-Node"
     public static let clusterIDHeader = "Rookery-Cluster-Id"
