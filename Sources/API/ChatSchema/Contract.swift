@@ -8,9 +8,9 @@ public struct Contract: Sendable {
     let headers: [Schema.Member]
     public let body: Schema
     let isBodyOptional: Bool
-    /// By their status.
+    /// The bodies of successful answers, by their status.
     let answers: KeyValuePairs<Int, Schema>
-    /// Besides those that every call has, see `ErrorResponse`.
+    /// The errors besides those that every call has (see `ErrorResponse`).
     let errors: [ErrorCode]
 
     public init(

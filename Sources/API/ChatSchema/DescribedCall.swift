@@ -1,8 +1,9 @@
 public import ChatTypes
 
-/// A row of the table of operations.
+/// One HTTP call as the OpenAPI document needs it: a row of the gateway's table of operations.
 public struct DescribedCall: Sendable {
-    /// What an id in a path names, where that is not the singular of the segment before it.
+    /// The name of a path's parameter, by the segment before it. Usually it is that segment's
+    /// singular, such as `chat` after `chats`. These are the exceptions.
     private static let parameterNames: [String: String] = [
         "bans": "user", "blocks": "user", "friends": "user", "members": "user",
         "requests": "user", "poll": "session", "data": "key", "sessions": "login",

@@ -8,13 +8,14 @@ extension Schema {
         Schema(form: .union(name: name, variants))
     }
 
-    /// One object with the members of all `forms`, which every generator can fill and read. It
-    /// requires only what all forms require.
+    /// One object with the members of all `forms`, because not every client generator can handle a
+    /// choice of objects. It requires only what all forms require.
     ///
-    /// A member of several forms must list words, or have the same schema and note in each.
-    /// Otherwise a node stops at its start, and names the member.
+    /// A member that is in several forms must be a choice of fixed strings, or have the same schema
+    /// and description in each. Otherwise a node stops at its start, and names the member.
     ///
-    /// A request has the first form that it fits, unless it has the member `decidedBy`.
+    /// A request is read as the first form that it fits. But if it has the member that `decidedBy`
+    /// names, it is read as the form that requires this member.
     static func merged(_ name: String, decidedBy deciding: String? = nil, _ forms: [Schema])
         -> Schema
     {
@@ -40,7 +41,7 @@ extension Schema {
         return Schema(form: .object(object))
     }
 
-    /// This object under a second name. The description keeps the first one too.
+    /// This object under a second name. The OpenAPI document keeps the first name too.
     func renamed(_ name: String) -> Schema {
         var object = asObject
         (object.name, object.original) = (name, self)

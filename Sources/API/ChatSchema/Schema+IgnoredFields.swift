@@ -6,7 +6,8 @@ extension Schema {
     static let ignoredFields: Schema = list(text).noting(
         "In the answer to a change: the fields of the request that have not taken effect.")
 
-    /// This object, of which a node reads `names` only if the request also has `companion`.
+    /// This object, with the rule that a node reads the members `names` only if the request also
+    /// has the member `companion`.
     public func reading(_ names: String..., onlyWith companion: String) -> Schema {
         var object = asObject
         for index in object.members.indices where names.contains(object.members[index].name) {
@@ -51,7 +52,8 @@ extension Contract {
 }
 
 extension Schema.Object {
-    /// The object itself if it has no forms, or if none fits.
+    /// The form as which a request is read. It is the object itself if that has no forms, or if
+    /// none fits.
     fileprivate func form(of given: JSONObject) -> Schema.Object {
         let all = forms.lazy.map(\.asObject)
         if let name = decidingMember, given.value(of: name) != nil {

@@ -9,20 +9,20 @@ public struct Schema: Equatable, Sendable {
         let name: String
         let isRequired: Bool
         let schema: Schema
-        /// The member without which a node does not read this one.
+        /// A node reads this member only if the request also has the member with this name.
         var companion: String?
     }
 
     struct Object: Equatable, Sendable {
         var name: String
         var members: [Member]
-        /// The objects that `merged` has made it of.
+        /// The objects from which `merged` has made this one.
         var forms: [Schema] = []
         /// A request with this member has the form that requires it, even if it fits others too.
         var decidingMember: String?
-        /// The names of members that it never has.
+        /// The names of members that this object must not have.
         var excluded: [String] = []
-        /// The object that `renamed` has made it of.
+        /// The object from which `renamed` has made this one.
         var original: Schema?
     }
 
@@ -43,7 +43,7 @@ public struct Schema: Equatable, Sendable {
     /// No body.
     public static let nothing = Schema(form: .nothing)
 
-    /// It also has the members of `bases`, except those that it declares again.
+    /// An object that also has the members of `bases`, except those that it declares again.
     public static func object(_ name: String, extending bases: Schema..., with own: Members)
         -> Schema
     {
@@ -78,7 +78,7 @@ public struct Schema: Equatable, Sendable {
     }
 }
 
-// The values that have no parts.
+// Schemas of simple values.
 extension Schema {
     public static let anyJSON: Schema = keywords([:])
     /// Without `additionalProperties`, some generators make a type that has no members.

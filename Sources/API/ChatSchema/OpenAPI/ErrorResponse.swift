@@ -3,7 +3,8 @@ import ChatWire
 
 /// The errors of a call that have one status.
 struct ErrorResponse {
-    /// A request that arrives too slowly or has too large a head never reaches an operation.
+    /// The errors of requests that arrive too slowly or have too large a head. Such a request never
+    /// reaches an operation.
     private static let unread: [ErrorResponse] = [
         ErrorResponse(status: 408, codes: [.timeout]),
         ErrorResponse(status: 414, codes: [.malformed]),
@@ -47,7 +48,7 @@ struct ErrorResponse {
         ]
         if codes.contains(where: { $0.retry == .same }) {
             let header: JSONValue = [
-                "description": "Seconds to wait before a repeat.", "schema": ["type": "integer"],
+                "description": "Seconds to wait before a retry.", "schema": ["type": "integer"],
             ]
             response.set("headers", to: ["Retry-After": header])
         }

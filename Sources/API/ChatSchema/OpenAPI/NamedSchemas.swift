@@ -3,7 +3,7 @@ import Base
 /// Writes schemas as JSON Schema, and collects the definitions of those that have a name.
 struct NamedSchemas {
     private var known: SortedMap<String, Schema> = SortedMap()
-    /// Each follows those that it refers to.
+    /// The definitions. Each comes after the definitions that it refers to.
     private(set) var definitions = JSONObject()
     /// The names of the objects that get the further member `ignored`.
     var answersToChanges: Set<String> = []

@@ -3,7 +3,7 @@ import ChatWire
 
 // Accounts, profiles and log-ins.
 extension Schema {
-    /// Of an account, or a key in a path.
+    /// The name of an account, or a key in a path.
     public static let name: Schema = text(matching: "^[A-Za-z0-9._-]{1,64}$")
     public static let newPassword: Schema = text(scalars: 2...511).noting(
         "At least 8 bytes, at most 128 characters, and not a very common one.")

@@ -9,7 +9,7 @@ extension Schema {
 
     public static let role: Schema = choice(ChatRole.self)
     public static let idempotencyKey: Schema = text(bytes: 1...64).noting(
-        "A repeat with this key creates nothing.")
+        "A retry with this key creates nothing.")
     public static let limit: Schema = number(from: 1).noting(
         "A value above the page's maximum counts as that maximum.")
     private static let title: Schema = text(bytes: 0...1_024)
@@ -125,7 +125,7 @@ extension Schema {
         [
             "delivered?": number, "read?": number,
             "thread?": thread.noting("`read` moves only in the thread of this message."),
-            "threads?": flag.noting("With false, `read` moves only in the main column."),
+            "threads?": flag.noting("With false, `read` moves only in the main conversation."),
         ]
     ).reading("thread", "threads", onlyWith: "read")
 

@@ -106,7 +106,7 @@ extension Schema {
 
     private static let okFrame: Schema = object("OkFrame", ["op": word("ok"), "id": frameID])
 
-    /// They share their `op`, so each excludes the members that mark the others.
+    /// The kinds of `ok`. They share their `op`, so each excludes the members that mark the others.
     private static let okFrames: [Schema] = [
         object("SendOk", extending: okFrame, sendReceipt, with: [:]),
         object("GetOk", extending: okFrame, entryPage, with: [:]),
@@ -128,7 +128,7 @@ extension Schema {
         object("GapPush", ["op": word("gap"), "push": number, "chat": id, "head": head]),
     ]
 
-    /// In the answer to `sync` they have no `push`.
+    /// Changes that are relevant to one user. In the answer to `sync` they have no `push`.
     static let userChanges: [Schema] = [
         object(
             "ConversationChange", extending: conversationSettings, unreadReplies,

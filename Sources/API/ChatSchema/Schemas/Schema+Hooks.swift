@@ -24,7 +24,7 @@ extension Schema {
             accountEvent, addedEvent, friendRequestEvent,
         ])
 
-    private static let eventID: Schema = text.noting("A repeat has the same id.")
+    private static let eventID: Schema = text.noting("A retry has the same id.")
 
     static let externalIDs: Schema = object(
         "ExternalIDs", ["chat?": text, "from?": text, "user?": text]

@@ -22,7 +22,7 @@ extension Schema {
     private static let ciphertext: Schema = base64(bytesMaximum: Ciphertext.bytesMaximum)
     private static let anyCiphertext: Schema = base64(bytesMaximum: Ciphertext.commitBytesMaximum)
     private static let proposal: Schema = flag.noting("A proposal of MLS. It needs `in_epoch`.")
-    private static let epoch: Schema = number.noting("Of a commit: how many the chat had before.")
+    private static let epoch: Schema = number.noting("MLS commits before this commit.")
     public static let thread: Schema = number.noting("The `seq` of a thread's first message.")
     public static let threads: Schema = flag.noting("False leaves out the replies of threads.")
 
@@ -53,9 +53,10 @@ extension Schema {
     private static let draft: Schema = object(
         "Draft",
         [
-            "client_id?": clientID.noting("A repeat keeps it. Optional over HTTP."),
+            "client_id?": clientID.noting("A retry keeps it. Optional over HTTP."),
             "seen?": number.noting("The highest `seq` that the device has displayed."),
-            "threads?": flag.noting("With false, `seen` moves only this entry's column."),
+            "threads?": flag.noting(
+                "With false, `seen` moves only in this entry's thread or the main conversation."),
             "follows?": clientID.noting("That of your previous message to the chat."),
         ])
 
