@@ -1,6 +1,6 @@
 public import Base
 
-/// Who may begin a chat with a user, or add her to a group.
+/// Who may begin a chat with a user, or add that user to a group chat.
 public enum Reach: UInt8, Hashable, Sendable, ByteCodable, JSONNamed {
     case everybody = 0
     case friends = 1
@@ -15,7 +15,8 @@ public enum Reach: UInt8, Hashable, Sendable, ByteCodable, JSONNamed {
 
 /// Who sees whether a user is online.
 public enum PresenceAudience: UInt8, Hashable, Sendable, ByteCodable, JSONNamed {
-    /// Friends, and the other users of those direct chats that are no requests to her.
+    /// Friends, and users who have a direct chat with this user, unless that chat is a chat request
+    /// that this user has not accepted.
     case contacts = 0
     case friends = 1
     case nobody = 2
@@ -29,11 +30,11 @@ public enum PresenceAudience: UInt8, Hashable, Sendable, ByteCodable, JSONNamed 
     }
 }
 
-/// What a user has chosen about who reaches and sees her.
+/// A user's choices about who may reach and see that user.
 public struct PrivacyChoices: Hashable, Sendable {
     public var reach = Reach.everybody
     public var presence = PresenceAudience.contacts
-    /// Whether the directory finds her.
+    /// Whether a search of the directory finds the user.
     public var isInDirectory = true
 
     public init() {}

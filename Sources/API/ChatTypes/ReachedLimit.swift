@@ -6,9 +6,9 @@ public struct ReachedLimit: Hashable, Sendable, CustomStringConvertible {
     /// Whose limit it is.
     public enum Holder: Hashable, Sendable {
         case caller
-        /// Not the caller.
+        /// A user other than the caller.
         case user(UserID)
-        /// One of several, and not the caller.
+        /// One of several users other than the caller.
         case anotherUser
         case bot
         case chat

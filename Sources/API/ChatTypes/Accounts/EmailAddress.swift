@@ -27,7 +27,8 @@ public struct EmailAddress: Hashable, Sendable {
         text.utf8.map { (0x41...0x5A).contains($0) ? $0 | 0x20 : $0 }
     }
 
-    // State machines use both lists, so they must not depend on the version of Unicode.
+    // State machines use the two checks below, so these list their characters and do not depend on
+    // the version of Unicode.
 
     /// Includes Unicode's line and paragraph separators, and its controls of the writing direction.
     public static func hasControlCharacter(_ text: String) -> Bool {

@@ -90,7 +90,8 @@ public struct PushOptions: Hashable, Sendable {
         isDataOnly ? "data_only" : channel != nil ? "channel" : nil
     }
 
-    /// Compares bytes, since state machines depend on it.
+    /// Checks bytes and not characters, because state machines call this and must not depend on the
+    /// version of Unicode.
     private static func isName(_ text: String, upTo bytesMaximum: Int, with signs: String) -> Bool {
         (1...bytesMaximum).contains(text.utf8.count)
             && text.utf8.allSatisfy { byte in

@@ -10,7 +10,7 @@ public enum KeyRight: UInt8, Hashable, JSONNamed, ByteCodable {
     /// Accounts, profiles, devices, friends and blocks.
     case users = 3
     case `import` = 4
-    /// Lets `read`, `write` and `members` reach every chat, without a membership.
+    /// Extends the rights `read`, `write` and `members` to every chat, even without a membership.
     case chats = 5
 
     public var jsonName: String {

@@ -1,6 +1,6 @@
 public import Base
 
-/// A point in a chat's history, for archiving until the next message.
+/// A point in a chat's history. A chat that is archived until its next message remembers one.
 ///
 /// The time alone is not enough: entries share it within a millisecond, and for as long as log time
 /// stands still after a clock was set back.

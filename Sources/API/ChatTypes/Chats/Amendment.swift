@@ -1,6 +1,7 @@
 public import Base
 
-/// An edit, a deletion, a reaction or a pin: an entry that refers to an earlier message.
+/// An edit, a deletion, a reaction or a pin: an entry that refers to an earlier message, its
+/// target.
 public struct Amendment: Hashable, Sendable {
     public enum Action: Hashable, Sendable {
         case edit
@@ -11,9 +12,9 @@ public struct Amendment: Hashable, Sendable {
     }
 
     public static let emojiBytes = 1...64
-    /// Of one user on one message.
+    /// The most reactions of one user on one message.
     public static let reactionsMaximum = 20
-    /// Of one chat.
+    /// The most pinned messages in one chat.
     public static let pinsMaximum = 100
 
     public var target: SequenceNumber
@@ -59,7 +60,7 @@ public struct Reaction: Hashable, Sendable {
     /// UTF-8.
     public var emoji: Bytes
     public var count: UInt64
-    /// Some of them, the reader first.
+    /// Some of the users. The user who reads comes first, if that user is among them.
     public var users: [UserID]
 
     public init(emoji: Bytes, count: UInt64, users: [UserID]) {

@@ -17,7 +17,8 @@ public struct ArchivedChat: Hashable, Sendable, ByteCodable {
 
     public func encode(into writer: inout ByteWriter) { writer.write(chat, point) }
 
-    /// A bit in the count of uncounted chats. Lists without it keep the bytes of format 4.
+    /// This bit is set in the encoded count of uncounted chats if a list of archived chats follows.
+    /// So a value without archived chats keeps the bytes of format 4.
     fileprivate static let listBit: UInt32 = 1 << 31
 }
 
@@ -30,7 +31,8 @@ extension [ArchivedChat] {
 }
 
 extension ByteWriter {
-    /// Writes the chats that totals always leave out, and those that a message brings back.
+    /// Writes the chats that a user's unread total leaves out: always (`uncounted`), or until their
+    /// next message (`archived`).
     public mutating func write(uncounted: [ChatID], archived: [ArchivedChat]) {
         write(UInt32(uncounted.count) | (archived.isEmpty ? 0 : ArchivedChat.listBit))
         for chat in uncounted { write(chat) }

@@ -1,8 +1,13 @@
 public import Base
 
-/// All that the membership group decides about a chat and its message group enforces.
+/// A chat's members and settings: all that its membership group decides and its message group
+/// enforces.
+///
+/// After a loss of data, the two groups can disagree. Reconciliation compares the hashes of their
+/// images, and sends the membership group's image to the message group if they differ.
 public struct ChatImage: Hashable, Sendable {
-    /// The most versions that one repair skips. Both groups keep a `seq` for each.
+    /// The most versions of membership changes that one repair may skip. Both groups keep a `seq`
+    /// for each version, so this bounds their memory.
     public static let skippedVersionsMaximum: UInt64 = 1 << 22
 
     public var kind: ChatKind
@@ -11,13 +16,13 @@ public struct ChatImage: Hashable, Sendable {
     /// Ascending by user.
     public var members: [ChatMember]
     public var settings = GroupSettings()
-    /// Of members only.
+    /// Until when members are silenced. It has no former members.
     public var silences = UserTimes()
     /// The members of a direct chat who may not write, ascending.
     public var blocked: [UserID] = []
     public private(set) var isDeleted = false
 
-    /// The image of every deleted chat, so that its hash tells of the deletion.
+    /// The image of every deleted chat, so that the hash alone shows the deletion.
     public static var deleted: ChatImage {
         var image = ChatImage(kind: .group, history: .joined, title: "", members: [])
         image.isDeleted = true
@@ -34,13 +39,13 @@ public struct ChatImage: Hashable, Sendable {
     public var hash: UInt64 { XXH64.hash(encoded()) }
 }
 
-/// How a message group has a chat, in short.
+/// A summary of a message group's `ChatImage`, for reconciliation.
 public struct ChatDigest: Hashable, Sendable {
     public var chat: ChatID
-    /// Of the last change; 0 if the group lacks the chat.
+    /// The version of the last membership change; 0 if the group lacks the chat.
     public var version: UInt64
     public var membersCount: UInt32
-    /// Of its `ChatImage`.
+    /// The hash of its `ChatImage`.
     public var hash: UInt64
 
     public init(chat: ChatID, version: UInt64, image: ChatImage) {

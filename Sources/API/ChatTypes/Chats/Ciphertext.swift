@@ -1,22 +1,27 @@
 public import Base
 
-/// The content of a message in a sealed chat. Only the members' devices can read its bytes.
+/// The content of a message in a sealed chat, which is an end-to-end encrypted chat. Only the
+/// members' devices can read its bytes.
+///
+/// Commits, proposals, epochs, welcomes and GroupInfos are those of MLS (RFC 9420) here.
 public struct Ciphertext: Hashable, Sendable, ByteCodable {
     /// The largest size of a message, a proposal, a welcome or a GroupInfo.
     public static let bytesMaximum: Int = 96 << 10
-    /// The largest size of a commit with its welcomes and its GroupInfo. A commit can have a secret
-    /// for each device, so it needs more than a message.
+    /// The largest size of an MLS commit with its welcomes and its GroupInfo. A commit can have a
+    /// secret for each device, so it needs more than a message.
     public static let commitBytesMaximum: Int = bytesMaximum + CommitWelcome.totalBytesMaximum
 
     public var bytes: Bytes
-    /// Makes the message a commit, which is accepted only if the chat has had so many commits.
+    /// Makes the message an MLS commit. The chat accepts it only if it has had exactly this many
+    /// commits, so two concurrent commits cannot both succeed.
     public var epoch: UInt64?
-    /// Only a commit has them.
+    /// The welcomes for new devices. Only an MLS commit has any.
     public var welcomes: [CommitWelcome]
 
     // Since format 4.
 
-    /// The same condition as `epoch` for anything but a commit. Entries do not keep it.
+    /// For a message that is not a commit: the chat accepts it only in this epoch. The entry does
+    /// not store it.
     public var inEpoch: UInt64?
     /// Makes the message a proposal of MLS, which needs `inEpoch`.
     public var isProposal = false
@@ -53,7 +58,8 @@ public struct Ciphertext: Hashable, Sendable, ByteCodable {
     }
 }
 
-/// What lets new devices into a sealed chat's MLS group. Only these devices can fetch it.
+/// An MLS welcome, which lets new devices into a sealed chat's MLS group. Only these devices can
+/// fetch it.
 public struct CommitWelcome: Hashable, Sendable, ByteCodable {
     public struct Recipient: Hashable, Sendable, ByteCodable {
         public var user: UserID
@@ -74,8 +80,8 @@ public struct CommitWelcome: Hashable, Sendable, ByteCodable {
     /// Both limits count for all welcomes of a commit together.
     public static let recipientsMaximum: Int = 1_000
     public static let totalBytesMaximum: Int = 256 << 10
-    /// Of one user in a commit, and as many as she can have. Invented devices would displace her
-    /// earlier welcomes.
+    /// The most recipients of one user in a commit, which is as many devices as a user can have.
+    /// With more, a sender could invent devices to push out that user's earlier welcomes.
     public static let userDevicesMaximum: Int = 32
 
     public var bytes: Bytes
@@ -95,9 +101,9 @@ public struct CommitWelcome: Hashable, Sendable, ByteCodable {
 
 /// A welcome or a GroupInfo as a device gets it.
 public struct ReceivedWelcome: Hashable, Sendable, ByteCodable {
-    /// Of the commit. The device can read the messages after it.
+    /// The position of the MLS commit. The device can read the messages after it.
     public var seq: SequenceNumber
-    /// Of the commit.
+    /// The epoch of the MLS commit.
     public var epoch: UInt64
     public var bytes: Bytes
     /// The commit's files, such as the ratchet tree. `MessageAnswer` encodes them.

@@ -1,6 +1,6 @@
 public import Base
 
-/// A chat whose entries up to `through` a user has hidden from herself.
+/// A chat that a user has cleared: its entries up to `through` are hidden from that user.
 public struct ClearedChat: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var through: SequenceNumber

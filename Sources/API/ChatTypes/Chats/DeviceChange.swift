@@ -2,9 +2,10 @@ public import Base
 
 /// The devices of a member that the MLS group of a sealed chat should gain and lose.
 public struct DeviceChange: Hashable, Sendable, ByteCodable {
-    /// These devices have stored key packages in a suite in which they had none to give.
+    /// Devices that can now be added: they have stored key packages for a cipher suite in which
+    /// they had none left.
     public var added: [DeviceID]
-    /// They have ended. Their ids are never given again.
+    /// Devices that were removed from the account. Their ids are never reused.
     public var removed: [DeviceID]
 
     public init(added: [DeviceID] = [], removed: [DeviceID] = []) {

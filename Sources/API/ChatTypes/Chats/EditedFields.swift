@@ -1,6 +1,7 @@
 public import Base
 
-/// What an edit replaces beside the text and `data`. A field that it gives empty is cleared.
+/// The fields that an edit replaces besides the text and `data`. An edit that gives such a field an
+/// empty value clears it.
 public struct EditedFields: OptionSet, Hashable, Sendable {
     public static let mentions = EditedFields(rawValue: 1)
     public static let mentionsAll = EditedFields(rawValue: 2)

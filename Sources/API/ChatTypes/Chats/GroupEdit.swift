@@ -1,6 +1,6 @@
 public import Base
 
-/// A new title and new settings for a group. Nil keeps a value, an empty value clears it.
+/// A new title and new settings for a group chat. Nil keeps a value, an empty value clears it.
 public struct GroupEdit: Hashable, Sendable {
     public static let titleBytesMaximum = 1_024
     public static let avatarBytesMaximum = 64
@@ -50,7 +50,7 @@ public struct GroupEdit: Hashable, Sendable {
         settings.data != nil && self == GroupEdit(settings: GroupSettings(data: settings.data))
     }
 
-    /// Clients put an avatar into the path of a URL.
+    /// Whether a byte may be in the id of an avatar. Clients put that id into the path of a URL.
     private static func isSafe(_ byte: UInt8) -> Bool {
         switch byte {
         case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
@@ -69,9 +69,9 @@ extension GroupEdit: ByteCodable {
     }
 }
 
-// The settings of a group itself are nil where they have their usual values.
+// In a group chat's stored settings, nil stands for the default value.
 extension GroupSettings {
-    /// Takes the values of a change. Returns those that differ from the ones before.
+    /// Applies a change, and returns the settings whose values have changed.
     @discardableResult
     public mutating func apply(_ change: GroupSettings) -> GroupSettings {
         var changed = GroupSettings()

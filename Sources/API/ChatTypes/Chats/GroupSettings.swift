@@ -1,6 +1,6 @@
 public import Base
 
-/// Settings of a group. In a change, those that are nil keep their values.
+/// Settings of a group chat. In a change, those that are nil keep their values.
 public struct GroupSettings: Hashable, Sendable {
     /// Who may add messages.
     public enum Posting: UInt8, Hashable, Sendable, ByteCodable, JSONNamed {
@@ -18,13 +18,14 @@ public struct GroupSettings: Hashable, Sendable {
 
     // Since format 3.
 
-    /// How long later messages last. A direct chat can have it too.
+    /// After how long new messages expire. A direct chat can have this setting too.
     public var expireSeconds: UInt32?
-    /// Whether the group takes only ciphertext. It is chosen at the creation and never changes.
+    /// Whether the chat is end-to-end encrypted, and so takes only ciphertext. This is chosen at
+    /// its creation and never changes.
     public var isSealed = false
 
-    /// In a `GroupEdit` it has the fields to merge, and everywhere else the whole object. A direct
-    /// chat can have it too.
+    /// The app's data. In a `GroupEdit` it has the fields to merge, and everywhere else the whole
+    /// object. A direct chat can have it too.
     @OnHeap public var data: AppData?
 
     public init(
@@ -57,7 +58,8 @@ extension GroupSettings {
 }
 
 extension GroupSettings: ByteCodable {
-    /// Stands with `data` before settings that have some, so that all others keep their bytes.
+    /// If the settings have `data`, this tag and the data come first. So settings without `data`
+    /// keep the bytes of older formats.
     private static let dataTag: UInt8 = 170
 
     public func encode(into writer: inout ByteWriter) {

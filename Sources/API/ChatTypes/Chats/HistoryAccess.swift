@@ -1,6 +1,6 @@
 public import Base
 
-/// What new members of a group may read of the time before they joined.
+/// What new members of a group chat may read of the time before they joined.
 public enum HistoryAccess: UInt8, Hashable, Sendable {
     case all = 0
     /// Only entries from their latest join on.

@@ -7,8 +7,8 @@ public import Base
 /// Only `repair` may skip some.
 public struct MembershipChange: Hashable, Sendable {
     public enum Action: Hashable, Sendable {
-        /// Creates the chat with its first members. An import can give it an earlier `time`.
-        /// Only `isSealed` seals the chat.
+        /// Creates the chat with its first members. An import can give it an earlier `time`. The
+        /// chat is end-to-end encrypted only if `isSealed` says so, whatever `settings` say.
         indirect case create(
             kind: ChatKind, history: HistoryAccess, title: String, members: [ChatMember],
             time: WallTime? = nil, isSealed: Bool = false, settings: GroupSettings? = nil)
@@ -18,20 +18,21 @@ public struct MembershipChange: Hashable, Sendable {
         /// Whether a member of a direct chat may write. It adds no entry.
         case mayWrite(UserID, Bool)
         case title(String)
-        /// Those that change.
+        /// The settings that change.
         indirect case settings(GroupSettings)
         /// Time 0 ends a silence.
         case silence(UserID, until: WallTime)
         /// A member is removed, and cannot return through an invite.
         case ban(UserID)
-        /// The chat becomes like this, whichever changes it has had.
+        /// Replaces the chat's members and settings with this image, whichever changes the chat has
+        /// had. Reconciliation sends it after a loss of data.
         indirect case repair(ChatImage)
-        /// Tells a sealed chat of the actor's devices.
+        /// Tells an end-to-end encrypted chat that the actor's devices have changed.
         case devices(DeviceChange)
         /// Ends the chat for good, and with it the memberships of these users.
         case delete(members: [UserID])
 
-        /// The user who is no member after it.
+        /// The one user who leaves the chat through this action, if there is one.
         public var leaver: UserID? {
             switch self {
             case .leave(let user), .ban(let user): user
@@ -41,7 +42,7 @@ public struct MembershipChange: Hashable, Sendable {
             }
         }
 
-        /// All users who are no members after it.
+        /// All users who leave the chat through this action.
         public var leavers: [UserID] {
             if case .delete(let members) = self { members } else { leaver.map { [$0] } ?? [] }
         }

@@ -15,12 +15,12 @@ public struct MessageExtras: Hashable, Sendable {
 
     // Since format 3.
 
-    /// What an edit gives.
+    /// The fields that an edit replaces.
     public var editedFields: EditedFields = []
     /// Whose reaction is removed, if not the sender's.
     public var reactor: UserID?
-    /// The name of the server key that sends it without needing to be a member. Only the gateway
-    /// sets it, and before format 4 only for a removal.
+    /// The name of the server key that sends the entry without being a member of the chat. Only the
+    /// gateway sets it, and before format 4 only for a removal.
     public var key: String?
     /// Mentioned users who have blocked the sender. The gateway sets it, and no entry shows it.
     public var blockers: [UserID] = []
@@ -28,14 +28,14 @@ public struct MessageExtras: Hashable, Sendable {
     public var thread: SequenceNumber?
     /// Stands in place of the text, `type` and `data` in a sealed chat.
     public var ciphertext: Ciphertext?
-    /// An attachment that the sender cannot see, as the gateway has found. The chat then refuses
-    /// the message unless it is a repeat.
+    /// An attachment that the gateway has found the sender may not see. The chat then refuses the
+    /// message, unless it is a retry of one that is already stored.
     public var unseenAttachment: AttachmentID?
 
     // Since format 4.
 
-    /// Whether `seen` moves only the read position of the entry's own column: that of its thread,
-    /// or else the main one.
+    /// Whether `seen` moves the read position only where the entry is: in its thread, or else in
+    /// the main conversation.
     public var limitsSeenToColumn = false
     /// Whether `key` may attach the files of all chats. The gateway checks attachments, so this is
     /// not encoded.
@@ -56,7 +56,7 @@ public struct MessageExtras: Hashable, Sendable {
     }
 }
 
-/// The fields that imports need too. `MessageCommand` encodes the others.
+/// This encoding has only the fields that imports need too. `MessageCommand` encodes the others.
 extension MessageExtras: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(addition: thread)

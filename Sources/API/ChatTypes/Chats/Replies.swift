@@ -2,10 +2,11 @@ public import Base
 
 /// What the first message of a thread shows of its replies. Deleted and expired ones do not count.
 public struct Replies: Hashable, Sendable, ByteCodable {
-    /// Of one thread. Their list must fit into one command of the log.
+    /// The most replies in one thread. Their list must fit into one command of the log.
     public static let countMaximum: Int = 50_000
     public static let usersMaximum: Int = 10
-    /// A bit in the count, so that replies without a state keep the bytes of format 3.
+    /// This bit is set in the encoded count if `state` follows. So a value without a state keeps
+    /// the bytes of format 3.
     private static let stateBit: UInt64 = 1 << 63
 
     public var count: UInt64
@@ -35,7 +36,8 @@ public struct Replies: Hashable, Sendable, ByteCodable {
     }
 }
 
-/// Which columns of a chat a page shows or a mark moves: all, the main column, or one thread.
+/// What a page shows, or where a mark moves the read position: in the whole chat, in its main
+/// conversation, or in one thread.
 public enum ThreadFilter: Hashable, Sendable {
     /// The chat's log as it is.
     case everything

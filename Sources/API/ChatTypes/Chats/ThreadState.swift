@@ -1,6 +1,6 @@
 public import Base
 
-/// How far one member has read a thread, and what waits for her in it.
+/// How far one member has read a thread, and how much of it is unread.
 public struct ThreadState: Hashable, Sendable, ByteCodable {
     public var read: SequenceNumber
     public var unread: UInt64

@@ -4,12 +4,13 @@ import Base
 /// single spaces.
 ///
 /// A symbol, and a character of a script that does not separate words, counts as a word. So any
-/// part of such a text can be found. Only queries and each node's own indexes use this: Unicode's
-/// tables differ between toolchains. After a change, raise `WordIndexer.rules`.
+/// part of such a text can be found. Only queries and each node's own indexes may use this, never
+/// `apply`, because Unicode's tables differ between toolchains. After changing the folding, raise
+/// `WordIndexer.rules`.
 public struct FoldedText: Sendable {
     public static let space = UInt8(ascii: " ")
 
-    /// Longer than the text, and used again for the next one.
+    /// The buffer is longer than the text, and is reused for the next text.
     private var buffer: [UInt8] = []
     private var count = 0
 
@@ -80,7 +81,7 @@ public struct FoldedText: Sendable {
         }
     }
 
-    /// Alphabets and Japanese syllables lie below it.
+    /// The table of replacements ends here. It covers the alphabets and the Japanese syllables.
     private static let tableEnd: UInt32 = 0x3100
     private static let table: [[UInt8]] = (0..<tableEnd).compactMap(Unicode.Scalar.init).map(
         replacement)
@@ -90,7 +91,7 @@ public struct FoldedText: Sendable {
             .flatMap(CanonicalComposition.parts).flatMap { spelling(of: $0).utf8 }
     }
 
-    /// By way of upper case, so that both forms of sigma meet, and "ß" meets "ss".
+    /// Goes through upper case, so that both forms of sigma become the same, and "ß" becomes "ss".
     private static func withoutCase(_ scalar: Unicode.Scalar) -> String {
         scalar.properties.isCased
             ? String(scalar).lowercased().uppercased().lowercased() : String(scalar)
@@ -100,9 +101,9 @@ public struct FoldedText: Sendable {
         switch (part.properties.generalCategory, part.value) {
         // A space without a width still separates words.
         case (_, 0x200B): " "
-        // Accents, the vowel points of Hebrew and Arabic, and what has no shape.
+        // Accents, the vowel points of Hebrew and Arabic, and invisible characters.
         case (.nonspacingMark, ..<0x700), (.nonspacingMark, 0xFE00...0xFE0F), (.format, _): ""
-        // Strokes are no marks in Unicode.
+        // Unicode does not decompose letters with a stroke, so they are listed here.
         case (_, 0xF8): "o"
         case (_, 0x111): "d"
         case (_, 0x142): "l"
