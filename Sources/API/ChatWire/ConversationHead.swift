@@ -15,26 +15,28 @@ public struct ConversationHead: Hashable, Sendable {
     public var head: SequenceNumber
     /// The number of messages up to and including `head`.
     public var ord: UInt64
-    /// The position up to which the user has read the main column.
+    /// The position up to which the user has read the main conversation, which is all messages
+    /// outside of threads.
     public var read: SequenceNumber
     /// The unread messages after `read`, replies included.
     public var unread: UInt64 = 0
     /// Unread messages that mention the user; 64 means 64 or more.
     public var mentions: UInt64 = 0
-    /// The unread replies up to `read`, and the mentions among them. Add them to the two above.
+    /// The unread replies at or before `read`, and the mentions among them. Add them to `unread`
+    /// and `mentions` for the totals.
     public var repliesUnread: UInt64 = 0
     public var repliesMentions: UInt64 = 0
     /// Whether more may be unread than the counts say.
     public var hasMoreUnread = false
-    /// When the first counted message expires.
+    /// When the first counted message expires, so that the counts must be fetched again.
     public var recount: WallTime?
-    /// The list is ordered by it. Nil from earlier releases.
+    /// The time of the last activity, by which the chat list is ordered. Nil from earlier releases.
     public var active: WallTime?
     public var preview = RowPreview.newest
     /// The other user of a direct chat, or up to four other members of a group without a title.
     public var users: [UserID] = []
     public var role = ChatRole.member
-    /// Of a group.
+    /// The number of members of a group chat.
     public var membersCount: UInt64?
     /// The newest entry, as a preview if it is long.
     @OnHeap public var last: EntryFrame?
@@ -64,7 +66,8 @@ public enum RowPreview: Hashable, Sendable {
     /// The row's `lastMessage`, or else its `last`.
     case newest
     case nothing
-    /// An earlier one, since the newest does not concern the user. It is shortened if it is long.
+    /// An earlier message, because the newest is not relevant to the user. It is shortened if it is
+    /// long.
     indirect case message(EntryFrame)
 }
 

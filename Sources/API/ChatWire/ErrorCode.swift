@@ -1,12 +1,12 @@
 /// What a client should do after an error.
 public enum RetryAdvice: String, CaseIterable, Sendable {
-    /// Do not repeat the request unchanged.
+    /// Do not retry the request unchanged.
     case no
-    /// Repeat it on the same connection after `after_ms`.
+    /// Retry it on the same connection after `after_ms`.
     case same
-    /// Repeat it on a new connection.
+    /// Retry it on a new connection.
     case reconnect
-    /// Repeat it at `url`.
+    /// Retry it at `url`.
     case elsewhere
 }
 
@@ -49,7 +49,7 @@ public enum ErrorCode: String, CaseIterable, Sendable {
     case notReady = "not_ready"
     /// With `after_ms`.
     case overloaded
-    /// The outcome is unknown. Repeat the request with the same client id.
+    /// The outcome is unknown. Retry the request with the same client id.
     case timeout
     /// A fault in the server. The outcome is unknown, as after a `timeout`.
     case `internal`

@@ -3,10 +3,11 @@ public import Base
 /// An error that is sent to a client, in an `error` frame or as the body of an HTTP answer.
 public struct ErrorReport: Error, Hashable, Sendable {
     public var code: ErrorCode
-    /// Whether `message` is the app's `reason`. A second string would make the result of every send
-    /// larger.
+    /// Whether `message` is also the app's `reason`. This is a flag because a second string would
+    /// make the result of every send larger.
     private var isMessageReason = false
-    /// A code that a later release has added. `code` then stands in for it, and has its `retry`.
+    /// A code that a later release has added. `code` is then a known code with the same retry
+    /// advice.
     public private(set) var unknownCode: String?
     /// For developers of clients. Programs decide by `code`.
     public var message: String

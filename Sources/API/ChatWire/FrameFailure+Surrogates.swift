@@ -4,7 +4,8 @@ extension FrameFailure {
     /// JSON's grammar allows half of a surrogate pair, and apps that cut a text send one. That is
     /// an invalid field, and no reason to close the connection.
     init(_ failure: JSONFailure, in bytes: Bytes) {
-        // With other characters in place of all surrogates, the field is the one that differs.
+        // To find the field, parse the document twice with different characters in place of the
+        // surrogates. It is the field that differs.
         guard case .invalidText(let offset) = failure,
             let one = Self.object(bytes, replacingSurrogatesFrom: offset, by: UInt8(ascii: "0")),
             let other = Self.object(bytes, replacingSurrogatesFrom: offset, by: UInt8(ascii: "1")),

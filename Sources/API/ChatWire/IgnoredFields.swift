@@ -20,7 +20,7 @@ public struct IgnoredFields: Hashable, Sendable {
         for field in fields { add(Bytes(field), below: "") }
     }
 
-    /// - Parameter path: of the object that has this key, such as `status.`.
+    /// - Parameter path: the path of the object that has this key, such as `status.`.
     public mutating func add(_ key: Bytes, below path: String) {
         guard names.count <= Self.namesMaximum else { return }
         let bytes = (Array(path.utf8) + key.array).prefix(Self.nameBytesMaximum)

@@ -1,8 +1,8 @@
 public import Base
 import ChatTypes
 
-/// A message or an amendment: the members of `send`, `edit`, `delete`, `react` and `pin`, and the
-/// body of `POST /v1/chats/{id}/messages`.
+/// A message, or an edit, deletion, reaction or pin, as a client sends it: the members of `send`,
+/// `edit`, `delete`, `react` and `pin`, and the body of `POST /v1/chats/{id}/messages`.
 public struct MessageDraft: Hashable, Sendable {
     public var clientID: ClientMessageID
     /// UTF-8, at most `Limits.textScalarsMaximum` scalars.
@@ -29,7 +29,7 @@ public struct MessageDraft: Hashable, Sendable {
         self.seen = seen
     }
 
-    /// - Parameter text: of an edit.
+    /// - Parameter text: the new text, if the entry is an edit.
     public init(clientID: ClientMessageID, _ amendment: Amendment, text: Bytes = Bytes()) {
         self.init(clientID: clientID, text: text)
         extras = MessageExtras(amendment: amendment)
@@ -59,7 +59,8 @@ extension MessageDraft: JSONBody {
         let amendment = extras?.amendment
         amendment?.writeMembers(into: &json)
         if let id { json.member("client_id", id) }
-        // A node that knows no sealed chats then misses the text, and refuses the message.
+        // An encrypted message is sent without `text`. So a node of a release without sealed chats
+        // refuses it, and does not store an empty message.
         let hasText = extras?.ciphertext == nil || !text.isEmpty
         if amendment == nil || amendment?.action == .edit, hasText { json.member("text", text) }
         extras?.ciphertext?.writeMembers(into: &json)
@@ -132,7 +133,7 @@ extension MessageDraft: JSONBody {
         return given
     }
 
-    /// Nil for the default.
+    /// The field `type`; nil if it is absent or has the default value `text`.
     static func type(in fields: Fields) throws(ErrorReport) -> Bytes? {
         guard let type = try fields.optionalBytes("type"), !type.equals("text") else { return nil }
         guard (1...MessageExtras.typeBytesMaximum).contains(type.count) else {

@@ -9,7 +9,7 @@ public struct SyncCursor: Hashable, Sendable {
     public struct GroupPosition: Hashable, Sendable {
         public let group: ReplicaGroupID
         public let index: LogIndex
-        /// In any other timeline the index means nothing.
+        /// The timeline of the index. In any other timeline of the group, the index means nothing.
         public let timeline: TimelineID
 
         public init(group: ReplicaGroupID, index: LogIndex, timeline: TimelineID = .unnamed) {
@@ -19,8 +19,8 @@ public struct SyncCursor: Hashable, Sendable {
         }
     }
 
-    /// The state of a chat list that takes several pages. The cursor's own positions are those from
-    /// before the list; these are the ones that the whole list is based on.
+    /// The progress of a sync whose chat list takes several pages. The cursor's own positions stay
+    /// those from before the sync. The positions here are those on which all its pages are based.
     public struct Unfinished: Hashable, Sendable {
         public var groups: [GroupPosition]
         public var stream: UInt64

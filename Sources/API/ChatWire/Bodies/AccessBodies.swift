@@ -1,6 +1,6 @@
 public import Base
 
-/// The members with which a user shows that a call does not come from a stolen token.
+/// The fields with which a user proves that a call does not come from a stolen token.
 public struct Proof: Hashable, Sendable {
     public var password: Bytes?
     /// Six digits of the authenticator app, or a recovery code.
@@ -15,16 +15,16 @@ public struct Proof: Hashable, Sendable {
 /// The answer to `GET /v1/sessions`.
 public struct SessionsAnswer: Hashable, Sendable {
     public struct LogIn: Hashable, Sendable {
-        /// Names it in `DELETE /v1/sessions/{key}`.
+        /// The id of the log-in, for `DELETE /v1/sessions/{key}`.
         public var id: String
         public var device: DeviceID
         public var client: ClientApp?
         /// Nil for the row that stands for a device's log-ins from before an upgrade.
         public var began: WallTime?
         public var refreshed: WallTime?
-        /// From where it began or was refreshed last.
+        /// The address from which the log-in began or was last refreshed.
         public var ip: String?
-        /// Whether the call was made with it.
+        /// Whether the call was made with this log-in.
         public var isCurrent = false
 
         public init(id: String, device: DeviceID) {
@@ -66,7 +66,8 @@ public struct RecoveryCodesAnswer: Hashable, Sendable {
     public init(codes: [String]) { self.codes = codes }
 }
 
-/// A way to log in at an app or a provider. It is also the answer to linking one.
+/// An outside identity, with which a user logs in through an app or a provider. It is also the
+/// answer to linking one.
 public struct LinkedIdentity: Hashable, Sendable {
     public var id: String
     /// The provider's name.

@@ -47,7 +47,8 @@ public struct SessionAnswer: Hashable, Sendable {
     /// When the token expires.
     public var expires: WallTime
     public var gateway: HomeNodeAnswer
-    /// False if the assertion's `auth_time` is too old for the log-in to count as proof.
+    /// A fresh log-in usually counts as `Proof`. This is false if the assertion's `auth_time` is
+    /// too old for that.
     public var isProof = true
 
     public init(

@@ -1,7 +1,7 @@
 public import Base
 
-/// The answer to `send` and to `POST /v1/chats/{id}/messages`: a majority of the replicas has the
-/// message on disk.
+/// The acknowledgement of a message: the answer to `send` and to `POST /v1/chats/{id}/messages`. It
+/// means that a majority of the replicas has the message on disk.
 public struct SendReceipt: Hashable, Sendable {
     public var seq: SequenceNumber
     public var ord: UInt64
@@ -46,7 +46,7 @@ public struct ConversationPage: Hashable, Sendable {
     /// For the next `sync`. Opaque to clients.
     public var cursor: Bytes
     public var isDone: Bool
-    /// Changes of the user that rows do not show.
+    /// The user's changes that the rows in `chats` do not show.
     public var changes: [UserChange] = []
     /// The server cannot say what has changed since the cursor. The list is complete, and
     /// everything stored before is void.

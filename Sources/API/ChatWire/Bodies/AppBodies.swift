@@ -3,24 +3,26 @@ import ChatTypes
 
 /// What `POST /v1/sessions` has in place of a name and a password.
 public struct AssertionRequest: Hashable, Sendable {
-    /// A log-in with a password has neither this nor `code`. Nothing else is read then.
+    /// If neither this nor `code` is given, the log-in uses a password, and the other fields here
+    /// are not read.
     public var assertion: String?
     public var code: AuthorizationCode?
     public var device: DeviceID?
     public var wantsCookie = false
 }
 
-/// What only an app's server gives in the body of `POST /v1/users` or `POST /v1/chats`.
+/// The fields that only an app's server may give in the body of `POST /v1/users` or `POST
+/// /v1/chats`.
 public struct ExternalRequest: Hashable, Sendable {
     public var external: Bytes?
-    /// When an imported chat began. Only read beside `external`.
+    /// When an imported chat began. It is read only together with `external`.
     public var time: WallTime?
     public var data: AppData?
 }
 
-/// The body of `POST /v1/users` beside `external`.
+/// The other fields of `POST /v1/users`, if the request has `external`.
 public struct AppUserRequest: Hashable, Sendable {
-    /// Both or neither, with `password`.
+    /// A request must have both `name` and `password`, or neither.
     public var name: String?
     public var password: Bytes?
     public var displayName: String?
@@ -32,7 +34,7 @@ public struct AppUserRequest: Hashable, Sendable {
 /// The body of `POST /v1/chats/{id}/messages`, in which an `Idempotency-Key` or nothing may take
 /// the place of `client_id`.
 public struct KeyDraft: Hashable, Sendable {
-    /// Its `clientID` is zero if it has none.
+    /// Its `clientID` is zero if the request has none.
     public var draft: MessageDraft
     public var hasID: Bool
 }
@@ -72,7 +74,8 @@ extension AssertionRequest: JSONBody {
 
     init(from fields: Fields) throws(ErrorReport) {
         assertion = try fields.optionalText("assertion")
-        // Earlier releases ignored `issuer` beside an assertion or a name.
+        // Earlier releases ignored `issuer` in a request with an assertion or a name, so it is
+        // still ignored there.
         if assertion == nil, fields.optional("name") == nil, fields.optional("issuer") != nil {
             code = try AuthorizationCode(from: fields)
         }

@@ -1,10 +1,10 @@
 public import Base
 import ChatTypes
 
-/// The app's answer to the event `check`.
+/// The app's answer to the hook event `check`, which asks whether a message may be published.
 public enum CheckAnswer: Hashable, Sendable {
     case accept
-    /// What is nil stays as the sender gave it.
+    /// Publish the message with these changes. A field that is nil stays as the sender gave it.
     case change(text: Bytes?, data: Bytes?)
     /// The app wants a change that no message can have. The original must not be published then.
     case invalidChange(String)
@@ -32,8 +32,11 @@ public enum CheckAnswer: Hashable, Sendable {
         }
     }
 
+    /// Looks for a refusal or a change in an answer that is not valid JSON.
+    ///
     /// A sender can make the app's JSON invalid, for example with an emoji at the place where the
-    /// app cuts a text. That must not turn an objection into a failure, which may publish.
+    /// app cuts a text. That must not turn a refusal into a failed check, because a failed check
+    /// may publish the message.
     private static func objection(inInvalid bytes: Bytes) -> CheckAnswer? {
         guard bytes.array.first(where: { $0 > 0x20 }) == UInt8(ascii: "{") else { return nil }
         let strings = bytes.split(at: UInt8(ascii: "\""), maximum: .max)

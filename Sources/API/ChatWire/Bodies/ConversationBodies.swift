@@ -7,15 +7,15 @@ public enum ConversationRequest: Hashable, Sendable {
     case group(GroupRequest)
 }
 
-/// The group that `POST /v1/chats` shall create.
+/// The group chat that `POST /v1/chats` shall create.
 public struct GroupRequest: Hashable, Sendable {
     public var title: String?
-    /// Ascending and without repeats. At most `membersMaximum`.
+    /// Ascending and without duplicates. At most `membersMaximum`.
     public var members: [UserID]
     public var history = HistoryAccess.all
     /// Return the group of exactly these members if one exists.
     public var isReused = false
-    /// Whether the group takes only ciphertext.
+    /// Whether the chat is end-to-end encrypted, and so takes only ciphertext.
     public var isSealed = false
     /// A new group takes `avatar`, `about`, `posting` and `slowSeconds`.
     public var settings = GroupSettings()
@@ -34,7 +34,8 @@ public struct ConversationAnswer: Hashable, Sendable {
     public var chat: ChatID
     /// The first entry of a new chat, or the newest entry of an existing one.
     public var seq: SequenceNumber
-    /// As in the request. A node that knows no sealed chats ignores it, and leaves it out here.
+    /// Echoes the request. A node of a release without sealed chats leaves it out, which shows the
+    /// client that the chat is not encrypted.
     public var isSealed = false
     /// The fields of the request that have not taken effect.
     public var ignored: [String] = []
@@ -87,7 +88,7 @@ public struct MembersAnswer: Hashable, Sendable {
 public struct MarksRequest: Hashable, Sendable {
     public var delivered: SequenceNumber?
     public var read: SequenceNumber?
-    /// The columns in which `read` moves.
+    /// Where `read` applies: in the whole chat, in its main conversation, or in one thread.
     public var threads = ThreadFilter.everything
 
     public init(delivered: SequenceNumber? = nil, read: SequenceNumber? = nil) {
@@ -138,7 +139,8 @@ extension ConversationRequest: JSONBody {
     }
 
     init(from fields: Fields) throws(ErrorReport) {
-        // Ignoring these fields would keep texts that the caller takes for protected.
+        // These fields are refused and not ignored, because the caller would otherwise believe that
+        // its messages are protected.
         guard fields.optional("expire_s") == nil else {
             throw .invalidField(
                 "expire_s", "is set with PATCH /v1/chats/{id}, once the chat exists")

@@ -29,7 +29,7 @@ public struct ClientApp: Hashable, Sendable {
     public var name: String
     public var version: String
 
-    /// Of each part. A longer one is refused.
+    /// The most bytes of the name, and of the version. A longer value is refused.
     public static let bytesMaximum = 64
 
     public init(name: String, version: String) {
@@ -75,7 +75,8 @@ public struct PushRequest: Hashable, Sendable {
 
 /// The answer to `GET /v1/push`.
 public struct PushProviders: Hashable, Sendable {
-    /// Those to which the node itself sends. Tokens of others go to the operator's hooks.
+    /// The push services to which the node itself sends. Notifications for other services go to the
+    /// operator's hooks.
     public var providers: [String]
     /// The `applicationServerKey` with which a browser subscribes, in base64url.
     public var webPushKey: String?

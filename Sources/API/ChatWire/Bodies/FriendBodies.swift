@@ -20,7 +20,7 @@ public struct FriendsAnswer: Hashable, Sendable {
     public struct Friend: Hashable, Sendable {
         public var user: UserID
         public var relation: Relation
-        /// Only of friends.
+        /// The presence, which only friends have.
         public var state: Presence.State?
 
         public init(user: UserID, relation: Relation) {

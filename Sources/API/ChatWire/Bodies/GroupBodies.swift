@@ -12,7 +12,8 @@ public struct GroupEditRequest: Hashable, Sendable {
 public struct GroupEditAnswer: Hashable, Sendable {
     /// From this entry on, the group has the requested values.
     public var seq: SequenceNumber
-    /// As in the request. A node that knows no expiry ignores it, and leaves it out here.
+    /// Echoes the request. A node of a release without expiry leaves it out, which shows the client
+    /// that it had no effect.
     public var expireSeconds: UInt32?
 
     public init(seq: SequenceNumber) { self.seq = seq }

@@ -14,14 +14,14 @@ public struct ImportRequest: Hashable, Sendable {
     }
 
     public struct Item: Hashable, Sendable {
-        /// Empty if it is not valid.
+        /// The entry's id in the system that it comes from. Empty if the id is not valid.
         public var source: Bytes
         public var entry: Result<Entry, ErrorReport>
     }
 
     public static let entriesMaximum = 1_000
     public static let sourceBytesMaximum = 128
-    /// Of all entries of a call. The gateway checks one after the other.
+    /// The most attachments of all entries of a call, because the gateway checks them one by one.
     public static let attachmentsMaximum = 64
     public static let formerMembersMaximum = 100
 
@@ -29,7 +29,7 @@ public struct ImportRequest: Hashable, Sendable {
     /// Authors who are not members of the group.
     public var formerMembers: [UserID]
     public var items: [Item]
-    /// As they came, so that a request is written as it was read.
+    /// The entries as they were received, so that encoding the request gives the same JSON.
     private var objects: JSONValue
 }
 

@@ -3,9 +3,10 @@ import ChatTypes
 
 /// The body of `PUT /v1/devices/{id}/keys`.
 public struct KeyPackagesRequest: Hashable, Sendable {
-    /// Each is given out once.
+    /// The one-time key packages of MLS. Each is given out once.
     public var packages: [Bytes]
-    /// Nil keeps the stored one.
+    /// The key package that is given out when no one-time package is left. Nil keeps the stored
+    /// one.
     public var lastResort: Bytes?
     /// The number of their cipher suite in MLS. A device has a stock for each suite.
     public var suite: UInt16?
@@ -59,7 +60,7 @@ extension Fields {
 
 /// The answer to `PUT /v1/devices/{id}/keys`: what the device has now in the request's suite.
 public struct KeyPackagesAnswer: Hashable, Sendable {
-    /// Of its one-time packages.
+    /// The number of its one-time packages.
     public var count: Int
     public var hasLastResort: Bool
 

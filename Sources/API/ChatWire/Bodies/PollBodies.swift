@@ -7,10 +7,10 @@ public struct PollHello: Hashable, Sendable {
 
 /// Frames that long polling carries, in either direction.
 public struct PolledFrames: Hashable, Sendable {
-    /// In one request.
+    /// The most frames in one request.
     public static let countMaximum = 256
 
-    /// In answers: the next `GET` acknowledges the frames with it.
+    /// In an answer: the number that the client's next `GET` sends to acknowledge these frames.
     public var ack: UInt64?
     /// JSON objects.
     public var frames: [Bytes]

@@ -18,7 +18,7 @@ public struct BansAnswer: Hashable, Sendable {
 
     /// The newest first.
     public var bans: [Ban]
-    /// Of the first 1,000.
+    /// The profiles for the first 1,000 bans.
     public var people: [UserProfile]
 
     public init(bans: [Ban], people: [UserProfile] = []) {

@@ -25,7 +25,7 @@ public struct UserProfile: Hashable, Sendable {
     }
 }
 
-/// A short note beside a user's name.
+/// A short status text beside a user's name.
 public struct StatusNote: Hashable, Sendable {
     public var emoji: String
     public var text: String

@@ -4,7 +4,7 @@ public import Base
 public struct RemovalAnswer: Hashable, Sendable {
     /// How many messages and reactions this call has removed.
     public var removed: UInt64
-    /// For the next call; nil after the last one.
+    /// The `before` for the next call; nil after the last one.
     public var before: SequenceNumber?
 
     public init(removed: UInt64, before: SequenceNumber?) {

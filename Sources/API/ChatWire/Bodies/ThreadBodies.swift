@@ -26,7 +26,8 @@ public struct ThreadRow: Hashable, Sendable {
     public var thread: SequenceNumber
     /// The first message, shortened if long. Nil if the user may not read it or has cleared it.
     public var first: EntryFrame?
-    /// `replies.count` is 0 before the first reply, or if replies are gone but still count.
+    /// `replies.count` is 0 before the first reply, or if the replies are gone but still count as
+    /// unread.
     public var replies: Replies
     public var state: ThreadState
     /// The time by which the list is ordered: that of the newest reply, if there is one.

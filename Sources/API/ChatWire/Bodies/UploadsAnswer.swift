@@ -19,7 +19,7 @@ public struct ListedUpload: Hashable, Sendable {
 /// The answer to `GET /v1/attachments`: a page of the user's uploads, the newest first.
 public struct UploadsAnswer: Hashable, Sendable {
     public var attachments: [ListedUpload]
-    /// What all of the user's uploads count for the quota.
+    /// The bytes of all the user's uploads that count towards the quota.
     public var usedBytes: UInt64
     /// Asks for the next page; nil after the last one.
     public var cursor: String?

@@ -14,14 +14,14 @@ public enum ClientFrame: Hashable, Sendable {
     case typing(chat: ChatID, isOn: Bool)
     /// Without `to`, it goes to all members.
     case signal(Signal, to: [UserID]?)
-    /// Acknowledges the pushes up to `push`. `front` says whether the app is in front of its
-    /// person, who then needs no notifications.
+    /// Acknowledges the pushes up to `push`. `front` says whether the app is in the foreground, so
+    /// that its user needs no notifications.
     case ping(push: UInt64?, front: Bool? = nil)
     /// Any other `op`. The answer is the error `unknown_op`.
     case unknown(operation: String, id: FrameID?)
 }
 
-/// Which receipts a session gets in chats with more than 32 members.
+/// Which delivery and read receipts a session gets in chats with more than 32 members.
 public enum ReceiptMode: String, CaseIterable, Sendable {
     /// The receipts of every member, in chats with up to 1,024 members.
     case each
@@ -34,7 +34,7 @@ public struct Hello: Hashable, Sendable {
     public enum Resume: Hashable, Sendable {
         case none
         case from(session: ClientSessionID, push: UInt64)
-        /// The member is not valid. The server closes the connection with 4005.
+        /// The field `resume` is not valid. The server closes the connection with 4005.
         case malformed
     }
 
@@ -105,7 +105,7 @@ public struct MarkFrame: Hashable, Sendable {
     public var chat: ChatID
     public var delivered: SequenceNumber?
     public var read: SequenceNumber?
-    /// The columns in which `read` moves.
+    /// Where `read` applies: in the whole chat, in its main conversation, or in one thread.
     public var threads = ThreadFilter.everything
 
     public init(chat: ChatID, delivered: SequenceNumber? = nil, read: SequenceNumber? = nil) {

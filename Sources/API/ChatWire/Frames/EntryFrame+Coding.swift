@@ -12,7 +12,8 @@ extension EntryFrame {
         if let clientID { json.member("client_id", clientID) }
         if !isDeleted { json.member("text", ifAny: text) }
         json.member("target", ifAny: target)
-        // A key's group can begin and end without members, and released programs expect the list.
+        // A group chat that a server key has created can begin and end without members. Programs of
+        // older releases still expect the list.
         if users.isEmpty, kind == .join || kind == .leave { json.emptyList("users") }
         json.members("users", users)
         json.member("more", ifTrue: hasMore)
@@ -98,7 +99,8 @@ extension EntryFrame {
             || settings.map { $0.expireSeconds != nil || $0.isSealed || $0.data != nil } == true
     }
 
-    /// Whether the fields may not be those that the digest covers.
+    /// Whether a client may be unable to calculate the digest from the fields that it gets, and so
+    /// needs `bodyHash`.
     private var needsBodyHash: Bool {
         hasMore || isDeleted || edited != nil || data != nil || kind == .edit || hasNewerFields
     }
@@ -122,7 +124,7 @@ extension EntryFrame {
         hasUnknownKind = known == nil
         digest = try fields.require("digest", try fields.optionalHexNumber("digest"))
         bodyHash = try fields.optionalHexNumber("body_hash")
-        // Its other fields may have any form.
+        // The other fields of an unknown kind may have any form, so they are not read.
         if hasUnknownKind { return }
         clientID = try fields.optionalClientID("client_id")
         text = try fields.optionalBytes("text")
@@ -209,7 +211,8 @@ extension JSONWriter {
 
     /// The entry as a list has it: a large one as its preview.
     mutating func shortened(_ entry: EntryFrame) {
-        // Two bytes can be a value, and a parser accepts only so many.
+        // Only short `data` is included. Every two bytes of it can be a JSON value, and the
+        // client's parser accepts only so many values in one answer.
         guard entry.data?.count ?? 0 <= 512, !entry.hasLongCiphertext else {
             return value(entry.preview())
         }

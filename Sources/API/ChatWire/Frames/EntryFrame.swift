@@ -26,7 +26,7 @@ public struct EntryFrame: Hashable, Sendable {
     public var digest: UInt64 = 0
 
     public var clientID: ClientMessageID?
-    /// Nil if it is withheld.
+    /// Nil if the text is withheld, as after a deletion.
     public var text: Bytes?
     /// The entry to which an edit, a deletion, a reaction or a pin refers.
     public var target: SequenceNumber?
@@ -38,7 +38,8 @@ public struct EntryFrame: Hashable, Sendable {
     public var mentions: [UserID] = []
     public var mentionsAll = false
     public var attachments: [String] = []
-    /// Of an edit: which of the three fields above it gives. Those count also if they are empty.
+    /// In an edit: which of `mentions`, `mentionsAll` and `attachments` it replaces, even with an
+    /// empty value.
     public var editedFields: EditedFields = []
     public var type: Bytes?
     /// A JSON value.
@@ -53,15 +54,17 @@ public struct EntryFrame: Hashable, Sendable {
     public var expires: WallTime?
     /// Only together with `isDeleted`.
     public var isExpired = false
-    /// Of a reply: the first message of its thread.
+    /// In a reply: the first message of its thread.
     public var thread: SequenceNumber?
-    /// Of the first message of a thread. Only pages and search results have it.
+    /// In the first message of a thread: a summary of its replies. Only pages and search results
+    /// have it.
     @OnHeap public var replies: Replies?
-    /// The content of a message or an edit in a sealed chat.
+    /// The ciphertext of a message or an edit in a sealed (end-to-end encrypted) chat.
     @OnHeap public var sealed: Bytes?
-    /// Of a commit: how many commits the chat had before.
+    /// In an MLS commit: how many commits the chat had before.
     public var epoch: UInt64?
-    /// Whether `sealed` is a proposal of MLS. Like a commit, it is never unread and never ends.
+    /// Whether `sealed` is an MLS proposal. Like an MLS commit, it never counts as unread and is
+    /// never removed.
     public var isProposal = false
     /// In a sealed chat: the devices of `from` that have come or gone. The entry's kind is
     /// `settings`.

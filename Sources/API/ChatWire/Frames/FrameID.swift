@@ -1,6 +1,6 @@
 import Base
 
-/// The `id` that a client gives its request. The answer repeats it.
+/// The `id` that a client gives its request. The answer echoes it.
 public enum FrameID: Hashable, Sendable {
     /// Within ±(2^53 - 1).
     case number(Int64)

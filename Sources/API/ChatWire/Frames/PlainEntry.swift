@@ -15,7 +15,7 @@ public struct PlainEntry: Sendable {
 
     /// Longer texts are too expensive to copy for each receiver.
     public static let textBytesMaximum = 3 << 10
-    /// The most that all other members can take.
+    /// The most bytes that all JSON members besides the text can take.
     private static let otherBytesMaximum = 320
 
     @inlinable @inline(__always)

@@ -1,6 +1,6 @@
 import Base
 
-/// Reads a plain `send`, `mark` or `typing` in one pass: no nested values, no escapes, no repeated
+/// Reads a plain `send`, `mark` or `typing` in one pass: no nested values, no escapes, no duplicate
 /// members.
 ///
 /// Most frames are like this. All others go to the general decoder, which also reports errors.

@@ -19,7 +19,7 @@ public struct Presence: Hashable, Sendable {
 
     public var user: UserID
     public var state: State
-    /// Of a user who is offline, if it is known. Accurate to a minute.
+    /// When an offline user was last online, if that is known. Accurate to a minute.
     public var lastSeen: WallTime?
 
     public init(_ user: UserID, _ state: State, lastSeen: WallTime? = nil) {

@@ -90,8 +90,8 @@ extension ServerFrame {
 }
 
 extension SendReceipt {
-    /// Writes the whole frame in one step, which works for nearly all receipts. Returns false and
-    /// writes nothing for the others.
+    /// Writes the whole frame in one step, which works for nearly all acknowledgements. Returns
+    /// false and writes nothing for the others.
     fileprivate func writePlainly(id: Int64, into writer: inout ByteWriter) -> Bool {
         let offline = offline ?? []
         guard id >= 0, time.milliseconds >= 0, !isDuplicate, !isChanged, !hasMoreOffline,

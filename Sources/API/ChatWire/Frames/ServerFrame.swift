@@ -17,7 +17,7 @@ public enum ServerFrame: Hashable, Sendable {
     case presence([Presence])
     case typing(chat: ChatID, user: UserID, isOn: Bool)
     case signal(Signal, from: UserID, device: DeviceID)
-    /// Another log-in of the user has caused it, or the operator.
+    /// Something has happened to the user's account, through another log-in or the operator.
     case account(AccountEvent)
     case goaway(Goaway)
     case pong(time: WallTime)
@@ -62,12 +62,12 @@ public struct Welcome: Hashable, Sendable {
     /// Whether something has changed since the cursor of the `hello`; nil if that had none.
     public var isBehind: Bool?
     public var limits = ClientLimits()
-    /// Of the node's program.
+    /// The version of the node's program.
     public var version: String?
     /// Addresses of other nodes.
     public var others: [String] = []
     /// The one-time key packages that the device has left. Nil if it has never stored any, or if
-    /// the node has not compared a cursor of the `hello`.
+    /// the node has not looked up the changes since a cursor in the `hello`.
     public var keyPackagesCount: Int?
 
     public init(
@@ -95,14 +95,14 @@ public struct ClientLimits: Hashable, Sendable {
     public var dataBytes = MessageExtras.dataBytesMaximum
     /// Nil if the server takes no uploads.
     public var attachmentBytes: Int?
-    /// Requests of a connection; nil without a limit.
+    /// The rate limit for the requests of one connection; nil without a limit.
     public var messagesPerSecond: Int?
     public var messagesBurst: Int?
 
     public init() {}
 }
 
-/// A change of a chat that concerns only this user.
+/// A change of a chat that is relevant only to this user.
 public struct ConversationChange: Hashable, Sendable {
     public enum Change: String, CaseIterable, Sendable {
         case added, removed, read
@@ -123,9 +123,10 @@ public struct ConversationChange: Hashable, Sendable {
     public var repliesUnread: UInt64 = 0
     public var repliesMentions: UInt64 = 0
     public var hasMoreUnread = false
-    /// The first message of a thread that has news for the user, or in which she has read.
+    /// The first message of a thread that has new replies for the user, or in which the user has
+    /// read.
     public var thread: SequenceNumber?
-    /// Her position in `thread`. Without that, how far she has now read all threads.
+    /// The user's read position in `thread`. If `thread` is nil, it applies to all threads.
     public var threadRead: SequenceNumber?
     /// The user's state in `thread`.
     public var threadState: ThreadState?
@@ -143,12 +144,12 @@ public struct ConversationChange: Hashable, Sendable {
     }
 }
 
-/// How far another member has received and read a chat.
+/// A delivery or read receipt: how far another member has received and read a chat.
 public struct Receipt: Hashable, Sendable {
     public var chat: ChatID
     public var user: UserID
     public var delivered: SequenceNumber?
-    /// The position in the main column.
+    /// The read position in the main conversation, which is all messages outside of threads.
     public var read: SequenceNumber?
     /// The first message of the thread that `threadRead` is about; nil for all threads.
     public var thread: SequenceNumber?
@@ -186,7 +187,7 @@ public struct Goaway: Hashable, Sendable {
 public enum ClientCloseCode: UInt16, CaseIterable, Sendable {
     case restart = 4000
     case noHello = 4001
-    /// Do not repeat.
+    /// Do not send the frame again.
     case badFrame = 4002
     case authenticationFailed = 4003
     case sessionReplaced = 4004

@@ -1,8 +1,8 @@
 public import Base
 import ChatTypes
 
-/// A change that concerns one user alone. Connected devices get it as a push, others in the answer
-/// to `sync`.
+/// A change that is relevant to only one user. Connected devices get it as a push, others in the
+/// answer to `sync`.
 public enum UserChange: Hashable, Sendable {
     case chat(ConversationChange)
     case friend(UserID, FriendEvent)
@@ -28,7 +28,7 @@ public struct ConversationSettings: Hashable, Sendable {
     public var isArchivedUntilMessage = false
     /// Entries up to this one are hidden from the user.
     public var hiddenThrough: SequenceNumber?
-    /// The stranger who began the chat or added the user, while the chat is an open request.
+    /// While the chat is an open chat request: the user who began the chat or added this user.
     public var requestedBy: UserID?
     /// The user has declined this direct chat, so the other one cannot write in it.
     public var isDeclined = false
@@ -95,7 +95,8 @@ extension SettingsRequest: JSONBody {
             .map { $0 == .mentions }
         isPinned = try fields.optionalFlag("pinned")
         isArchived = try fields.optionalFlag("archived")
-        // Earlier releases accepted any value here, so a wrong one is only named as ignored.
+        // Earlier releases accepted any value here. So a wrong value is not refused, but only
+        // listed in `ignored`.
         isArchivedUntilMessage = fields.optional("until_message")?.bool == true
         hiddenThrough = try fields.optionalSequence("hidden_through")
     }

@@ -8,7 +8,7 @@ extension Amendment {
         operations.contains { operation.equals($0) }
     }
 
-    /// Nil unless `op` names an amendment.
+    /// Nil unless `op` is `edit`, `delete`, `react` or `pin`.
     init?(_ fields: Fields) throws(ErrorReport) {
         guard let operation = fields.optional("op")?.bytes, Self.isNamed(by: operation) else {
             return nil

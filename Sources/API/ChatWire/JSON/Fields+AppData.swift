@@ -2,8 +2,8 @@ import Base
 public import ChatTypes
 
 extension Fields {
-    /// Reads the `data` of a chat or a user, or a change of it. The gateway checks the limits, so
-    /// that clients also read the answers of a release with higher ones.
+    /// Reads the `data` of a chat or a user, or a change of it. This checks no limits, so that
+    /// clients can also read the answers of a release with higher ones. The gateway checks them.
     func appData() throws(ErrorReport) -> AppData? {
         try optionalFields("data").map { AppData($0.object) }
     }
@@ -11,7 +11,7 @@ extension Fields {
 
 extension AppData {
     /// Refuses a change that is too long by itself, too deep, or has a number that is too large to
-    /// stay exact. Only the membership group knows the fields that stay.
+    /// stay exact. Only the membership group can check the size of the merged result.
     public func checkLimits() throws(ErrorReport) {
         guard fits else { throw .invalidField("data", Self.rule) }
         let value: JSONValue
@@ -27,7 +27,8 @@ extension AppData {
 }
 
 extension JSONValue {
-    /// Answers add levels around an app's value, and a parser accepts only so many.
+    /// The deepest nesting of an app's value. Answers add levels around it, and the parser accepts
+    /// only `depthMaximum`.
     private static let levelsMaximum = 16
 
     func checkLevels(ofField field: String) throws(ErrorReport) {
@@ -35,7 +36,8 @@ extension JSONValue {
         throw .invalidField(field, "must have \(Self.levelsMaximum) levels at most")
     }
 
-    /// The parser rounds such a number, which would corrupt an id.
+    /// Whether the value has a number of 2^63 or more. The parser rounds such a number, which would
+    /// corrupt an id.
     fileprivate var hasHugeNumber: Bool {
         if case .number(let number) = self { return number.magnitude >= 0x1p63 }
         return inner?.contains(where: \.hasHugeNumber) == true

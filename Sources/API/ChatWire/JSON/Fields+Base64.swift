@@ -1,6 +1,6 @@
 import Base
 
-// Bytes that the cluster passes on without reading them. They are never empty.
+// Base64 fields, for bytes that the cluster passes on without reading them. They are never empty.
 extension Fields {
     func optionalBase64(_ name: StaticString, bytesMaximum: Int = .max) throws(ErrorReport)
         -> Bytes?
