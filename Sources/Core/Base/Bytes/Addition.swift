@@ -2,7 +2,7 @@
 //
 // A value that does not use the new field must keep the bytes of its older format. So the field is
 // written only if it is set, after a tag, and just before an existing boolean. A boolean is 0 or 1,
-// so a reader can tell the tag from it.
+// so a reader can tell the tag from it. The presence byte of an optional counts as a boolean.
 
 extension ByteWriter {
     public static let additionTag: UInt8 = 96
