@@ -88,7 +88,7 @@ public enum Metric: String, CaseIterable, Sendable {
         case .roundTripSeconds: (.gauge, ["peer"], "Round trip to another node.")
         case .requests: (.counter, ["route", "status"], "Answered HTTP requests of clients.")
         case .refused: (.counter, ["code"], "Errors sent to clients.")
-        case .overloaded: (.gauge, [], "1 while the node sheds load because it is behind itself.")
+        case .overloaded: (.gauge, [], "1 while the node itself is behind, and so sheds load.")
         case .shed: (.counter, ["kind"], "Load that was shed: typing, message, request.")
         case .pushes: (.counter, [], "Entries pushed to sessions.")
         case .gaps: (.counter, [], "Gaps pushed to sessions.")
