@@ -1,10 +1,12 @@
 import Base
 
-/// A deadline for each of a fixed number of places. Setting one costs O(log n), and neither hashes
-/// nor allocates as `DeadlineQueue` does: each heartbeat moves the deadline of a replica.
+/// Finds the earliest of a fixed number of deadlines, each of which has an index, its "place".
+///
+/// Every heartbeat moves the deadline of a replica, so setting a deadline must be cheap. In this
+/// tournament tree it costs O(log n). Unlike `DeadlineQueue`, it neither hashes nor allocates.
 package struct DeadlineTree: Sendable {
-    /// Node `n` has the earlier of nodes `2n` and `2n + 1`, and `.max` for none. The second half
-    /// has the places.
+    /// A binary tree in an array: element `n` holds the earlier of elements `2n` and `2n + 1`. The
+    /// second half of the array holds the deadlines themselves. `.max` means no deadline.
     private var nanoseconds: [Int64]
 
     package init(_ deadlines: [Instant?]) {
@@ -27,7 +29,7 @@ package struct DeadlineTree: Sendable {
         }
     }
 
-    /// Ascending.
+    /// The places whose deadlines have come, in ascending order.
     package func places(dueAt now: Instant) -> [Int] {
         var places: [Int] = []
         collect(below: 1, dueAt: now.nanoseconds, into: &places)

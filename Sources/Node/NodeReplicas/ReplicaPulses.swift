@@ -2,20 +2,23 @@ import Base
 import Placement
 import Replication
 
-/// What each turn asks about the replicas. It is kept up to date when a replica changes, so a turn
+/// A summary (`ReplicaPulse`) of each replica: its role, its next deadline and whether it has
+/// requests. The summary is updated when the replica changes. So an iteration of the event loop
 /// visits only the replicas that have work, however many others there are.
 struct ReplicaPulses: Sendable {
-    /// A replica drops what a snapshot transfer has left behind without a deadline for that.
+    /// How often all replicas are told the time, whether or not they have a deadline. A replica
+    /// needs this to drop the remains of a snapshot transfer, for which it sets no deadline.
     private static let sweepInterval: Duration = .seconds(1)
 
     private var pulses: SortedMap<ReplicaGroupID, ReplicaPulse> = SortedMap()
     /// In the order of `pulses`.
     private var deadlines = DeadlineTree([])
     private var nextSweep = Instant(nanoseconds: 0)
-    /// The groups whose replicas wait for the end of the turn. All three lists are ascending.
+    /// The groups whose replicas have requests to handle at the end of this loop iteration. This
+    /// list, `led` and `served` are in ascending order.
     private(set) var queued: [ReplicaGroupID] = []
     private(set) var led: [ReplicaGroupID] = []
-    /// The led membership and message groups that have not ended.
+    /// The membership and message groups that this node leads and that have not been split.
     private(set) var served: [ReplicaGroupID] = []
 
     subscript(group: ReplicaGroupID) -> ReplicaPulse? { pulses[group] }

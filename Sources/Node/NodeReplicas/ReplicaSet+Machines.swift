@@ -6,7 +6,7 @@ public import MessageWire
 public import Messages
 public import Replication
 
-/// Reads the state machines where they are.
+/// Reads the state machines in place, without copying them.
 extension ReplicaSet {
     /// The answer of this node's state machine, which may lag behind the leader's.
     public func answer(_ query: Bytes, of group: ReplicaGroupID) -> Bytes? {
@@ -18,7 +18,7 @@ extension ReplicaSet {
         }
     }
 
-    /// The same for a message group, without encoding.
+    /// Answers a query from this node's replica of a message group, without encoding the answer.
     public func answer(_ query: MessageQuery, of group: ReplicaGroupID) -> MessageAnswer? {
         withMachine(of: group) { $0.answer(query) }
     }
@@ -31,7 +31,7 @@ extension ReplicaSet {
         return messages.read(at: index) { body($0.machine) }
     }
 
-    /// The same for a membership group.
+    /// Shows `body` the state machine of a membership group without copying it.
     public func withMembership<Result>(
         of group: ReplicaGroupID, _ body: (borrowing MembershipMachine) -> Result?
     ) -> Result? {

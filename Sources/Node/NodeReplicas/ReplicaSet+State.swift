@@ -26,7 +26,8 @@ extension ReplicaSet {
         }
     }
 
-    /// The replica's own id, asked for each message of a replica: `raft(of:)` would copy its state.
+    /// The id of this node's replica. It is needed for each Raft message, and `raft(of:)` would
+    /// copy the replica's Raft state.
     public func replicaID(of group: ReplicaGroupID) -> ReplicaID? {
         switch slots[group] {
         case .coordination: coordination.span[0].raft.identity.replica
@@ -50,7 +51,8 @@ extension ReplicaSet {
         }
     }
 
-    /// Nil while the replica here has not applied an end, and without a replica.
+    /// How the group ended in a split. Nil if this node has no replica of the group, or if its
+    /// replica has applied no split.
     public func end(of group: ReplicaGroupID) -> GroupEnd? {
         hasEnded(group) ? loggedRules(of: group)?.end : nil
     }
@@ -105,8 +107,9 @@ extension ReplicaSet {
         }
     }
 
-    /// What decides about a split, besides the runs. The coordination group never splits.
-    /// Cold parts take no space, so they do not count.
+    /// The sizes that, together with the history files, decide when a group is split. The
+    /// coordination group never splits. Attachments that are only in the bucket take no disk space,
+    /// so they do not count.
     public func sizes(of group: ReplicaGroupID) -> (snapshotBytes: Int, attachmentBytes: Int) {
         switch slots[group] {
         case .membership(let index): membership.read(at: index) { ($0.snapshotBytes, 0) }

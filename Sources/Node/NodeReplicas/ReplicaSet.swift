@@ -10,9 +10,10 @@ public import Raft
 public import Replication
 import Settings
 
-/// The replicas of this node, one for each group at most, and what they want done.
+/// The replicas of this node, at most one for each group, and their waiting directives.
 ///
-/// Each is changed where it is: a copy of a replica would copy its state at the next change.
+/// Always change a replica in place. While a copy of it exists, the next change copies its whole
+/// state (copy on write).
 public struct ReplicaSet: Sendable {
     enum Slot: Sendable {
         case coordination
@@ -20,7 +21,8 @@ public struct ReplicaSet: Sendable {
         case messages(Int)
     }
 
-    /// The directives that one replica gave for one event end before `end`.
+    /// The directives that one replica gave for one event. `end` is the index after the last of
+    /// them in the queue of directives.
     public struct Batch: Sendable {
         public var group: ReplicaGroupID
         public var end: Int
@@ -32,18 +34,21 @@ public struct ReplicaSet: Sendable {
     private(set) var coordination: [ReplicaInstance<CoordinationMachine>] = []
     public private(set) var membership: [ReplicaInstance<MembershipMachine>] = []
     public private(set) var messages: [ReplicaInstance<MessageMachine>] = []
-    /// What each turn asks. To ask a replica itself, the compiler may copy all of it.
+    /// A summary of each replica, for the questions of every loop iteration. If the node asked the
+    /// replica itself, the compiler might copy all of it.
     private(set) var pulses = ReplicaPulses()
     private(set) var slots: SortedMap<ReplicaGroupID, Slot> = SortedMap()
-    /// Groups that had a replica here, and the last term that it knew when it was removed.
+    /// The groups whose replica was removed from this node, each with that replica's last term.
     private var removals: SortedMap<ReplicaGroupID, Term> = SortedMap()
-    /// What each replica of a membership group had counted at the last `takeErasures`.
+    /// For each membership replica, its counts of erased accounts and of installed snapshots at the
+    /// last `takeErasures`.
     private var erasuresSeen: [(count: Int, installations: Int)] = []
-    /// Erasures that were counted when a replica was removed, and not taken yet.
+    /// Whether a replica that has since been removed erased an account that `takeErasures` has not
+    /// reported yet.
     private var hasErased = false
-    /// Whether a request has come since the replicas last ended a turn.
+    /// Whether a request has arrived since the end of the last loop iteration.
     public var isAsked = false
-    /// Whether a request was refused as too many since then.
+    /// Whether a replica has refused a request as overloaded since the end of the last iteration.
     public var isOverloaded = false
     /// Limits the snapshots that all replicas send together.
     private var snapshotLimiter: SnapshotRateLimiter
@@ -58,13 +63,15 @@ public struct ReplicaSet: Sendable {
 
     public var groups: [ReplicaGroupID] { slots.keys }
 
-    /// Ascending.
+    /// The groups that this node leads, in ascending order.
     public var ledGroups: [ReplicaGroupID] { pulses.led }
 
-    /// The led membership and message groups that have not ended, ascending.
+    /// The membership and message groups that this node leads and that have not been split, in
+    /// ascending order.
     public var servedGroups: [ReplicaGroupID] { pulses.served }
 
-    /// Groups whose replicas have something to propose or to ask at the end of the turn, ascending.
+    /// The groups whose replicas have commands or queries to handle at the end of this loop
+    /// iteration, in ascending order.
     public var queuedGroups: [ReplicaGroupID] { pulses.queued }
 
     /// The groups that need `timeAdvanced` now, ascending.
@@ -72,7 +79,7 @@ public struct ReplicaSet: Sendable {
         pulses.takeDue(at: now)
     }
 
-    /// The membership groups with a replica here, also ended ones, ascending.
+    /// The membership groups with a replica here, including split ones, in ascending order.
     public var membershipGroups: [ReplicaGroupID] {
         membership.indices.map { membership.span[$0].group }
     }
@@ -110,7 +117,7 @@ public struct ReplicaSet: Sendable {
         pulses.set(pulse, of: group)
     }
 
-    // MARK: Replicas that come and go
+    // MARK: Adding and removing replicas
 
     public mutating func add(_ replica: ReplicaInstance<CoordinationMachine>) {
         slots[replica.group] = .coordination
@@ -133,8 +140,9 @@ public struct ReplicaSet: Sendable {
         updatePulse(of: replica.group)
     }
 
-    /// Removes the group's replica. The results are for everybody who waits for it. A worker should
-    /// free the replica, because that takes time for each account and chat.
+    /// Removes the group's replica, and returns a result for each request that was waiting for it.
+    /// The replica is returned too, so that a worker thread can free it: that takes time for each
+    /// account and chat.
     public mutating func remove(
         _ group: ReplicaGroupID
     ) -> (results: [(Requester, RequestResult)], replica: (any Sendable)?) {
@@ -172,8 +180,8 @@ public struct ReplicaSet: Sendable {
         removals[group] != nil && !hasReplica(of: group)
     }
 
-    /// Whether a leader that writes to a replica here counts on one that is gone. A leader of an
-    /// earlier term may not know of a removal yet.
+    /// Whether a leader of `term` that sends to this node expects a replica that does not exist.
+    /// False for a leader from before the replica's removal, which may not know of the removal yet.
     public func lacksReplica(of group: ReplicaGroupID, forLeaderIn term: Term) -> Bool {
         !hasReplica(of: group) && term >= removals[group] ?? .zero
     }
@@ -185,7 +193,7 @@ public struct ReplicaSet: Sendable {
         return isMember
     }
 
-    /// 255 campaigns first, 0 last.
+    /// Sets the replica's priority in elections: 255 campaigns first, 0 last.
     public mutating func setPriority(_ priority: UInt8, in group: ReplicaGroupID) {
         switch slots[group] {
         case .coordination: coordination[0].setPriority(priority)
@@ -231,7 +239,7 @@ public struct ReplicaSet: Sendable {
         return messages[index].takeFromMachine { $0.takeBadges() }
     }
 
-    /// A worker has made the answer to a query of the group.
+    /// Passes the replica the answer that a worker thread has read from the history files.
     public mutating func keep(
         _ answer: Bytes, of reading: any HistoryReading, in group: ReplicaGroupID
     ) {
@@ -246,8 +254,8 @@ public struct ReplicaSet: Sendable {
         return membership[index].takeEffects()
     }
 
-    /// Whether a replica of a membership group may have erased an account since the last call.
-    /// A received snapshot does not tell which of its erasures are new.
+    /// Whether a replica of a membership group may have erased an account since the last call. An
+    /// installed snapshot with any erasure counts, because it does not tell which are new.
     public mutating func takeErasures() -> Bool {
         defer { hasErased = false }
         for index in membership.indices {
@@ -267,8 +275,9 @@ public struct ReplicaSet: Sendable {
 
     // MARK: Requests
 
-    /// Removes the recipients who hide from the sender that they are offline. Returns those about
-    /// whom no replica here knows. They stay among the recipients.
+    /// A sender is told which recipients are offline. This removes the recipients who hide that
+    /// from the sender, for example by a block. It returns the recipients that no replica here can
+    /// check, and leaves them in `recipients`.
     public mutating func removeBlockers(
         of sender: UserID, from recipients: inout [UserID], in accounts: PartitionMap
     ) -> [UserID] {
@@ -287,7 +296,8 @@ public struct ReplicaSet: Sendable {
         return unchecked
     }
 
-    /// Returns whether the replica can be trusted. One that has ended learns of no more blocks.
+    /// Returns whether this node's replica of `group` knows the current blocks. The replica of a
+    /// split group does not, because later blocks go to its successors.
     private mutating func tryRemovingBlockers(
         of sender: UserID, from recipients: inout [UserID], by group: ReplicaGroupID
     ) -> Bool {
@@ -371,7 +381,7 @@ public struct ReplicaSet: Sendable {
         endBatch(of: group)
     }
 
-    // MARK: Snapshots that leave
+    // MARK: Sending snapshots
 
     /// A replica wants to send a piece of a snapshot. `nextPiece` says when it may.
     public mutating func queuePiece(bytes: Int, to member: RaftMember, of group: ReplicaGroupID) {
@@ -391,9 +401,9 @@ public struct ReplicaSet: Sendable {
 }
 
 extension ReplicaInstance<MembershipMachine> {
-    /// Returns false before the replica is a voter, since it may then lack blocks of any age.
+    /// Returns false if the replica is not a voter yet, because it may be arbitrarily far behind.
     ///
-    /// Mutating, so that the replica is not copied for each message.
+    /// The method is mutating only so that the replica is not copied for each message.
     fileprivate mutating func tryRemovingBlockers(
         of sender: UserID, from recipients: inout [UserID]
     )
