@@ -1,10 +1,10 @@
 import Base
 
-/// A node asks the leader of a group for what concerns its users.
+/// A node's request to a group's leader for the stream of events that are relevant to its users.
 struct DeliverySubscribe: Hashable, Sendable {
-    /// The number of the stream. The leader ignores a repeated request for one that it sends.
+    /// The number of the stream. The leader does not restart a stream that it is already sending.
     var stream: UInt32
-    /// The last log index that it received; nil if it wants only what comes from now on.
+    /// The last log index that the subscriber received; nil if it wants only future events.
     var cursor: LogIndex?
 
     func encoded() -> Bytes {
@@ -29,7 +29,7 @@ struct DeliverySubscribe: Hashable, Sendable {
     }
 }
 
-/// A part of a stream: all entries for the subscriber at log indexes `from + 1 ... through`.
+/// One batch of a stream: all events for the subscriber at log indexes `from + 1 ... through`.
 package struct DeliveryBatch<Event: StreamedEvent>: Hashable, Sendable {
     /// The number that the subscriber gave to the stream.
     var stream: UInt32
@@ -63,7 +63,8 @@ package struct DeliveryBatch<Event: StreamedEvent>: Hashable, Sendable {
     }
 }
 
-/// The fields of a batch before its events. Two of them are known only after the events.
+/// Encodes the fields of a batch that precede its events. `through` and the count are known only
+/// after the events, so `complete` fills them in.
 struct DeliveryBatchHead: Sendable {
     private let throughOffset: Int
 

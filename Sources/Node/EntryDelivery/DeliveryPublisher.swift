@@ -2,12 +2,13 @@ import Base
 import ClusterRequests
 import Settings
 
-/// One group's stream of effects to the nodes that they concern: of entries to those on which
-/// readers have a socket.
+/// The sending end of one group's stream. It sends each effect, such as a new message, to the nodes
+/// on which the users who need it are connected.
 ///
-/// Every replica keeps the recent effects. The leader sends them in log order to each subscriber,
-/// from the subscriber's cursor. None of this is replicated: the subscriber keeps its cursor, so a
-/// new leader continues where the old one stopped.
+/// Every replica keeps the recent effects. The leader sends them in log order to each subscribed
+/// node, from that node's cursor, which is the last log index that the node has. None of this is
+/// replicated. The subscriber keeps its cursor, so a new leader continues where the old one
+/// stopped.
 struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     private struct Subscriber: Sendable {
         /// The node has all entries up to here that it needs.
@@ -16,7 +17,8 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         var sentThrough: LogIndex?
         let stream: UInt32
         var nextProgress: Instant
-        /// It gets a batch as soon as this leader has reached its cursor, also an empty one.
+        /// Whether the subscriber's request is unanswered. If so, it gets a batch, even an empty
+        /// one, as soon as this leader has applied the log up to its cursor.
         var awaitsAnswer = true
     }
 
@@ -28,14 +30,14 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     private var recent = ChunkedArray<AppliedEffect<Machine.Effect>>()
     private var recentHead = 0
     private var start: LogIndex
-    /// Effects since the last `reportToAll`.
+    /// The number of effects since the last `reportToAll`.
     private var unreportedCount = 0
     private var subscribers: SortedMap<NodeID, Subscriber> = SortedMap()
-    /// Set in a large cluster while all subscribers have the same cursor, so that a turn need not
+    /// Set in a large cluster while all subscribers have the same cursor, so that `stream` need not
     /// visit each of them. Their own `cursor` is out of date until `unshareCursor`.
     private var shared: (cursor: LogIndex, nextProgress: Instant)?
 
-    /// - Parameter applied: this node no longer has the effects up to here.
+    /// - Parameter applied: the replica's applied index. Effects up to it cannot be streamed.
     init(settings: DeliverySettings, applied: LogIndex) {
         self.settings = settings
         start = applied
@@ -79,8 +81,9 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
 
     // MARK: On the leader
 
-    /// The group has ended there. Its log goes on with entries of Raft, but its stream does not.
-    /// Each subscriber gets a batch that reaches the end, also an empty one.
+    /// Ends the stream at `index`, where the group was split. Raft may still append to the log, but
+    /// those entries are not streamed. Each subscriber gets a batch that reaches `index`, even an
+    /// empty one.
     mutating func end(at index: LogIndex) {
         unshareCursor()
         start = min(start, index)
@@ -99,7 +102,8 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         _ node: NodeID, _ request: DeliverySubscribe, present: LogIndex, at now: Instant
     ) {
         unshareCursor()
-        // What was sent on the way arrives, as long as the connection lasts.
+        // A retry for the same stream does not restart it: the batches that were already sent will
+        // arrive, as long as the connection lasts.
         guard subscribers[node]?.stream != request.stream else {
             return subscribers.update(node) { ($0.nextProgress, $0.awaitsAnswer) = (now, true) }
                 ?? ()
@@ -119,8 +123,9 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     /// The batches to send now, one for each subscriber at most.
     ///
     /// A subscriber whose cursor is ahead of `applied` waits: those entries are committed, and this
-    /// leader applies them before its own first entry. A crowded node waits as well. It delays no
-    /// other node, and starts again if the entries that it lacks leave the memory.
+    /// leader applies them before its own first entry. A node whose connection has a backlog
+    /// (`StreamTurn.crowded`) waits as well, without delaying the others. If the effects that it
+    /// lacks are dropped from memory meanwhile, its stream starts again with a gap.
     mutating func stream(
         _ turn: StreamTurn, applied: LogIndex, from machine: borrowing Machine
     ) -> [(node: NodeID, batch: StreamedBatch<Machine.Event>)] {
@@ -148,9 +153,12 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         return batches
     }
 
-    /// A node without readers learns its cursor only from reports of progress. If the replicas drop
-    /// the effects after that cursor, the next leader has to report a gap. So a report also follows
-    /// each quarter of the recent effects, and each drop of sealed entries from memory.
+    /// Makes a progress report, which is a batch that may be empty, due for every subscriber.
+    ///
+    /// A node without readers in this group advances its cursor only with such reports. If the
+    /// replicas drop the effects after that cursor, the next leader has to report a gap. So a
+    /// report follows each quarter of `recentEffectsMaximum`, and each drop of flushed entries from
+    /// memory.
     private mutating func reportToAll(at now: Instant) {
         unreportedCount = 0
         unshareCursor()
@@ -212,8 +220,8 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         var eventsForAll: [Machine.Event] = []
         for position in firstPosition(after: cursor)..<recent.count {
             guard recent[position].index <= applied else { break }
-            // A node that has none of the users in question would give the same answers, and so
-            // get the same events.
+            // The closure records the nodes of each user that the effect asks about, and denies
+            // that the user is present. An event that results anyway is meant for all nodes.
             machine.addEvents(
                 of: recent[position].effect,
                 where: { user in
@@ -277,7 +285,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         }
         guard !isEmpty || cut.isDue else { return nil }
         (subscriber.sentThrough, subscriber.awaitsAnswer) = (subscriber.cursor, false)
-        // The next turn sends what did not fit.
+        // The next loop iteration sends what did not fit.
         subscriber.nextProgress =
             subscriber.cursor < applied ? turn.now : turn.nextProgress
         return batch

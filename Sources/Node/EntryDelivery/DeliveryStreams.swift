@@ -9,11 +9,24 @@ public import Placement
 import Replication
 public import Settings
 
-/// Committed entries on their way to the nodes on which readers have a socket, and changes of
-/// accounts on theirs: a publisher for each group with a replica here, and this node's subscription
-/// to each group.
+/// Brings committed entries from each group's leader to the nodes on which their readers are
+/// connected.
 ///
-/// A turn visits only the groups that have news or a deadline, so idle ones cost it nothing.
+/// A reader may be connected to any node, including one that has no replica of the chat's group.
+/// And a leader may crash after it has committed a message, before it has sent it on.
+///
+/// So every node subscribes to every group at the group's leader, and keeps a cursor: the last log
+/// index that it has received. Every replica keeps the recent effects, so a new leader continues
+/// from that cursor. If the effects after the cursor are gone, the node is told of an interruption,
+/// and its clients fetch what they missed.
+///
+/// For example, Bob is connected to n3, whose cursor in `g100` is 41. The leader n1 commits Anna's
+/// message to Bob at index 42, and crashes. n2 is elected, and n3 subscribes there with the cursor
+/// 41. n2 sends entry 42, and n3 pushes the message to Bob.
+///
+/// This type has both ends: a `DeliveryPublisher` for each group with a replica here, and a
+/// `DeliverySubscription` for each group. Membership groups stream changes of accounts in the same
+/// way. An iteration of the event loop visits only the groups that have news or a deadline.
 public struct DeliveryStreams: Sendable {
     /// What the streams want from the rest of the node, in array order.
     public enum Directive: Sendable {
@@ -22,18 +35,21 @@ public struct DeliveryStreams: Sendable {
         case deliverAccount(MembershipEvent, of: ReplicaGroupID)
         /// This node missed entries of the group after this index.
         case interrupted(ReplicaGroupID, after: LogIndex)
-        /// The tables name a recovery of the group. Other entries will get the log indexes that
-        /// this node has seen so far, and a query may bring them before the stream does.
+        /// The cluster's tables show that the group was recovered after losing its majority. It may
+        /// reuse log indexes that this node has seen for other entries, and a query may return
+        /// those entries before the stream does.
         case eraBegan(ReplicaGroupID)
-        /// The stream begins anew after a recovery that clients here have lived through.
+        /// The stream has started again after a recovery, and clients here may still have entries
+        /// from before it.
         case recovered(ReplicaGroupID)
         /// The leader of a membership group has answered a request for its stream.
         case subscribed(ReplicaGroupID)
         /// Everything up to this index was delivered.
         case advanced(ReplicaGroupID, through: LogIndex)
-        /// The stream of a parent has ended. Those of its successors go on from its last index.
+        /// The stream of a split group has ended. The streams of its successors continue from its
+        /// last index.
         case succeeded(ReplicaGroupID, by: [GroupShare])
-        /// These message groups stream from now on, in place of those of the configuration file.
+        /// The cluster's message groups. They replace those of the configuration file.
         case groups([ReplicaGroupID])
         /// This node knows no leader of the group, or only a silent one.
         case findLeader(ReplicaGroupID)
@@ -42,14 +58,14 @@ public struct DeliveryStreams: Sendable {
     /// How long a subscription waits for a connection to the leader.
     private static let connectionRetryDelay: Duration = .milliseconds(50)
 
-    /// The router also learns of new leaders from replies, and does not report them. So all
-    /// subscriptions are compared with it. Each one lengthens the pause between two comparisons by
-    /// this much.
+    /// The request router also learns of new leaders from replies, and does not announce them. So
+    /// `renew` periodically compares each subscription's leader with the router's. The pause
+    /// between two such comparisons is this time multiplied by the number of subscriptions.
     private static let comparisonPauseNanoseconds: Int64 = 40_000
 
     private let own: NodeID
     private let configured: DeliverySettings
-    /// Those that hold in the cluster's format.
+    /// The settings in effect, whose defaults depend on the cluster format.
     private var settings: DeliverySettings
     /// The publishers of message groups.
     private var publishers: SortedMap<ReplicaGroupID, DeliveryPublisher<MessageMachine>> =
@@ -57,11 +73,12 @@ public struct DeliveryStreams: Sendable {
     /// The publishers of membership groups.
     private var accounts: SortedMap<ReplicaGroupID, DeliveryPublisher<MembershipMachine>> =
         SortedMap()
-    /// Publishers that may have something to send when the turn ends; some of them twice.
+    /// The groups whose publishers may have something to send at the end of this loop iteration. A
+    /// group may be listed twice.
     private var stirred: [ReplicaGroupID] = []
     private var publisherDeadlines = GroupDeadlines()
     private var subscriptions: SortedMap<ReplicaGroupID, DeliverySubscription> = SortedMap()
-    /// The deadline for each place in `subscriptions`. Each batch moves one.
+    /// The deadline of each subscription, by its position in `subscriptions`.
     private var subscriptionDeadlines = DeadlineTree([])
     private var compareLeadersAt: Instant
     private var directives = DirectiveQueue<Directive>()
@@ -145,15 +162,17 @@ public struct DeliveryStreams: Sendable {
         publishers.update(group) { $0.restart(at: applied) }
     }
 
-    /// Whether `endTurn` has something to look at, so that most turns need not copy its arguments.
+    /// Whether `endTurn` has work. It usually has none, and the caller then need not copy its
+    /// arguments.
     public mutating func mayStream(at now: Instant) -> Bool {
         !stirred.isEmpty || publisherDeadlines.earliest.map { $0 <= now } == true
     }
 
-    /// Sends the subscribers of each group that this node leads what is new.
+    /// Ends an iteration of the event loop: sends the new effects of each group that this node
+    /// leads to its subscribers.
     ///
-    /// - Parameter nodesWithBacklog: the peers for which more than so many bytes wait. A turn
-    ///   without anything to stream does not ask.
+    /// - Parameter nodesWithBacklog: returns the peers for which more than `bytes` wait to be sent.
+    ///   It is called only if there is something to stream.
     /// - Precondition: `applied` got all effects of the entries that the replicas have applied.
     public mutating func endTurn(
         replicas: ReplicaSet, connected: ConnectedUsers, at now: Instant,
@@ -180,7 +199,8 @@ public struct DeliveryStreams: Sendable {
             stirred[keptCount] = group
             keptCount += 1
         }
-        // A crowded node gets its part in the first turn in which it has room.
+        // While a node has a backlog, the groups stay listed. So that node gets its batches in the
+        // first iteration in which its connection has room.
         stirred.removeLast(stirred.count - (crowded.isEmpty ? 0 : keptCount))
     }
 
@@ -238,7 +258,7 @@ public struct DeliveryStreams: Sendable {
         directives.append(.send(section, to: node))
     }
 
-    // MARK: Groups that come and go
+    // MARK: Changes of the set of groups
 
     /// Subscribes to the message groups of the cluster in place of those of the configuration file.
     public mutating func follow(_ map: PartitionMap, at now: Instant) {
@@ -255,7 +275,8 @@ public struct DeliveryStreams: Sendable {
         directives.append(.groups(map.messageGroups))
     }
 
-    /// The leader of an ended group says so after each batch. It counts after the last one.
+    /// Handles the notice that a group was split. Its leader sends the notice after each batch, and
+    /// it takes effect only once this node has the last batch.
     mutating func receive(_ end: GroupEnd, from node: NodeID, at now: Instant) {
         guard let subscription = subscriptions[end.parent.group], subscription.source == node,
             subscription.cursor == end.index
@@ -263,8 +284,9 @@ public struct DeliveryStreams: Sendable {
         pass(end.parent.group, to: end.successors, at: now)
     }
 
-    /// A group that is retired streams no more. Its successors get this node's cursor, and report
-    /// an interruption if that lies before their beginning.
+    /// Replaces the subscription to each retired group, whose replicas are gone, by subscriptions
+    /// to its successors. They get this node's cursor, and report an interruption if it lies before
+    /// the split.
     ///
     /// - Parameter successorsOfRetired: nil for a group that is not retired.
     public mutating func leaveRetiredGroups(
@@ -278,7 +300,8 @@ public struct DeliveryStreams: Sendable {
         }
     }
 
-    /// Only for a planted fault.
+    /// Skips the rest of a split group's stream. This is a deliberate bug (a planted fault), which
+    /// the fault tests must detect.
     public mutating func skip(to end: GroupEnd, at now: Instant) {
         updateSubscription(end.parent.group) { $0.skip(to: end.index) }
         pass(end.parent.group, to: end.successors, at: now)
@@ -306,7 +329,7 @@ public struct DeliveryStreams: Sendable {
         replicas: ReplicaSet, at now: Instant
     ) {
         guard replicas.isLeader(of: group) else { return }
-        // The entries that a leader applies again after a crash are no news.
+        // After a crash, a leader applies old entries again. A new subscriber must not get them.
         let present =
             replicas.isCaughtUpLeader(of: group)
             ? replicas.applied(of: group) : replicas.lastIndex(of: group)
@@ -315,7 +338,7 @@ public struct DeliveryStreams: Sendable {
         publisherDeadlines.set(now, of: group)
     }
 
-    /// Takes a section of a stream, or of a subscription to one.
+    /// Handles a peer's message about a stream: a subscription, a batch, or the stream's end.
     public mutating func receive(
         _ section: PeerSection, from node: NodeID, replicas: ReplicaSet, at now: Instant
     ) throws(DecodeFailure) {
@@ -343,7 +366,7 @@ public struct DeliveryStreams: Sendable {
         directives.append(.advanced(group, through: batch.through))
     }
 
-    /// A part of the stream of a membership group.
+    /// Handles a batch from the stream of a membership group.
     package mutating func receive(
         _ batch: DeliveryBatch<MembershipEvent>, of group: ReplicaGroupID, from node: NodeID,
         at now: Instant
@@ -380,7 +403,8 @@ public struct DeliveryStreams: Sendable {
 
     // MARK: Subscriptions
 
-    /// Call this after adding or removing subscriptions, which moves the others.
+    /// Rebuilds `subscriptionDeadlines`. Call this after adding or removing a subscription, because
+    /// that shifts the positions of the others.
     private mutating func listDeadlines() {
         subscriptionDeadlines = DeadlineTree(subscriptions.values.map { $0.nextDeadline })
     }
@@ -407,17 +431,19 @@ public struct DeliveryStreams: Sendable {
         }
     }
 
-    /// Whether this node waits for the group's leader, which may have ended unnoticed.
+    /// Whether this node's request for the group's stream is unanswered. The group may have been
+    /// split without this node noticing.
     public func isSilent(_ group: ReplicaGroupID) -> Bool { subscriptions[group]?.isAsking == true }
 
-    /// Lets the next `renew` subscribe at this leader, without waiting for a comparison.
+    /// Lets the next `renew` subscribe at this leader, without waiting for the periodic check of
+    /// leaders.
     public mutating func leaderChanged(of group: ReplicaGroupID, to leader: NodeID, at now: Instant)
     {
         updateSubscription(group) { if $0.source != leader { $0.stop(retryAt: now) } }
     }
 
-    /// Repeats the request if this node is subscribed at `leader`. A leader that was elected again
-    /// has forgotten its subscribers, and any other ignores the repeat.
+    /// Sends the request again if this node is subscribed at `leader`. A leader that was re-elected
+    /// has forgotten its subscribers. A leader that still sends the stream just continues it.
     public mutating func askAgain(
         _ leader: NodeID, for group: ReplicaGroupID, replicas: ReplicaSet, at now: Instant
     ) {

@@ -32,9 +32,10 @@ struct DeliverySubscription: Sendable {
     var partitions: PartitionRange?
     /// The number of the stream that it asked for last.
     private var stream: UInt32 = 0
-    /// The latest era of the group that the tables have named.
+    /// The group's latest era in the cluster's tables. Each recovery of the group begins a new era.
     private var era = Era.first
-    /// The next batch is the first after a recovery that clients here have lived through.
+    /// Whether the next batch is the first after a recovery, and clients here may still have
+    /// entries from before that recovery.
     private var followsRecovery = false
 
     init(at now: Instant) { state = .idle(retryAt: now) }
@@ -67,13 +68,13 @@ struct DeliverySubscription: Sendable {
         return DeliverySubscribe(stream: stream, cursor: cursor)
     }
 
-    /// Only for a planted fault.
+    /// Moves the cursor without delivering. Only a deliberate bug (a planted fault) calls this.
     mutating func skip(to index: LogIndex) { cursor = index }
 
     mutating func stop(retryAt: Instant) { state = .idle(retryAt: retryAt) }
 
-    /// In a later era the cursor means nothing: the group gives its indexes to other entries.
-    /// Returns whether the era is a later one.
+    /// Starts again without a cursor if the group was recovered, because a recovered group may
+    /// reuse its log indexes for other entries. Returns whether `era` is a new one.
     mutating func follow(_ era: Era, isServing: Bool, at now: Instant) -> Bool {
         guard era > self.era else { return false }
         followsRecovery = followsRecovery || cursor != nil || isServing

@@ -1,7 +1,7 @@
 import Base
 import ClusterRequests
 
-/// What the streams of all groups have in common in one turn.
+/// The inputs that the publishers of all groups share in one iteration of the event loop (a turn).
 struct StreamTurn: Sendable {
     let own: NodeID
     let connected: ConnectedUsers
@@ -10,7 +10,8 @@ struct StreamTurn: Sendable {
     let now: Instant
     let progressInterval: Duration
 
-    /// At multiples of the interval, like heartbeats, so that an idle node wakes once for all.
+    /// When the next progress report is due. Like heartbeats, the reports fall on multiples of the
+    /// interval, so that an idle node wakes only once for all groups.
     var nextProgress: Instant {
         let interval = progressInterval.nanoseconds
         return Instant(nanoseconds: (now.nanoseconds / interval + 1) * interval)
@@ -29,7 +30,7 @@ enum StreamedBatch<Event: StreamedEvent>: Sendable {
 protocol EventCollecting<Machine> {
     associatedtype Machine: StreamedMachine
     var count: Int { get }
-    /// An estimate.
+    /// An estimate of the events' encoded size.
     var bytes: Int { get }
     /// Adds the events of an effect for the users for whom `isHere` is true. The effect is `inout`
     /// only so that the compiler does not copy it for each subscriber.
@@ -90,7 +91,7 @@ struct EncodedEvents<Machine: StreamedMachine>: EventCollecting {
 
     mutating func end(through index: LogIndex) { through = index }
 
-    /// The whole batch.
+    /// Returns the encoded batch.
     mutating func take() -> Bytes {
         head.complete(through: through, count: count, in: &writer)
         return writer.take()

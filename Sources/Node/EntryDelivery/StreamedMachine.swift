@@ -3,11 +3,11 @@ public import Membership
 public import MessageWire
 public import Messages
 
-/// A state machine whose leader streams effects to the nodes that they concern.
+/// A state machine whose leader streams its effects to the nodes whose users need them.
 package protocol StreamedMachine: ReplicatedMachine {
     associatedtype Event: StreamedEvent
 
-    /// Effects up to this log index have no events any more.
+    /// The machine can no longer make events for the effects up to this log index.
     var forgottenThrough: LogIndex { get }
 
     /// False for an effect that never has events, and so is not kept for subscribers.
