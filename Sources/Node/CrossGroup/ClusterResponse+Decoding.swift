@@ -7,11 +7,15 @@ import Placement
 public import Replication
 
 extension ClusterResponse {
-    /// This node sent the client's only request twice: a message that it found is the one that it
-    /// has added itself, unless that is older than the request. If the sender is no member now, or
-    /// the id has expired, the first attempt may still have stored the message.
+    /// Corrects the response after this node has retried a send that the client made only once.
     ///
-    /// - Parameter wait: since the client's request.
+    /// If the group reports a duplicate, it has found this node's own first attempt, so the client
+    /// is told that the message is new. That is not done for a message that is older than the
+    /// client's request. If the retry was refused because the sender has left or the message's id
+    /// has expired, the first attempt may still have stored the message. The client then gets a
+    /// timeout.
+    ///
+    /// - Parameter wait: the time since the client's request.
     public mutating func excuseRepeat(at now: WallTime, after wait: Duration) {
         if case .message(.refused(.notFound)) = self { self = .failed(.timeout) }
         if case .message(.refused(.clientIDExpired)) = self { self = .failed(.timeout) }
@@ -54,6 +58,6 @@ extension ClusterResponse {
         }
     }
 
-    /// Nil if the request for it has failed.
+    /// The log index with which the coordination group has answered; nil if the request has failed.
     public var treeIndex: LogIndex? { if case .treeIndex(let index) = self { index } else { nil } }
 }

@@ -5,7 +5,7 @@ public import MembershipWire
 /// which sends its steps and brings back their outcomes.
 ///
 /// Accounts may outgrow one machine's memory, so several groups share them, each with its own log.
-/// But one call often concerns several groups: a friendship has two users, a chat has members, and
+/// But one call often involves several groups: a friendship has two users, a chat has members, and
 /// a name must be unique among all accounts. No log entry can change two groups at once.
 ///
 /// The rule is that exactly one partition decides each fact, in one log entry. The same entry
@@ -15,22 +15,23 @@ public import MembershipWire
 /// 1. The call reads the `UserFacts` of the users in other groups. They go into the log with the
 ///    command, because applying a command cannot ask another group.
 /// 2. The call sends the command to the partition that decides it.
-/// 3. For `Request.decide`, the call waits until the notes are applied and the chat's message group
-///    has the change. So once a call has answered that a user is blocked, that holds everywhere.
+/// 3. For `Request.decide`, the call waits until those commands are applied and the chat's message
+///    group has the change. So once a call has answered that a user is blocked, that holds
+///    everywhere.
 ///
 /// It would be simpler to let the caller's node write to each group in turn. But a crash between
 /// two writes would leave half a friendship, and two callers could reach the groups in opposite
 /// orders. Two-phase commit avoids that, but one group would hold locks for as long as another has
-/// no leader. Notes belong to the replicated state, so they arrive even if this node crashes or the
-/// call times out. A timeout therefore does not mean that nothing has happened.
+/// no leader. Cross-partition commands belong to the replicated state, so they arrive even if this
+/// node crashes or the call times out. A timeout therefore does not mean that nothing has happened.
 ///
-/// There are two costs. Until its notes have arrived, other callers can see a decision in one group
-/// and not yet in another. And facts can be outdated when the command is applied, so overlapping
-/// calls can together exceed another user's limit of chats, requests or friends. Blocks must not be
-/// missed in this way: see `MembershipMachine.mayMissBlock(in:)`.
+/// There are two costs. Until its cross-partition commands have arrived, other callers can see a
+/// decision in one group and not yet in another. And facts can be outdated when the command is
+/// applied, so overlapping calls can together exceed another user's limit of chats, requests or
+/// friends. Blocks must not be missed in this way: see `MembershipMachine.mayMissBlock(in:)`.
 ///
-/// While there is only one membership group, no note is stored, and a call has one step unless it
-/// meets a limit (see `LimitReview`).
+/// While there is only one membership group, no cross-partition command is stored, and a call has
+/// one step unless it meets a limit (see `LimitReview`).
 public struct AccountCall: Sendable {
     public enum Request: Hashable, Sendable {
         /// Finishes when the command and all its consequences are in force.

@@ -4,13 +4,14 @@ import MembershipWire
 public import Placement
 public import Replication
 
-/// A step of the present round of one of the `AccountRequests`.
+/// Identifies a step in the current round of a call in `AccountRequests`.
 public struct AccountStepID: Hashable, Sendable {
     fileprivate let call: RequestID
     fileprivate let place: Int
 }
 
-/// Runs an `AccountCall` for each request about accounts that names no group.
+/// Runs an `AccountCall` for each request about accounts that is not addressed to a particular
+/// group. A round is a set of steps that are sent together.
 ///
 ///     begin ──▶ a round of steps ──all answered──▶ the next round, a pause, or the answer
 ///                     └──a step fails, or the time is up──▶ the failure
@@ -28,7 +29,7 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         public fileprivate(set) var continuesChange = false
     }
 
-    /// What it wants done, in array order.
+    /// What `AccountRequests` wants the node to do, in array order.
     public enum Directive: Sendable {
         /// Report the response to `received`.
         case send(Sending, for: AccountStepID)
@@ -68,7 +69,7 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
     private var running = HashTable<RequestID, Running>()
     private var lookups = HashTable<RequestID, Lookup>()
     private var lastCall: UInt64 = 0
-    /// The end of a pause, or the deadline of a call beyond its first round.
+    /// For each call: the end of its pause, or its deadline if it is past its first round.
     private var timers = DeadlineQueue<RequestID>()
     private var directives = DirectiveQueue<Directive>()
 
@@ -89,7 +90,8 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         if shares.all.count == 1, case .lookUp(let query) = request {
             return lookUp(query, in: shares.all[0].group, for: purpose, at: now)
         }
-        // With several groups, questions about such a command would go out before it.
+        // Refuse an oversized command at once. With several groups, the call would first send
+        // queries about the users that the command names.
         if shares.all.count > 1, case .decide(let command) = request,
             command.encoded().count > Limits.commandBytesMaximum
         {
@@ -219,7 +221,8 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         switch response {
         case .membership(let reply): .reply(reply)
         case .found(let answer): .answer(answer)
-        // Only a new map leads to a new attempt, so the attempts come to an end.
+        // Try again only if the node's map already has the successors. Otherwise the attempts would
+        // never end.
         case .failed(.groupEnded) where !shares.serves(step.group): .ended
         case .failed, .message, .page, .list, .treeIndex: nil
         }

@@ -1,8 +1,8 @@
 import Base
 import Placement
 
-/// The membership groups of the node's map. To list them takes a pass over all partitions, so the
-/// list is kept until the map changes.
+/// The membership groups, each with its range of partitions (its share). Listing them takes a pass
+/// over all partitions, so the list is cached until the node's map changes.
 struct AccountShares: Sendable {
     private var map: PartitionMap?
     /// In the order of their partitions.

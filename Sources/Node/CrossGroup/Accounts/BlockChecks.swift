@@ -4,18 +4,22 @@ public import MembershipWire
 public import MessageWire
 public import Placement
 
-/// Answers to senders that wait until membership groups have said which recipients hide from them
-/// that they are offline. A node needs this for recipients of whose group it is no voter.
+/// Holds back the acknowledgements of sends until the recipients' blocks are checked.
 ///
-/// One query to each group is under way at a time, for all answers that have come meanwhile. Chats
-/// go on without a membership group: after a short wait, an answer leaves out its recipients.
+/// The sender of a message learns which recipients are offline, but the acknowledgement must leave
+/// out those who hide this from the sender. A node that is no voter of a recipient's membership
+/// group has to ask that group. One query to each group is in flight at a time, and covers the
+/// acknowledgements that have collected meanwhile.
+///
+/// Chats must keep working while a membership group is down. So after 100 ms an acknowledgement
+/// goes out without the unchecked recipients.
 public struct BlockChecks: Sendable {
     public struct Held: Sendable {
         public let request: RequestID
         public var posted: Posted
         fileprivate let sender: UserID
         fileprivate let since: Instant
-        /// Counts the answers that were held.
+        /// The serial number of this acknowledgement among all that were held.
         fileprivate let number: UInt64
         /// The recipients about whom nothing is known yet.
         fileprivate var unchecked: SortedMap<ReplicaGroupID, [UserID]>
@@ -35,16 +39,17 @@ public struct BlockChecks: Sendable {
     /// The oldest first.
     private var held: [Held] = []
     private var lastNumber: UInt64 = 0
-    /// The groups with a query under way, and the number of the last answer that it covers.
+    /// The groups with a query in flight, each with the `number` of the last acknowledgement that
+    /// its query covers.
     private var asked: SortedMap<ReplicaGroupID, UInt64> = SortedMap()
-    /// Whether an answer was held or a query has ended since `takeQueries`.
+    /// Whether an acknowledgement was held or a query has ended since the last `takeQueries`.
     private var mayAsk = false
 
     public init() {}
 
     public var nextDeadline: Instant? { held.first.map { $0.since + Self.timeout } }
 
-    /// - Parameter unchecked: some of the recipients, one at least.
+    /// - Parameter unchecked: the recipients whose blocks are unknown here. It must not be empty.
     public mutating func hold(
         _ posted: Posted, of sender: UserID, for request: RequestID, unchecked: [UserID],
         _ accounts: PartitionMap, at now: Instant
@@ -60,7 +65,7 @@ public struct BlockChecks: Sendable {
                 unchecked: byGroup))
     }
 
-    /// Report the response to each to `takeChecked`.
+    /// Returns the queries to send. Pass the response to each one to `takeChecked`.
     public mutating func takeQueries() -> [(group: ReplicaGroupID, query: MembershipQuery)] {
         guard mayAsk else { return [] }
         mayAsk = false

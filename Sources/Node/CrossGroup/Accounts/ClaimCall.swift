@@ -1,9 +1,12 @@
 import Base
 import MembershipWire
 
-/// The steps of a claim of key packages. With several groups it first reads the claimant's chats.
-/// Then each group gets a subrequest for its users. A repeat would use up further packages, so a
-/// subrequest is sent again only if its group has split without applying it.
+/// The steps of a call that claims users' MLS key packages, in order to add these users to an
+/// end-to-end encrypted chat.
+///
+/// With several membership groups, the call first reads the caller's chats. Then each group gets a
+/// subrequest for its users. A retry would use up further packages, so a subrequest is sent again
+/// only if its group has split without applying it.
 struct ClaimCall: Sendable {
     /// For the users whose group has not answered yet.
     private var claim: KeyPackageClaim

@@ -3,16 +3,21 @@ import Membership
 import MembershipWire
 import Settings
 
-/// The steps of a command.
+/// The steps of a command in an `AccountCall`.
 ///
 ///     facts ──▶ command ──▶ consequences ──▶ finished
 ///       ▲          │             │
-///       └──────────┴─────────────┘ referred, again, after a search, or after a `LimitReview`
+///       └──────────┴─────────────┘ start again
+///
+/// The call reads facts about users in other groups, sends the command, and waits until other
+/// partitions have applied its consequences. It starts again if the reply refers it to another
+/// partition or asks for a retry, after a search for an existing chat, and after a `LimitReview`.
 struct CommandCall: Sendable {
     private enum Stage: Sendable {
         case facts
         case command
-        /// Several groups get a subrequest each, and the call does not wait for their notes.
+        /// Several groups get a subrequest each. The call does not wait for their cross-partition
+        /// commands.
         case subrequests
         case search([ChatID])
         case consequences
@@ -27,7 +32,7 @@ struct CommandCall: Sendable {
     private var context = CallContext()
     /// At first the call reads only the facts that the command's first group is likely to lack.
     private var readsAllFacts = false
-    /// The reply that counts once the consequences are done.
+    /// The command's reply, which is acted on once the consequences are done.
     private var reply = MembershipReply.recorded
     private var consequences: [Consequence] = []
     private var pause = Duration.milliseconds(1)
@@ -73,7 +78,7 @@ struct CommandCall: Sendable {
             let steps = review.advance(outcomes, among: shares)
             stage = .review(review)
             guard steps.isEmpty else { return .send(steps) }
-            // Even if this review has found nothing, that of another call may have made room.
+            // Retry even if this review has freed nothing, because another call's review may have.
             context = CallContext()
             return begin(shares)
         case .facts, .command, .subrequests: return begin(shares)
@@ -137,7 +142,8 @@ struct CommandCall: Sendable {
             (context.referral, readsAllFacts, stage) = (nil, true, .facts)
             return isFirst ? begin(shares) : wait()
         case .pending(let chat, let version, let isNew) where waits:
-            // The reply comes from a trail, or from a group that has ended.
+            // No leader is waiting for the chat's change on our behalf: the reply is a stored
+            // result that the call has polled, or comes from a group that was split.
             mayHaveHappened = true
             command = .partition(
                 .awaitChange(FoundChat(chat: chat, version: version, isNew: isNew)))
@@ -167,8 +173,9 @@ struct CommandCall: Sendable {
 
     // MARK: Consequences
 
-    /// Asks each receiver what is left. That is only a query, so it can be repeated at a new leader
-    /// or a successor, and no leader keeps a list of waiting callers.
+    /// Asks the receiving partitions which consequences are still pending. Polling is only a query,
+    /// so it can be retried at a new leader or a successor, and no leader keeps a list of waiting
+    /// callers.
     private func poll(_ shares: [GroupShare]) -> AccountCall.Next {
         .send(shares.steps(for: consequences, by: \.partition) { .partition(.progress($0)) })
     }

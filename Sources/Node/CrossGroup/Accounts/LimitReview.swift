@@ -1,14 +1,15 @@
 import Base
 import MembershipWire
 
-/// Frees the room that deleted accounts take in the lists that a refused command would add to.
+/// Makes room after a command was refused at a limit. A list, such as a user's friends, may be full
+/// only because it still names deleted accounts. The review removes them.
 ///
 ///     find a full list ──▶ ask which of its accounts are deleted ──▶ make room
 ///            ▲                                                           │
 ///            └───────────────────────────────────────────────────────────┘
 ///
 /// A deletion is final, so the answers cannot be outdated when the room is made. Every step may be
-/// repeated, and each list is reviewed only once.
+/// retried, and each list is reviewed only once.
 struct LimitReview: Sendable {
     private enum Stage: Sendable {
         case finding
@@ -16,7 +17,7 @@ struct LimitReview: Sendable {
         case makingRoom(LimitedList, deleted: [UserID])
     }
 
-    /// The full lists that one call reviews. Only a new group chat can meet more than two.
+    /// The most full lists that one call reviews. Only a new group chat can meet more than two.
     private static let listsMaximum = 16
 
     private var lists: [LimitedList]

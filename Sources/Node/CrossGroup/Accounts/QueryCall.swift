@@ -6,7 +6,7 @@ import MembershipWire
 /// different moments, so the merged answer is not one snapshot.
 struct QueryCall: Sendable {
     private var query: MembershipQuery
-    /// Where a pointer has sent the query.
+    /// The partition to which an earlier answer has referred the query, as for an account's name.
     private var referral: PartitionID?
     private var asksForViewer = false
     /// The friends whose profiles `query` asks for.

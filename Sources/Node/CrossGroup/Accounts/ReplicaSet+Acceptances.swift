@@ -4,8 +4,9 @@ public import MessageWire
 public import NodeReplicas
 
 extension ReplicaSet {
-    /// The commands by which the leader of a message group tells the membership group who has
-    /// answered a chat, which accepts a request. If one is lost, the user's next list repeats it.
+    /// Replying to a chat request accepts it, but only the message group sees the reply. So its
+    /// leader reports such replies to the membership group, with the commands returned here. If one
+    /// is lost, the user's next chat list causes it to be sent again.
     public func acceptances(
         in changes: [AppliedEffect<AppliedChange>], of group: ReplicaGroupID
     ) -> [MembershipCommand] {

@@ -3,9 +3,10 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Finds out which of some claims have no use, with one question at a time.
+/// Finds out which attachment claims are unused. A claim keeps an attachment for a chat or for a
+/// profile picture, so the sweep asks that chat's or user's group, one query at a time.
 ///
-/// A claim stays if the answer about it fails. A later round asks again.
+/// If a query fails, its claims are kept. A later round asks again.
 struct AttachmentSweep: Sendable {
     private static let usersMaximum = 100
 
@@ -18,7 +19,7 @@ struct AttachmentSweep: Sendable {
         open = claims.filter { $0.place != .upload }
     }
 
-    /// Nil after the last.
+    /// The next query, whose response goes to `take`. Nil when all claims have been asked about.
     mutating func nextQuestion(groupOf group: (ChatID) -> ReplicaGroupID) -> ClusterRequest? {
         guard let first = open.first else { return nil }
         let target = first.place.chat.map(group)

@@ -12,17 +12,17 @@ import Settings
 /// leader goes on with it.
 struct ErasureNotice: Sendable {
     private let group: ReplicaGroupID
-    /// Takes the duty out of the group's state.
+    /// The command that removes the duty from the group's state.
     private let completion: ExpiryCommand
     private var requests: [ClusterRequest]
     private var isComplete = true
 
-    /// For the membership groups, after a purge has covered deleted chats; nil if none has.
+    /// A notice to the membership groups that a purge has covered deleted chats; nil if none has.
     ///
-    /// Any of them may have had a chat's title or `data` in its log, so the nodes of all replace
-    /// their logs. All groups there then write snapshots, which is too much for each deletion.
-    /// While one membership group has no majority, each round tells all of them again. A node
-    /// bounds how often it replaces its log.
+    /// Any membership group may have had such a chat's title or `data` in its log, so all their
+    /// nodes replace their write-ahead logs. All groups on those nodes then write snapshots, which
+    /// is too costly to do for each deletion. While one membership group has no majority, each
+    /// round notifies all of them again, but a node limits how often it replaces its log.
     init?(ofChatsIn machine: borrowing MessageMachine) {
         guard let generation = machine.purgeOfDeletedChats else { return nil }
         group = machine.group
@@ -30,10 +30,11 @@ struct ErasureNotice: Sendable {
         requests = [.record(.partition(.countErasure))]
     }
 
-    /// For the groups that store the files of destroyed messages; nil if the group lists none.
+    /// A notice to the groups that store the attachments of destroyed messages; nil if there are
+    /// none.
     ///
-    /// Without it their owners could download them again, and they would stay on the disks for a
-    /// day.
+    /// Without the notice, the uploaders could still download these attachments, and they would
+    /// stay on the disks for a day.
     init?(ofFilesIn machine: borrowing MessageMachine, _ partitions: PartitionMap) {
         guard let (listed, unused) = machine.expiredFiles else { return nil }
         var byGroup = SortedMap<ReplicaGroupID, [AttachmentClaim]>()
@@ -47,7 +48,7 @@ struct ErasureNotice: Sendable {
         }
     }
 
-    /// Report its response to `take`. Nil after the last one.
+    /// The next request, whose response goes to `take`. Nil after the last one.
     mutating func nextRequest() -> ClusterRequest? { requests.popLast() }
 
     mutating func take(_ response: ClusterResponse) {
@@ -56,7 +57,9 @@ struct ErasureNotice: Sendable {
         if !isDone { isComplete = false }
     }
 
-    /// A tick moves log time, so that the next attempt also ends younger claims and holds.
+    /// The command to propose after the last response. After a failure it is a tick, which only
+    /// advances the group's log time, so that the next attempt also releases more recent claims and
+    /// holds.
     var conclusion: SweepRound.Directive {
         .propose(.expiry(isComplete ? completion : .tick), group)
     }

@@ -9,14 +9,14 @@ public import Settings
 /// Removes what nothing needs any more in the groups that this node leads: unused attachments, and
 /// deleted or expired texts.
 ///
-/// Each claim costs a question to another group, and old claims are many and seldom end. So with
-/// the default settings, a round asks each hour about the claims of the last two days, and once a
-/// day about all.
+/// A claim keeps an attachment for a chat or a picture. Checking whether it is still used costs a
+/// query to another group, and old claims are many and seldom end. So with the default settings, a
+/// round asks each hour about the claims of the last two days, and once a day about all.
 public struct SweepRound: Sendable {
     public enum Directive: Sendable {
         /// Report the response to `answered`.
         case ask(ClusterRequest)
-        /// Nobody waits for it: what has failed is found again.
+        /// No reply is awaited: if the command fails, a later round finds the same work again.
         case propose(MessageCommand, ReplicaGroupID)
     }
 
@@ -26,7 +26,7 @@ public struct SweepRound: Sendable {
         let madeBefore: WallTime
         /// Nil if the round asks about claims of any age.
         let since: WallTime?
-        /// Where it goes on; nil after its last attachment.
+        /// The attachment at which the round continues; nil after the last one.
         var cursor: AttachmentID? = AttachmentID(0)
     }
 
@@ -34,11 +34,11 @@ public struct SweepRound: Sendable {
     private var nextFullRound: Instant?
     /// The groups that need no further full round before `nextFullRound`. Only used for look-ups.
     private var fullySwept: Set<ReplicaGroupID> = []
-    /// The first one is being swept.
+    /// The groups that this round has not finished. The first one is being swept.
     private var groups: [Progress] = []
-    /// While there is one, it waits for an answer.
+    /// The current sweep. Whenever it is not nil, it is waiting for an answer.
     @OnHeap private var sweep: AttachmentSweep?
-    /// They come before the next sweep. The first one waits for an answer.
+    /// The notices to send before the next sweep. The first one is waiting for an answer.
     private var notices: [ErasureNotice] = []
 
     public init() {}
@@ -104,7 +104,8 @@ public struct SweepRound: Sendable {
         return directives + beginSweep(replicas, partitions)
     }
 
-    /// Takes the next attachments. One step for each group at most, so that the turn stays short.
+    /// Begins a sweep of the next attachments. It takes at most one step for each group, so that it
+    /// does not hold up the event loop.
     private mutating func beginSweep(_ replicas: ReplicaSet, _ partitions: PartitionMap)
         -> [Directive]
     {

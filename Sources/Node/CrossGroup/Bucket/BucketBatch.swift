@@ -3,15 +3,19 @@ import MessageWire
 import Messages
 import Settings
 
-/// One chore for some parts of one group.
+/// One kind of work in the bucket (a `Chore`), for some attachment parts of one group.
 ///
 ///     read the owner ──▶ requests for each part, several at a time ──▶ propose what has succeeded
 ///
-/// After a failed request it begins no further part. It never cleans up, because a write whose
-/// outcome is unknown may be one on which another leader relies.
+/// The owner is the object that names the cluster to which the bucket's prefix belongs. After a
+/// failed request the batch begins no further part. It never deletes what a failed write may have
+/// left, because another leader may have written the same object and rely on it.
 struct BucketBatch: Sendable {
     typealias Directive = BucketMaintenance.Directive
 
+    /// `claim` makes this cluster the owner of the bucket's prefix. `copy` uploads parts, and
+    /// `recopy` has them uploaded again. `cool` evicts the local copies of uploaded parts. `delete`
+    /// and `deleteAgain` are the two deletions of an object. `probe` reads an object to check it.
     enum Chore: Int, CaseIterable, Sendable {
         case claim, recopy, delete, deleteAgain, copy, cool, probe
 
@@ -26,7 +30,7 @@ struct BucketBatch: Sendable {
     let work: Work
     let group: ReplicaGroupID
     let epoch: UInt64
-    /// How many parts waited for a seal when the batch began.
+    /// How many parts were copied and waiting for eviction at a flush when the batch began.
     let copiedCount: Int
     private let address: String
     private let owner: Bytes
@@ -112,7 +116,8 @@ struct BucketBatch: Sendable {
         }
     }
 
-    /// Erased files must also leave a bucket that has a rule of expiry.
+    /// Continues after the owner check. A flaw stops the batch, with one exception: deletions go on
+    /// in a bucket with an expiry rule, because erased files must still leave it.
     private mutating func proceed(given flaw: ObjectFlaw?) -> [Directive] {
         ownerFlaw = flaw
         if isPlanted(.bucketOwnerIgnored) { ownerFlaw = nil }

@@ -5,8 +5,8 @@ public import NodeReplicas
 import Raft
 
 extension BucketMaintenance {
-    /// Whether this node's durable snapshot of the group has the seal, and its disk lacks no part
-    /// for which the last argument is true.
+    /// Returns whether this node's durable snapshot of the group includes the flush with the given
+    /// number, and its disk has every attachment part that the predicate selects.
     public typealias DiskCheck = (ReplicaGroupID, UInt64, (AttachmentPart) -> Bool) -> Bool
 
     /// The states of the led groups that have a bucket, for `advance`.
@@ -23,8 +23,9 @@ extension BucketMaintenance {
 
     /// Takes the groups through `bucket off`. Call it about once a second, also on followers.
     ///
-    /// Each replica says through the log that it has the cold parts again. The leader ends the
-    /// ledger when all present members have done so, because the operator then deletes the objects.
+    /// Each replica reports through the log that it has fetched all attachment parts back from the
+    /// bucket. The leader stops using the bucket only when all current replicas have done so,
+    /// because the operator then deletes the objects.
     public func leave(
         _ replicas: ReplicaSet, mayDelete: Bool, into directives: inout [Directive],
         hasAllParts: DiskCheck

@@ -3,13 +3,15 @@ public import MessageWire
 public import Messages
 public import Settings
 
-/// Copies, deletes and probes the objects of the groups that this node leads.
+/// Moves old attachment parts into the bucket, deletes their objects and probes them, for the
+/// groups that this node leads.
 ///
-/// The node runs one `BucketBatch` at a time, and the groups take turns. All progress is in the
-/// groups' ledgers, so a batch can be dropped at any moment. Two leaders need no fence: they write
-/// the same bytes under the same name, and delete only what a committed command has doomed.
+/// The node runs one `BucketBatch` at a time, and serves the groups in rotation. All progress is in
+/// each group's replicated `BucketLedger`, so a batch can be dropped at any moment. An old and a
+/// new leader need no fence: they write the same bytes under the same name, and delete only what a
+/// committed command has marked as pending deletion.
 public struct BucketMaintenance: Sendable {
-    /// Names what a directive has begun, for `handle`.
+    /// Identifies the request of a directive. Pass it to `handle` with the result.
     public struct Ticket: Hashable, Sendable {
         let batch: UInt64
         /// The place of a part in the batch; nil for the owner check and the proposal.
@@ -37,7 +39,7 @@ public struct BucketMaintenance: Sendable {
     public struct Circumstances: Sendable {
         let owner: Bytes
         let settings: BucketSettings
-        /// False while a backup may still need the objects of ended attachments.
+        /// False while a backup may still need the objects of deleted or expired attachments.
         public var mayDelete = true
         /// A part of any group whose object this node's downloads find missing or wrong.
         public var lostPart: AttachmentPart?
@@ -104,7 +106,7 @@ public struct BucketMaintenance: Sendable {
             var schedule =
                 known
                 ?? BucketSchedule(of: machine.group, ledger, given.settings, at: now.monotonic)
-            // The review drops the part again unless it is of this group.
+            // `schedule.review` drops the part again unless it belongs to this group.
             if let part = given.lostPart, part != lastLostPart { schedule.failedProbes.adopt(part) }
             if let event = schedule.review(machine, ledger, at: now) {
                 directives.append(.observe(machine.group, event))
@@ -141,7 +143,7 @@ public struct BucketMaintenance: Sendable {
     }
 }
 
-/// The reading for `BucketMaintenance.Directive.load`.
+/// Reads one whole attachment part, for `BucketMaintenance.Directive.load`.
 public struct WholePartReading: HistoryReading {
     private let part: AttachmentPart
 

@@ -1,6 +1,6 @@
 public import Base
 
-/// How the leader of a group gets on with the bucket.
+/// The state of the bucket as one group's leader sees it, for status reports.
 public struct BucketReport: Hashable, Sendable {
     public let group: ReplicaGroupID
     public let address: String
@@ -9,9 +9,9 @@ public struct BucketReport: Hashable, Sendable {
     public var failingSince: Instant?
     /// Whether the bucket has lost the only copy of a part, or is going to.
     public var isCritical = false
-    /// The part whose object is in doubt.
+    /// The attachment part whose object has failed a read or a probe.
     public var failedPart: AttachmentPart?
-    /// The size of the parts that are old enough for the bucket, and not cold yet.
+    /// The size of the parts that are old enough for the bucket, and still on the nodes' disks.
     public var waitingBytes = 0
 
     public init(group: ReplicaGroupID, address: String) {

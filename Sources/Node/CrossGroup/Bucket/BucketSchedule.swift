@@ -3,10 +3,13 @@ import MessageWire
 import Messages
 import Settings
 
-/// Chooses the next batch of one led group, and remembers what has failed.
+/// Chooses the next `BucketBatch` of one group that this node leads, and remembers failures.
 ///
-/// The chores take turns, and each waits on its own after a failure. So a full bucket does not stop
-/// deletions. A chore goes through its list in passes, so a part that always fails delays no other.
+/// The kinds of work (chores) run in rotation, and each has its own delay after a failure. So a
+/// full bucket does not stop deletions. A chore goes through its list of attachment parts in
+/// passes, so a part that always fails delays no other.
+///
+/// To "cool" a part is to evict its local copies once the bucket has it. That happens at a flush.
 struct BucketSchedule: Sendable {
     private typealias Chore = BucketBatch.Chore
 
@@ -20,27 +23,27 @@ struct BucketSchedule: Sendable {
     }
 
     private static let batchPartsMaximum = 64
-    /// With this many copied parts, cooling begins early. That bounds the work of one seal.
+    /// With this many copied parts, eviction begins early. That bounds the work of one flush.
     private static let cooledPartsMaximum = 8_192
     private static let standstillMaximum: Duration = .seconds(24 * 60 * 60)
 
     let epoch: UInt64
     private(set) var report: BucketReport
     private let settings: BucketSettings
-    /// One for each chore.
+    /// The current pass of each chore.
     private var passes: [Pass]
     private var lastChore = Chore.probe
     private var wantsFlush = false
-    /// When the copied parts are cooled even if the pass has not ended.
+    /// When the local copies of the copied parts are evicted even if the pass has not ended.
     private var coolingDeadline: Instant
-    /// From then on a seal may be ordered for old parts that have none yet.
+    /// The earliest time at which to order a flush for old parts that are not flushed yet.
     private var nextQuietFlush: Instant
     private var nextCount: Instant
     private var lastProgress: Instant
     private var unreadable: AttachmentPart?
     private var needsRecopy = false
     var failedProbes = FailedProbes()
-    /// Whether it is this group's turn for the node's probe.
+    /// Whether the node's next periodic probe falls to this group.
     var isProbeDue = false
 
     init(
@@ -67,12 +70,14 @@ struct BucketSchedule: Sendable {
 
     // MARK: Choosing
 
-    /// Has the parts that are copied, and not cold yet, copied again before they are cooled.
+    /// Makes the group upload again all copied parts that are not evicted yet, because the bucket
+    /// may have lost their objects.
     mutating func distrustCopies(in machine: MessageMachine) {
         if machine.bucketLedger?.copied.isEmpty == false { needsRecopy = true }
     }
 
-    /// - Parameter probeFailure: that of the whole node, since all groups use one prefix.
+    /// - Parameter probeFailure: the worst level among all groups of the node, since all of them
+    ///   use one prefix in the bucket.
     mutating func next(
         in machine: MessageMachine, mayDelete: Bool, probeFailure: FailedProbes.Level,
         at now: Moment
@@ -113,14 +118,15 @@ struct BucketSchedule: Sendable {
             guard mayCopy, !wantsFlush,
                 let parts = partsToCopy(ledger, through: machine.lastFlush.number, at: now)
             else { return nil }
-            // A part has no file until its seal is written, so it would count as unreadable.
+            // A part has no file until its flush is written, so it would count as unreadable.
             let unwritten = machine.pendingFlush?.flush.number ?? .max
             return parts.allSatisfy { $0.flush < unwritten } ? parts : nil
         case .cool:
             let isOverdue = !ledger.copied.isEmpty && coolingDeadline <= now.monotonic
             let isDue = wantsFlush || isOverdue || ledger.copied.count >= Self.cooledPartsMaximum
             guard mayCopy, isDue else { return nil }
-            // A new leader knows no earlier doubts, so each cooling first reads two objects.
+            // A new leader knows nothing of earlier failed probes, so each eviction first reads two
+            // objects: one that is about to be evicted, and an older one.
             var copied: AttachmentPart?
             ledger.copied.visit(after: nil) { part, _ in
                 copied = part
@@ -139,7 +145,7 @@ struct BucketSchedule: Sendable {
         -> [AttachmentPart]?
     {
         let (end, pass) = (now.wall.earlier(by: settings.after), self[.copy])
-        // A quiet group would never seal its last uploads by itself.
+        // Only flushed parts can be copied, and a quiet group would never flush by itself.
         if pass.cursor == nil, nextQuietFlush <= now.monotonic,
             ledger.local.bytesCount(dueBy: end, fromFlush: flush + 1) > 0
         {
@@ -154,7 +160,8 @@ struct BucketSchedule: Sendable {
         return parts
     }
 
-    /// Returns the next parts that are due, or ends the pass. One with gaps is repeated at once.
+    /// Returns the next parts that are due, or ends the pass. If a failure has made the pass skip
+    /// parts, the next pass begins without a rest.
     private mutating func continuePass(
         of chore: Chore, _ list: TimedParts, restingUntil rest: Instant,
         isDue: (AttachmentPart, WallTime) -> Bool
@@ -232,7 +239,7 @@ struct BucketSchedule: Sendable {
 }
 
 extension MessageMachine {
-    /// A random cold part. It may be nil if only a few parts are cold.
+    /// A random part that is only in the bucket. It may be nil if there are only a few such parts.
     fileprivate func coldPart(seed: UInt64) -> AttachmentPart? {
         var random = SeededRandom(seed: seed)
         var parts = coldPage(from: PartCursor(attachment: AttachmentID(random.next()), offset: 0))

@@ -2,26 +2,29 @@ import Base
 import MessageWire
 import Messages
 
-/// The reasons that the leader of one group has to doubt the bucket.
+/// The signs that the bucket is unhealthy, as the leader of one group has seen them.
 struct FailedProbes: Sendable {
     enum Level: Comparable, Sendable {
         case absent
-        /// No part is copied or cooled until the suspect has been read again.
+        /// An object has failed a read. No part is copied or evicted until it has been read again.
         case raised
-        /// Besides, the copies of parts that are not cold yet no longer count.
+        /// The failure is confirmed. In addition, parts that are not evicted yet must be copied
+        /// again.
         case confirmed
     }
 
     private var ownerFlaw: ObjectFlaw?
-    /// It is probed until it is intact, or until nothing relies on its object.
+    /// The part whose object has failed. It is probed until the object is intact, or until nothing
+    /// relies on it.
     private(set) var failedPart: AttachmentPart?
-    /// Nil until the leader itself has read the suspect.
+    /// What is wrong with the object of `failedPart`. Nil until the leader itself has read it.
     private var failedPartFlaw: ObjectFlaw?
 
     var needsProbe: Bool { ownerFlaw != nil || failedPart != nil }
     var cause: String? { (ownerFlaw ?? failedPartFlaw)?.cause }
 
-    /// A bucket that keeps failing may be gone, and be replaced by one that has only the owner.
+    /// Two failed reads in a row count as confirmed even if the bucket never answered. The bucket
+    /// may be gone, and be replaced by a new one that has only the `owner` object.
     var level: Level {
         if let ownerFlaw, ownerFlaw.isDefinite || ownerFlaw.isConfirmed { return .confirmed }
         guard failedPart != nil else { return .absent }
@@ -51,7 +54,8 @@ struct FailedProbes: Sendable {
         }
     }
 
-    /// A local part stays the suspect while it expires, or it would be written again and again.
+    /// Forgets the failed part once nothing relies on its object. A local part whose object has an
+    /// expiry rule is not forgotten, or the leader would upload it again and again.
     mutating func dropNeedlessFailedPart(in machine: MessageMachine, _ ledger: BucketLedger) {
         guard let part = failedPart, machine.standing(of: part) != .cold,
             !ledger.copied.contains(part),

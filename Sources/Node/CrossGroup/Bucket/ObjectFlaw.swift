@@ -12,9 +12,9 @@ struct ObjectFlaw: Sendable {
     let kind: Kind
     /// For operators.
     let cause: String
-    /// Whether the read before has found a flaw too.
+    /// Whether the previous read found a flaw too.
     private(set) var isConfirmed = false
-    /// Whether both reads were definite.
+    /// Whether the flaws of both this read and the previous one were definite (`isDefinite`).
     private(set) var isCertain = false
 
     init(_ kind: Kind, _ cause: String) { (self.kind, self.cause) = (kind, cause) }
@@ -26,7 +26,8 @@ struct ObjectFlaw: Sendable {
     /// Whether the bucket itself has said that the object is gone, or will be.
     var isDefinite: Bool { kind != .unreadable }
 
-    /// A request that fails does not make a lost object any better.
+    /// Combines this flaw with that of the previous read. An object that is certainly lost stays so
+    /// when a later request merely fails.
     func following(_ earlier: ObjectFlaw?) -> ObjectFlaw {
         guard let earlier else { return self }
         if earlier.kind == .lost, earlier.isCertain, !isDefinite { return earlier }

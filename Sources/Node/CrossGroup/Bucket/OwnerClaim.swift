@@ -13,7 +13,7 @@ public struct OwnerClaim: Sendable {
         case claimed
         /// The reason, for operators.
         case refused(String)
-        /// The bucket has given this result instead of the expected one.
+        /// The bucket has returned an unexpected result.
         case failed(ObjectResult)
     }
 

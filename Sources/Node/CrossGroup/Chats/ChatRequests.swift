@@ -6,13 +6,13 @@ public import MessageWire
 public import Placement
 import Settings
 
-/// Requests of the gateway that concern several message groups, or several requests to one group.
+/// Requests of the gateway that involve several message groups, or that are batched for one group.
 ///
-/// Positions that members have received or read are merged, and proposed together after an
-/// interval. Chat lists are put together from the answers of all groups that hold some of the
-/// chats.
+/// Marks, which say how far a member has received or read a chat, are merged and proposed together
+/// after an interval. A user's chat list is put together from the answers of all groups that hold
+/// some of the chats.
 public struct ChatRequests: Sendable {
-    /// What it wants done, in array order.
+    /// What `ChatRequests` wants the node to do, in array order.
     public enum Directive: Sendable {
         /// Ask the membership group, and report the answer to `found`.
         case lookUp(MembershipQuery, for: RequestID)
@@ -23,19 +23,20 @@ public struct ChatRequests: Sendable {
         case answer(RequestID, ClusterResponse)
     }
 
-    /// A page of a chat list of which answers are missing.
+    /// A page of a chat list that is still waiting for answers from groups.
     fileprivate struct PendingList: Sendable {
         let wanted: ListRequest
         /// Decides which chats are muted.
         let time: WallTime
-        /// The group under which cursors have the position in the user's membership group.
+        /// The group id under which cursors store the position in the user's membership group.
         let accountsGroup: ReplicaGroupID?
         var totals = UnreadTotals()
         /// How many chats each group is asked for at first.
         var share = 0
         /// What the membership group said; nil until it has answered.
         var account: UserChatList?
-        /// Names the groups that were asked. It follows the node's map only where one has ended.
+        /// The partition map by which the groups were asked. It changes only if one of them has
+        /// split.
         var partitions: PartitionMap?
         /// For each group that was asked: whether the user is a member again of a chat that the
         /// updates report as left.
@@ -44,9 +45,10 @@ public struct ChatRequests: Sendable {
         var hasAnswer = false
         var positions: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
         var heads: [ChatHead] = []
-        /// The last place of each group that has more, and whether only its share has ended it.
+        /// For each group that has more rows: the place of its last row, and whether its answer was
+        /// cut only by `share`, so that it may be asked for more.
         var ends: SortedMap<ReplicaGroupID, (place: ListPlace, isShare: Bool)> = SortedMap()
-        /// Groups whose answers are missing, with the number of them.
+        /// The groups that still owe answers, each with the number of those answers.
         var unanswered: SortedMap<ReplicaGroupID, Int> = SortedMap()
         /// The groups that will not answer. Only used for look-ups.
         var failed: Set<ReplicaGroupID> = []
@@ -57,21 +59,24 @@ public struct ChatRequests: Sendable {
         let at: Instant
     }
 
-    /// How long a list waits for a group. Users of a group without a quorum have other chats, too.
+    /// How long a list waits for a group. The wait is short, so that one group without a quorum
+    /// does not keep users from their other chats.
     private static let answerTimeout: Duration = .milliseconds(800)
 
     /// The answer to one query holds the last entry of each of its chats, and must fit one frame.
     fileprivate static let queryChatsMaximum = 32
 
-    /// The first membership group. A user's position stands under it in all cursors, whichever
-    /// group has the account now: a successor continues the indexes, and a missing position would
-    /// mean "tell no changes".
+    /// The cluster's first membership group. Every cursor stores the user's position under this id,
+    /// whichever group has the account now. A successor continues its parent's log indexes, so the
+    /// position stays valid after a split. Under the successor's id an older cursor would have no
+    /// position, and the list would report no changes.
     private let accountsGroup: ReplicaGroupID?
     private var marks: MarkCollector
-    /// Not sorted: when all clients sync at once, each answer would move thousands of lists.
+    /// A hash table, because when all clients sync at once, each removal from a sorted map would
+    /// move thousands of lists.
     private var pending = HashTable<RequestID, PendingList>()
-    /// When lists are answered without the groups that are missing then. Ascending, and the first
-    /// one is pending.
+    /// When each list is answered without the groups that are still missing. The deadlines ascend,
+    /// and the first always belongs to a pending list.
     private var deadlines: [ListDeadline] = []
     /// How much longer a list waits because the links to most nodes are slow.
     public var linkAllowance: Duration = .zero
@@ -94,7 +99,7 @@ public struct ChatRequests: Sendable {
 
     // MARK: Marks
 
-    /// Each call of the mark gets an `answer` when its command has ended.
+    /// Collects a mark. Each call that waits for it gets an `answer` once its command has a result.
     public mutating func add(_ mark: CollectedMark, to group: ReplicaGroupID, at now: Instant) {
         marks.add(mark, to: group, at: now)
     }
@@ -141,7 +146,7 @@ public struct ChatRequests: Sendable {
 
     /// Asks for a page of a chat list.
     ///
-    /// - Parameter accounts: only for a planted fault.
+    /// - Parameter accounts: used only by a deliberate bug (a planted fault) of the fault tests.
     public mutating func askList(
         _ wanted: ListRequest, among accounts: PartitionMap? = nil,
         for request: RequestID, at time: WallTime = WallTime(milliseconds: 0)
@@ -151,7 +156,7 @@ public struct ChatRequests: Sendable {
             accountsGroup = accounts?.accountsGroup(of: wanted.user) ?? accountsGroup
         }
         pending[request] = PendingList(wanted: wanted, time: time, accountsGroup: accountsGroup)
-        // Nothing is told of the time before a list that begins anew.
+        // A list without a cursor needs no past updates of the account.
         let since = accountsGroup.flatMap { wanted.position(of: $0) } ?? LogIndex(.max)
         directives.append(.lookUp(.chatList(user: wanted.user, since: since), for: request))
     }
@@ -162,7 +167,8 @@ public struct ChatRequests: Sendable {
         queryDeferral > .zero && pending.update(request, { $0.wanted.limit > 1 }) == true
     }
 
-    /// The same for a `query`. The list's deadline allows for one wait, so follow-ups are urgent.
+    /// Whether a `query` may wait to share frames. The list's deadline allows for one such wait, so
+    /// follow-up queries must not wait.
     public mutating func mayDeferQuery(for request: RequestID) -> Bool {
         queryDeferral > .zero && pending.update(request, { $0.hasAnswer }) == false
     }
@@ -276,7 +282,8 @@ extension ChatRequests.PendingList {
         }
     }
 
-    /// Asks whether the user is a member of the chats that were left; nil if rows come next.
+    /// A query for whether the user has rejoined chats that the account's updates report as left.
+    /// Nil if the group can be asked for its rows at once.
     private func rejoinQuery(to group: ReplicaGroupID) -> MessageQuery? {
         let chats: [ChatID] = leftChats(in: group)
         guard !chats.isEmpty, chats.count <= ChatRequests.queryChatsMaximum,
@@ -302,7 +309,8 @@ extension ChatRequests.PendingList {
             switch update {
             // Only the last update about a user is kept, so any one may hide the end of a block.
             case .friend: true
-            // An earlier list may have brought the row of a later membership, which this removes.
+            // If the user has rejoined, an earlier list may already have brought the new row. This
+            // update makes the client discard it, so the row must be sent again.
             case .left(let chat):
                 partitions?.group(of: chat) == group && (hasRejoined[group] ?? true)
             case .settings(let chat, let settings):
@@ -334,7 +342,8 @@ extension ChatRequests.PendingList {
         else { return nil }
         unanswered[parent] = nil
         guard positions[parent] == nil else {
-            // Its first answer holds. The page ends there, and the successors give the next one.
+            // The parent has answered once, and that answer stays valid. The page ends there, and
+            // the successors give the next page.
             ends.update(parent) { $0.isShare = false }
             return []
         }
@@ -343,8 +352,9 @@ extension ChatRequests.PendingList {
         return firstQueries(to: newer.groups(of: own))
     }
 
-    /// The message groups of the cursor that the map does not have, and those in which the user has
-    /// left the last chat. The note that lists this chat again may be late.
+    /// The message groups to drop from the cursor: those that the map no longer has, and those in
+    /// which the user has left the last chat. If the user has rejoined, the cross-partition command
+    /// that lists the chat again may still be on its way.
     private func endedGroups() -> [ReplicaGroupID] {
         guard let serving = partitions?.messageGroups else { return [] }
         // A group that has answered is in the map, which saves a pass over all groups.
@@ -362,8 +372,8 @@ extension ChatRequests.PendingList {
         if isFirst { totals = totals + counted }
         ends[position.group] =
             isDone ? nil : some.last.map { ($0.place, isFirst && some.count == share) }
-        // The answers of a group may be of different log indexes. The lowest holds for all, and
-        // so does the first timeline.
+        // A group's answers may come from different log indexes. The cursor gets the lowest index,
+        // which is safe for all of them, and the timeline of the first answer.
         let first = positions[position.group] ?? position
         positions[position.group] =
             first.timeline == position.timeline ? min(first, position) : first
@@ -393,7 +403,7 @@ extension ChatRequests.PendingList {
     /// The last place that all answers reach. Below it, chats may be missing.
     private var end: ListPlace? { ends.values.map(\.place).max() }
 
-    /// For the group whose share ends the page before it is full.
+    /// A query for more rows, if the page is not full only because one group was asked for too few.
     fileprivate var furtherQuery: (MessageQuery, ReplicaGroupID)? {
         guard failed.isEmpty, let end, let account,
             let group = ends.first(where: { $0.value == (end, true) })?.key
@@ -404,7 +414,7 @@ extension ChatRequests.PendingList {
         return (query(to: group, shown, before: end, limit: missing), group)
     }
 
-    /// The newest chats of all answers, as far as none can be missing between them.
+    /// The page: the newest chats of all answers, down to the place below which one may be missing.
     fileprivate func page() -> ListedChats {
         var page = ListedChats(
             user: wanted.user, stream: account?.position ?? 0,

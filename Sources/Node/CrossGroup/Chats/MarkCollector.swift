@@ -1,7 +1,7 @@
 public import Base
 public import MessageWire
 
-/// A member's highest positions, with the calls that wait until they are committed.
+/// How far a member has received and read a chat, with the calls that wait until this is committed.
 public struct CollectedMark: Hashable, Sendable {
     public fileprivate(set) var mark: Mark
     /// A `mark` frame has no answer, and so adds nothing here.
@@ -13,13 +13,14 @@ public struct CollectedMark: Hashable, Sendable {
     }
 }
 
-/// The marks of all users of this node, by group. It keeps the highest positions until they are
-/// proposed together.
+/// Batches the marks of this node's users, by replica group. A mark says how far a member has
+/// received or read a chat, and only the highest positions are kept.
 ///
-/// A sender waits for the receipt, so a single mark should leave at once. But a thousand members
-/// who read one message should not cause a thousand log entries. So a mark waits for the cluster's
-/// deferral at most, unless its replica group is busy: it has got a command with several marks in
-/// this interval. The marks of busy groups leave when the interval ends, by default after 20 ms.
+/// A sender waits for the delivery or read receipt, so a single mark should leave at once. But a
+/// thousand members who read one message should not cause a thousand log entries. So a mark waits
+/// at most for a short pause (the `deferral` of `take`), unless its replica group is busy. A group
+/// is busy if it has got a command with several marks in this interval. The marks of busy groups
+/// leave when the interval ends, by default after 20 ms.
 struct MarkCollector: Sendable {
     private struct Reader: Hashable, Comparable {
         var chat: ChatID
@@ -32,8 +33,8 @@ struct MarkCollector: Sendable {
         }
     }
 
-    /// Each mark of an interval adds this to the next one. So the interval grows as long as a node
-    /// gets more than 4,000 marks a second.
+    /// Each mark in an interval adds this much to the length of the next interval. So the interval
+    /// grows as long as a node gets more than 4,000 marks a second.
     private static let intervalPerMark: Duration = .microseconds(250)
     /// A command must not grow with the number of readers.
     private static let commandMarksMaximum = 4_096
@@ -65,7 +66,7 @@ struct MarkCollector: Sendable {
         nextDeadline = .earliest(nextDeadline, due)
     }
 
-    /// Returns the marks that are due, in the parts that commands may have.
+    /// Returns the marks that are due, divided into commands of bounded size.
     ///
     /// - Parameter deferral: the pause before the next marks of groups that are not busy.
     mutating func take(

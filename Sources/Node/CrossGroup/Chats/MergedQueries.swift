@@ -3,8 +3,8 @@ public import ClusterRequests
 public import MessageWire
 public import Placement
 
-/// Queries that go to the message groups with the chats of some users. The first failure is the
-/// answer. If a group has ended, the query begins anew.
+/// Sends a query to each message group that has chats of the query's users, and merges the answers.
+/// The first failure becomes the answer. If a group has split meanwhile, the query begins anew.
 public struct MergedQueries<Purpose: Sendable>: Sendable {
     public enum Outcome: Sendable {
         case answer(ClusterResponse, for: Purpose)
@@ -29,7 +29,7 @@ public struct MergedQueries<Purpose: Sendable>: Sendable {
         ) -> Outcome? {
             guard let places = unanswered.removeValue(forKey: group) else { return nil }
             switch (merged.take(), partial) {
-            // Only a new map leads to a new attempt, so the attempts come to an end.
+            // Try again only if the node's map has changed. Otherwise the attempts would never end.
             case (_, .failed(.groupEnded)) where serving != map.messageGroups:
                 return .again(.merged(query, partitions: partitions), for: purpose)
             case (_, .page(.refused)): return .answer(partial, for: purpose)
@@ -81,7 +81,8 @@ public struct MergedQueries<Purpose: Sendable>: Sendable {
         return (RequestID(last), subrequests)
     }
 
-    /// Returns the outcome of the whole query, once.
+    /// Takes one group's answer. Returns the outcome of the whole query when it is known, and only
+    /// once.
     public mutating func received(
         _ partial: ClusterResponse, from group: ReplicaGroupID, _ map: PartitionMap,
         for request: RequestID

@@ -3,19 +3,20 @@ import MessageWire
 import Messages
 public import NodeReplicas
 
-/// Decides when the leader of a message group orders a purge, and what else expiry needs of it.
+/// Decides when the leader of a message group orders a purge, which removes deleted and expired
+/// texts from disk. It also orders the ticks that advance a quiet group's log time for expiry.
 ///
-/// A purge rewrites runs, so the leader collects work for it. A purge is due `purgeDelay` after a
-/// text was deleted, or the expiry delay after a message has expired. The expiry delay is
-/// `purgeDelay`, but at most 23 hours, so that the purge of an expired message begins within a day.
-/// That delay has two roles:
+/// A purge rewrites history files, so the leader lets work collect for it. A purge is due
+/// `purgeDelay` after a text was deleted, or the expiry delay after a message has expired. The
+/// expiry delay is `purgeDelay`, but at most 23 hours, so that the purge of an expired message
+/// begins within a day. That delay has two roles:
 ///
 /// - It lets expired messages collect. This is no safety margin for any of them, because a purge
 ///   takes all that has expired, however recently.
 /// - It is the order's grace time: the purge follows a retention only if that has been unchanged
 ///   for so long. This is a safety margin, in which the operator can undo a wrong value.
 ///
-/// While too few clocks are known, only deleted texts are purged.
+/// While the clocks of too few nodes are known, only deleted texts are purged.
 struct PurgeOrders {
     /// The time on which the nodes agree.
     let now: WallTime
@@ -44,7 +45,8 @@ struct PurgeOrders {
 }
 
 extension ReplicaSet {
-    /// Nil unless this node leads the group, and its purges wait for the operator.
+    /// If the group's log time has jumped ahead, purges wait for the operator. This is the time
+    /// before that jump. Nil if there was none, or if this node does not lead the group.
     public func timeBeforeJump(of group: ReplicaGroupID) -> WallTime? {
         guard isCaughtUpLeader(of: group), end(of: group) == nil else { return nil }
         return withMachine(of: group) { $0.timeBeforeJump } ?? nil

@@ -5,16 +5,18 @@ public import MembershipWire
 public import NodeReplicas
 public import Placement
 
-/// Brings the notes of the membership groups that this node leads to their receivers.
+/// Delivers the cross-partition commands that are queued in the membership groups that this node
+/// leads.
 ///
 ///     queued ──▶ in a batch ──the receiver has applied it──▶ delivered ──▶ removed from the queue
 ///
-/// - The queues belong to the replicated state, and receivers skip repeats. So a new leader, or a
-///   successor of either end, begins with the oldest note.
+/// - The queues belong to the replicated state, and receivers skip duplicates. So a new leader, or
+///   a successor of either end, begins with the oldest command.
 /// - Each pair of groups has one batch and one removal in flight at most, and waits for no other
-///   pair. New notes do not wait for a removal: their batch repeats the delivered ones.
-/// - While a backup holds the outboxes, the node does not call `takeRequests`. So no note is sent
-///   or removed while the groups are captured, and their states agree (see `CrossPartitionCut`).
+///   pair. New commands do not wait for a removal: their batch repeats the delivered ones.
+/// - While a backup holds the outboxes, the node does not call `takeRequests`. So no command is
+///   sent or removed while the groups are captured, and their states agree (see
+///   `CrossPartitionCut`).
 public struct CrossPartitionDispatcher: Sendable {
     private struct Pair: Hashable, Sendable {
         let sender: ReplicaGroupID
@@ -25,8 +27,8 @@ public struct CrossPartitionDispatcher: Sendable {
     private struct Link: Sendable {
         /// The receiver's partitions.
         let partitions: PartitionRange
-        /// The receiver has applied the notes up to `delivered`, and the sender has removed those
-        /// up to `removed`.
+        /// The receiver has applied the commands up to `delivered`, and the sender has removed
+        /// those up to `removed`.
         var delivered: UInt64 = 0
         var removed: UInt64 = 0
         var batch: RequestID?
@@ -37,12 +39,13 @@ public struct CrossPartitionDispatcher: Sendable {
     private static let retryDelay: Duration = .milliseconds(250)
 
     private var shares = AccountShares()
-    /// By sender and receiver. It has each group that this node sends for.
+    /// The links by sending and by receiving group. Every group that this node sends for has an
+    /// entry.
     private var links: SortedMap<ReplicaGroupID, SortedMap<ReplicaGroupID, Link>> = SortedMap()
     private var due: [Pair] = []
     /// When each pair of groups tries again after a failure.
     private var retries = DeadlineQueue<Pair>()
-    /// The requests without a result, each with the number of its last note.
+    /// The requests without a result, each with the number of its last command.
     private var inFlight = HashTable<RequestID, (pair: Pair, last: UInt64)>()
     private var lastRequest: UInt64 = 0
 
@@ -52,7 +55,7 @@ public struct CrossPartitionDispatcher: Sendable {
 
     /// This node leads the group, and has applied an entry of its own term.
     ///
-    /// - Parameter receivers: the partitions for which notes wait.
+    /// - Parameter receivers: the partitions for which commands are queued.
     package mutating func begin(
         _ group: ReplicaGroupID, receivers: [PartitionID], _ accounts: PartitionMap
     ) {
@@ -60,7 +63,7 @@ public struct CrossPartitionDispatcher: Sendable {
         for partition in receivers { commandQueued(partition, in: group, accounts) }
     }
 
-    /// The next leader, or the group's successors, send what is left.
+    /// Stops sending for the group. The next leader, or the group's successors, send what is left.
     public mutating func stop(_ group: ReplicaGroupID) { links[group] = nil }
 
     /// Call it when the replica has applied entries: it may have caught up, or ended.
@@ -75,7 +78,7 @@ public struct CrossPartitionDispatcher: Sendable {
 
     // MARK: Sending
 
-    /// The group has queued a note for the partition.
+    /// The group has queued a command for the partition.
     public mutating func commandQueued(
         _ partition: PartitionID, in group: ReplicaGroupID, _ accounts: PartitionMap
     ) {
@@ -106,7 +109,7 @@ public struct CrossPartitionDispatcher: Sendable {
 
     /// Report the response to each request to `answered`.
     ///
-    /// - Parameter readBatch: reads the oldest notes of a group for some partitions.
+    /// - Parameter readBatch: reads the oldest queued commands of a group for some partitions.
     public mutating func takeRequests(
         _ accounts: PartitionMap,
         readBatch: (ReplicaGroupID, PartitionRange) -> CrossPartitionBatch?
@@ -167,7 +170,7 @@ public struct CrossPartitionDispatcher: Sendable {
         }
         self[pair] = link
         shares.follow(accounts)
-        // If the receiver has split, its successors get the notes without the delay of a retry.
+        // If the receiver has split, its successors get the commands without the delay of a retry.
         if isDone || !shares.serves(pair.receiver) { return wake(pair) }
         retries.set(pair, atNanoseconds: (now + Self.retryDelay).nanoseconds)
     }
@@ -184,7 +187,7 @@ public struct CrossPartitionDispatcher: Sendable {
 }
 
 extension ReplicaSet {
-    /// The oldest notes of a membership group that wait for these partitions.
+    /// The oldest cross-partition commands that a membership group has queued for these partitions.
     public func crossPartitionBatch(of group: ReplicaGroupID, for partitions: PartitionRange)
         -> CrossPartitionBatch?
     {

@@ -10,20 +10,20 @@ import Settings
 /// Sends decided membership changes to the message groups of their chats. It works on the leader of
 /// one membership group.
 ///
-///     waiting ──its turn──▶ sent ──applied by the message group──▶ applied ──removed──▶ forgotten
+///     waiting ──has room──▶ sent ──applied by the message group──▶ applied ──removed──▶ forgotten
 ///        ▲                   │                                       │ ▲
 ///        └─────no result─────┘                                       └─┘ no result: again
 ///
 /// - A change is in force when its chat's message group has applied it. Only then does the caller
 ///   of the decision get a reply.
 /// - The outbox belongs to the replicated state. A new leader continues from there, and the version
-///   of a change prevents repeats.
-/// - It sends nothing before the leader has applied an entry of its own term. Until then the state
-///   has changes that later entries of the log settle.
+///   of a change keeps it from being applied twice.
+/// - The dispatcher sends nothing before the leader has applied an entry of its own term. Until
+///   then the outbox may list changes that later log entries have already removed.
 /// - Each message group has two `OutboxLane`s, each with a bounded number of changes in flight. So
 ///   neither a stuck group nor a long backlog delays the callers of other changes.
-/// - When the group ends, callers get the decision that is still pending. Their nodes ask the
-///   successor, see `AccountCall`.
+/// - When the group is split, callers are told that their change is still pending. Their nodes ask
+///   the successor, see `AccountCall`.
 public struct OutboxDispatcher: Sendable {
     /// What the dispatcher wants done, in array order.
     public enum Directive: Sendable {
@@ -46,18 +46,18 @@ public struct OutboxDispatcher: Sendable {
         case following
         /// This node leads, and still applies the entries of earlier terms.
         case catchingUp
-        /// The map only chooses lanes, so it may lag behind the node's for a moment.
+        /// The map serves only to choose lanes, so it may lag behind the node's map for a moment.
         case sending(PartitionMap)
-        /// The successors of the group have its outbox.
+        /// The group was split, and its successors have its outbox.
         case ended
     }
 
     private struct PendingChange: Sendable {
-        /// Nil while it is read.
+        /// Nil while the change is being read from the outbox.
         var record: MembershipChange?
-        /// Where it counts as in flight.
+        /// The lane in which the change counts as in flight.
         var lane: OutboxLane.ID?
-        /// Where the message group put it, once it has.
+        /// The change's position in the chat, once the message group has applied it.
         var seq: SequenceNumber?
     }
 
@@ -66,21 +66,22 @@ public struct OutboxDispatcher: Sendable {
         var requester: Requester
         var version: UInt64
         var isNew: Bool
-        /// It may also say what else the caller must wait for.
+        /// The membership group's reply. It may also name other things that the caller must wait
+        /// for.
         var reply: MembershipReply
     }
 
     private static let retryDelay: Duration = .milliseconds(250)
-    /// Changes in flight to one message group that were just decided or have callers.
+    /// The most changes in flight to one message group that were just decided or have callers.
     package static let liveChangesMaximum = 1_024
-    /// Other changes in flight to one message group.
+    /// The most other changes in flight to one message group.
     package static let backlogChangesMaximum = 256
 
     private var phase = Phase.following
     /// How often this node has proposed each decision whose reply may have to wait. A request and
-    /// its repeat can arrive together, and the caller takes whichever reply comes first.
+    /// its retry can arrive together, and the caller takes whichever reply comes first.
     private var decisions: [Requester: Int] = [:]
-    /// The changes that have had their turn, one for each chat. The others wait in the lanes.
+    /// The changes in progress, at most one for each chat. The others wait in the lanes.
     private var changes: [ChatID: PendingChange] = [:]
     private var lanes: [OutboxLane.ID: OutboxLane] = [:]
     private var callers: [ChatID: [Caller]] = [:]
@@ -100,7 +101,7 @@ public struct OutboxDispatcher: Sendable {
         decisions[requester, default: 0] += 1
     }
 
-    /// Whether it owes nobody a reply to a decision that is under way, and has no directives.
+    /// Whether the dispatcher has no proposed decision without a result, and no directives.
     var isIdle: Bool { decisions.isEmpty && !hasDirectives }
 
     package func awaitsDecision(for requester: Requester) -> Bool { decisions[requester] != nil }
@@ -122,14 +123,14 @@ public struct OutboxDispatcher: Sendable {
             return reply(to: caller, chat, seq: SequenceNumber(version))
         }
         if case .following = phase {
-            // The new leader delivers the change, and answers a repeated request.
+            // The new leader delivers the change, and answers the caller's retry.
             directives.append(.reply(.unknown, to: requester))
         } else if let seq = change(of: chat, version: version)?.seq {
             reply(to: caller, chat, seq: seq)
         } else {
             let isFirst = callers[chat] == nil
             callers[chat, default: []].append(caller)
-            // The chat may be far back in the backlog.
+            // The chat may be far back in the backlog, so it is queued in the live lane too.
             if isFirst, changes[chat] == nil { enqueue(chat) }
         }
     }
@@ -156,7 +157,8 @@ public struct OutboxDispatcher: Sendable {
         return all.filter { $0.version <= version }
     }
 
-    /// Another leader delivers these changes, or has done so. It answers a repeated request.
+    /// Tells the callers that the result is unknown. Another leader delivers these changes, or has
+    /// done so, and answers the callers' retries.
     private mutating func dismissCallers(of chat: ChatID, through version: UInt64) {
         for caller in takeCallers(of: chat, through: version) {
             directives.append(.reply(.unknown, to: caller.requester))
@@ -188,7 +190,8 @@ public struct OutboxDispatcher: Sendable {
 
     private var hasEnded: Bool { if case .ended = phase { true } else { false } }
 
-    /// Routers hand over to the successors only when each request has its result, so nobody waits.
+    /// The group was split, so all callers are answered at once. A router sends nothing to the
+    /// successors until each of its requests to the parent has a result.
     package mutating func groupEnded() {
         guard !hasEnded else { return }
         phase = .ended
@@ -208,7 +211,8 @@ public struct OutboxDispatcher: Sendable {
 
     // MARK: Lanes
 
-    /// Successors get lanes of their own. The chats in a parent's lanes still have their turn.
+    /// Takes the node's new partition map. The successors of a split message group get their own
+    /// lanes, and the chats that wait in the parent's lanes are still served there.
     package mutating func follow(_ partitions: PartitionMap) {
         if case .sending = phase { phase = .sending(partitions) }
     }
@@ -224,7 +228,8 @@ public struct OutboxDispatcher: Sendable {
         return lanes[lane]?.inFlightCount ?? 0 < maximum
     }
 
-    /// Lets the chat wait for its turn. It may wait in both lanes: a needless turn finds no change.
+    /// Queues the chat in a lane. It may wait in both lanes. That is harmless, because the second
+    /// visit finds nothing to send.
     private mutating func enqueue(_ chat: ChatID) {
         guard let lane = lane(callers[chat] == nil ? .backlog : .live, of: chat) else { return }
         lanes[lane, default: OutboxLane()].append(chat)
@@ -275,7 +280,7 @@ public struct OutboxDispatcher: Sendable {
         send(record)
     }
 
-    /// The chat's next change; nil if the outbox has none.
+    /// Takes the result of the directive `read`: the chat's next change, or nil if there is none.
     public mutating func read(_ record: MembershipChange?, of chat: ChatID) {
         guard let change = changes[chat], change.record == nil else { return }
         if let record { return send(record) }
@@ -304,11 +309,12 @@ public struct OutboxDispatcher: Sendable {
         for caller in takeCallers(of: chat, through: version) {
             self.reply(to: caller, chat, seq: seq)
         }
-        // A backup holds removals back. The backlog waits for it, but callers must not.
+        // Free the live lane before the removal. A backup holds removals back, which may delay the
+        // backlog but must not delay callers.
         if change.lane?.kind == .live { leaveLane(chat) }
     }
 
-    /// Whether the membership group took a change out of the outbox.
+    /// Takes the membership group's response to the directive `remove`.
     package mutating func recordRemoved(
         _ response: ClusterResponse, of chat: ChatID, version: UInt64, at now: Instant
     ) {

@@ -1,6 +1,7 @@
 import Base
 
-/// Changes for one message group: how many are in flight, and which chats wait for their turn.
+/// The queue of chats whose changes wait to be sent to one message group, and the number of changes
+/// in flight.
 struct OutboxLane: Sendable {
     struct ID: Hashable, Sendable {
         enum Kind: Hashable, Sendable {
@@ -16,7 +17,7 @@ struct OutboxLane: Sendable {
 
     var inFlightCount = 0
     private var waiting: [ChatID] = []
-    /// The chats before it have had their turn.
+    /// The index of the first chat in `waiting` that has not been taken yet.
     private var head = 0
 
     mutating func append(_ chat: ChatID) { waiting.append(chat) }
@@ -25,7 +26,7 @@ struct OutboxLane: Sendable {
         guard head < waiting.count else { return nil }
         let chat = waiting[head]
         head += 1
-        // This frees at least half of the array, so the moves stay in proportion to the chats.
+        // Compact only when half of the array is unused, so that the amortised cost is constant.
         if head * 2 >= waiting.count {
             waiting = Array(waiting[head...])
             head = 0

@@ -7,15 +7,18 @@ public import Placement
 public import Replication
 import Settings
 
-/// An `OutboxDispatcher` for each membership group that this node leads or has led. A turn visits
-/// only those that have work.
+/// An `OutboxDispatcher` for each membership group that this node leads or has led. An iteration of
+/// the event loop visits only those that have work.
 public struct Outboxes: Sendable {
     private var dispatchers: SortedMap<ReplicaGroupID, OutboxDispatcher> = SortedMap()
-    /// The groups whose dispatchers send. They have not ended, so no two have the same chat.
+    /// The membership groups whose outboxes this node is sending. A group leaves the list when it
+    /// is split, so the list never has both a parent and its successor. Each chat therefore belongs
+    /// to at most one of these groups.
     private var sending: [GroupShare] = []
     /// The groups whose dispatchers have directives.
     private var busy: [ReplicaGroupID] = []
-    /// Groups without a replica here. Their dispatchers go when they are idle.
+    /// The groups whose replica has left this node. Their dispatchers are dropped once they are
+    /// idle.
     private var removed: [ReplicaGroupID] = []
     private var deadlines = DeadlineQueue<ReplicaGroupID>()
 
@@ -75,13 +78,15 @@ public struct Outboxes: Sendable {
         call(group) { $0.recordRemoved(response, of: chat, version: version, at: now) }
     }
 
-    /// Nil unless this node sends the chat's changes. The node's map may still name a parent.
+    /// The membership group from which this node sends the chat's changes, if any. The node's
+    /// partition map cannot tell, because it may still name a group that was split.
     public func group(of chat: ChatID) -> ReplicaGroupID? {
         let partition = PartitionID.inAccounts(chat)
         return sending.first { $0.partitions.contains(partition) }?.group
     }
 
-    /// Returns false unless the result is that of a decision, whose reply the dispatcher gives.
+    /// Passes the result of a decision to the group's dispatcher, which then replies to the
+    /// requester. Returns false if the result belongs to another kind of request.
     public mutating func takes(
         _ result: RequestResult, for requester: Requester, in group: ReplicaGroupID
     ) -> Bool {

@@ -16,7 +16,7 @@ import Settings
 /// both groups. So a leader that takes over repeats only the repairs that were not finished. It
 /// repeats these from their beginning, because their progress is kept only in the leader's memory.
 public struct ChatReconciler: Sendable {
-    /// What it reads of the cluster's tables.
+    /// What the reconciler reads of the cluster's tables.
     public struct Tables: Sendable {
         /// The map of the membership groups.
         let accounts: PartitionMap
@@ -61,7 +61,7 @@ public struct ChatReconciler: Sendable {
     }
 }
 
-/// The work of one membership group.
+/// The repairs that the leader of one membership group has to make.
 private struct Round: Sendable {
     /// What began the round. Another term or another recovery begins it anew.
     private struct Occasion: Equatable, Sendable {
@@ -109,9 +109,9 @@ private struct Round: Sendable {
 
     private let group: ReplicaGroupID
     private var occasion: Occasion?
-    /// The groups of both maps that have got a job on this occasion.
+    /// The other membership groups and the message groups that have got a job on this occasion.
     private var others: [ReplicaGroupID] = []
-    /// The first job has the turn.
+    /// The jobs that are left. The first one is running.
     private var jobs: [Job] = []
     private(set) var isWaiting = false
 
@@ -137,7 +137,7 @@ private struct Round: Sendable {
         return nil
     }
 
-    /// Successors take the place of their parents.
+    /// Adds a job for each new group, and drops the jobs for groups that were split.
     private mutating func follow(_ tables: ChatReconciler.Tables) {
         let serving = tables.accounts.membershipGroups + tables.partitions.messageGroups
         guard serving != others else { return }
@@ -152,7 +152,7 @@ private struct Round: Sendable {
         others = serving
     }
 
-    /// Returns the next request. After a failure, the other groups have their turn first.
+    /// Returns the next request. After a failure, the job moves to the end of the queue.
     mutating func answered(
         _ response: ClusterResponse, _ replicas: ReplicaSet, _ tables: ChatReconciler.Tables
     ) -> ClusterRequest? {
@@ -168,8 +168,8 @@ private struct Round: Sendable {
         return start(replicas, tables)
     }
 
-    /// Nil unless this node leads the group, has applied all that it inherited, and the group
-    /// serves.
+    /// Nil unless this node leads the group, has applied all entries of earlier terms, and the
+    /// group has not been split.
     private func presentOccasion(_ replicas: ReplicaSet, _ tables: ChatReconciler.Tables)
         -> Occasion?
     {

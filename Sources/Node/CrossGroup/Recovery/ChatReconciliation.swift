@@ -6,21 +6,22 @@ import MembershipWire
 import MessageWire
 import Placement
 
-/// Compares the chats of one message group with those of a membership group, a page at a time,
-/// and repairs what differs.
+/// After a restore or a recovery, compares the chats of one message group with those of a
+/// membership group, a page at a time, and repairs what differs.
 ///
 ///     timeline ──a loss since the last agreement──▶ theirs ──▶ ours ──▶ agree ──▶ done
 ///
-/// The membership group is the truth. A chat that differs, or that the message group lacks, gets a
-/// repair through the outbox. A chat that only the message group has loses all its members. Every
-/// request may be repeated.
+/// The membership group is authoritative. A chat that differs, or that the message group lacks,
+/// gets a repair through the outbox. A chat that only the message group has loses all its members.
+/// Every request may be retried.
 package struct ChatReconciliation: Sendable {
     private enum Stage: Sendable {
         /// Asks only for the group's timeline.
         case timeline
         /// Reads the chats that the message group has.
         case theirs(after: ChatID?)
-        /// Asks which chats it lacks, from this place among those of the membership group on.
+        /// Asks which of the membership group's chats the message group lacks, from this position
+        /// on.
         case ours(from: Int)
         case agree(Timeline)
         case done
@@ -34,7 +35,7 @@ package struct ChatReconciliation: Sendable {
 
     package let group: ReplicaGroupID
     private var stage = Stage.timeline
-    /// The message group's timeline, once it is known to need the comparison.
+    /// The message group's timeline, once it is known to need reconciliation.
     package private(set) var timeline: Timeline?
     /// The repairs that the last page has called for. They are sent from the end.
     private var repairs: [ClusterRequest] = []
@@ -59,7 +60,7 @@ package struct ChatReconciliation: Sendable {
         }
     }
 
-    /// Returns false if the request must be repeated later.
+    /// Returns false if the request must be retried later.
     package mutating func take(
         _ response: ClusterResponse, _ accounts: borrowing MembershipMachine
     ) -> Bool {

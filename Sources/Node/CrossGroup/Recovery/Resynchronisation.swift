@@ -3,11 +3,13 @@ import ClusterRequests
 import Membership
 import MembershipWire
 
-/// After a recovery, has one membership group repeat all that another one should know from it.
+/// After a recovery, makes one membership group send another one fresh copies of all facts that the
+/// receiver has from it.
 ///
-///     timeline ──a loss since the last agreement──▶ restating ──▶ agree ──▶ done
+///     timeline ──a loss since the last agreement──▶ resynchronising ──▶ agree ──▶ done
 ///
-/// Every request may be repeated. The `CrossPartitionDispatcher` delivers the notes.
+/// Every request may be retried. The facts travel as cross-partition commands, which the
+/// `CrossPartitionDispatcher` delivers.
 package struct Resynchronisation: Sendable {
     private enum Stage: Sendable {
         case timeline
@@ -32,7 +34,7 @@ package struct Resynchronisation: Sendable {
         }
     }
 
-    /// Returns false if the request must be repeated later.
+    /// Returns false if the request must be retried later.
     package mutating func take(
         _ response: ClusterResponse, _ sender: borrowing MembershipMachine
     ) -> Bool {
@@ -41,7 +43,7 @@ package struct Resynchronisation: Sendable {
             let isDue = sender.mustResynchronise(to: receiver.group, in: timeline)
             stage = isDue ? .resynchronising(from: 0, timeline) : .done
         case (.resynchronising(let place, let timeline), .membership(let reply)):
-            // The position does not advance while too many notes wait.
+            // The position does not advance while too many cross-partition commands are queued.
             guard case .resynchronised(let next) = reply.decision, next != place else {
                 return false
             }

@@ -21,7 +21,8 @@ public struct RevocationGuard: Sendable {
         /// Ask the group for the revocations after this index, and report to `read`.
         case read(ReplicaGroupID, after: LogIndex)
         case revoke([Revocation])
-        /// The list of these partitions is complete, after a recovery or in a new epoch of tokens.
+        /// The revocations of these partitions are complete, after a recovery or after all tokens
+        /// were voided. The directive carries the token epoch that is valid now.
         case confirm(TokenEpoch, PartitionRange)
         /// This node may serve more users now: see `mayServe` and `unread`.
         case serve
@@ -45,22 +46,23 @@ public struct RevocationGuard: Sendable {
     }
 
     private static let settleInterval: Duration = .milliseconds(100)
-    /// After this time the caller is told that nobody knows. A repetition waits again.
+    /// After this time the caller is told that the result is unknown. A retry waits again.
     private static let callTimeout: Duration = .seconds(20)
-    /// The same once the group has ended. The caller's node sends nothing to the successors before
-    /// it has the answer, and a node that has gone on to them no longer acknowledges here.
+    /// The timeout once the group has been split. It is short, because the caller's node sends
+    /// nothing to the successors before it has the answer, and a node that has moved on to the
+    /// successors no longer acknowledges here.
     private static let endedCallTimeout: Duration = .milliseconds(300)
 
     private var directives = DirectiveQueue<Directive>()
 
-    // On every node.
+    // What this node knows of each membership group's revocations.
 
     private var lists: SortedMap<ReplicaGroupID, RevocationList> = SortedMap()
     private var reads = GroupDeadlines()
-    /// Whether the node has read a list since the fence came down last, or needs none.
+    /// Whether the node has read a list since it was last fenced, or needs none.
     public private(set) var mayServe: Bool
 
-    // On the leaders of membership groups.
+    // The waiting calls of the membership groups that this node leads.
 
     private var calls: [Call] = []
     private var settledAt: Instant
@@ -91,7 +93,7 @@ public struct RevocationGuard: Sendable {
         reads.set(list.readAt, of: list.share.group)
     }
 
-    /// Ignores a group that has passed its list on.
+    /// Changes the group's list. Does nothing if the group's successors have taken the list over.
     private mutating func update(
         _ group: ReplicaGroupID,
         _ change: (inout RevocationList, inout RevocationList.Directives) -> Void
@@ -124,20 +126,21 @@ public struct RevocationGuard: Sendable {
         update(group) { $0.read(answer, at: now, into: &$1) }
     }
 
-    /// The stream has started again: something may be missing before its first page.
+    /// The group's stream has started again, so revocations before its first batch may be missing.
     public mutating func streamInterrupted(of group: ReplicaGroupID) {
         update(group) { list, _ in list.streamInterrupted() }
     }
 
-    /// The group was recovered, so each of its log indexes here is of a lost history. Call this as
-    /// soon as the tables say so, because a read can end before the new stream begins.
+    /// The group was recovered, so the log indexes that this node knows of it are no longer valid.
+    /// Call this as soon as the tables say so, because a read can end before the new stream begins.
     public mutating func groupRecovered(_ group: ReplicaGroupID) {
         // An acknowledgement may have arrived after this node's leadership had ended.
         acknowledged[group] = nil
         update(group) { list, _ in list.groupRecovered() }
     }
 
-    /// The next read brings the new epoch. A node that serves acknowledges nothing before.
+    /// All of the group's tokens were voided, and the next read brings the new token epoch. A node
+    /// that serves acknowledges nothing before that read.
     public mutating func tokensVoided(in group: ReplicaGroupID) {
         update(group) { list, _ in list.tokensVoided() }
     }
@@ -184,10 +187,10 @@ public struct RevocationGuard: Sendable {
         directives.append(.askTreeIndex(requester))
     }
 
-    /// The coordination tree as of `index` says who must know of the call; nil if nobody could
-    /// tell.
+    /// Takes the result of `askTreeIndex`. Once the coordination tree is applied up to `index`, it
+    /// lists all nodes that must acknowledge the call. Nil means that the query has failed.
     public mutating func mustApply(_ index: LogIndex?, for requester: Requester) {
-        // A request and its repeat may both wait.
+        // A request and its retry may both wait.
         let place = calls.firstIndex { $0.requester == requester && $0.treeIndex == nil }
         guard let place else { return }
         if let index {

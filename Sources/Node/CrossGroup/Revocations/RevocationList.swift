@@ -9,15 +9,16 @@ struct RevocationList: Sendable {
     private static let acknowledgementInterval: Duration = .seconds(1)
 
     private(set) var share: GroupShare
-    /// Whether the list, or that of a parent, has been read since the fence came down last.
+    /// Whether the list, or that of the group's parent, has been read since the node was last
+    /// fenced.
     private(set) var isRead = false
-    /// Everything up to here is known.
+    /// This node has all revocations up to this log index.
     private var known = LogIndex.zero
     private var mustRead = true
     private var isReading = false
-    /// The read under way began before the group was recovered, or before the fence rose.
+    /// Whether the read in flight began before the group was recovered or the node was fenced.
     private var isReadStale = false
-    /// As the gateway was told; nil after a recovery.
+    /// The token epoch that the gateway was last told; nil after a recovery.
     private var epoch: TokenEpoch? = .first
     private var retryAt: Instant
     /// How far the stream has come since it was interrupted last.
@@ -35,8 +36,8 @@ struct RevocationList: Sendable {
     /// When to call `beginRead`.
     var readAt: Instant? { mustRead && !isReading ? retryAt : nil }
 
-    /// A successor continues the indexes, the revocations and the epoch of its parent. It is asked
-    /// in place of a parent that has not answered yet.
+    /// The list for a successor after a split, which continues the indexes, the revocations and the
+    /// token epoch of its parent. If a read of the parent is unanswered, the successor is asked.
     func continued(by successor: GroupShare, at now: Instant) -> RevocationList {
         var list = self
         (list.share, list.retryAt, list.acknowledgeAt) = (successor, now, now)
@@ -61,7 +62,7 @@ struct RevocationList: Sendable {
     ) {
         let isStale = isReadStale
         (isReading, isReadStale) = (false, false)
-        // The next read waits for `readIfDue`, which the node never calls behind the fence.
+        // The next read waits for `readIfDue`, which the node never calls while it is fenced.
         guard !isStale else { return }
         guard let (through, list, epoch) = answer?.revocationsPage else {
             mustRead = true
@@ -69,7 +70,7 @@ struct RevocationList: Sendable {
             return
         }
         if !list.isEmpty { directives.append(.revoke(list)) }
-        // A group that was recovered may have begun again further down.
+        // A group that was recovered may continue from a lower log index.
         let isBehind = through < known
         known = isBehind ? .zero : through
         guard let epoch, !isBehind else {
