@@ -15,7 +15,7 @@ public protocol AdminSteps: Sendable {
     /// which all operations report in the same way.
     mutating func next(_ response: ClusterResponse, on node: borrowing Node)
         -> [AdminDirective]?
-    /// The change that it makes, for the log and the audit log. Nil for a read.
+    /// The change that the request makes, for the log and the audit log. Nil for a read.
     var change: AuditedChange.Request? { get }
 }
 

@@ -2,7 +2,7 @@ import AdminWire
 import Base
 import HTTPWire
 
-/// The lists of operations. Each family declares its own, and `ClusterNode` joins them.
+/// The lists of operations, one for each topic. `ClusterNode` joins them.
 public enum AdminOperations {
     /// Finding chats, and deleting what a list of erasures names.
     public static let chats: [ServedRoute] = [

@@ -43,13 +43,13 @@ public struct AdminServer: Sendable {
         case end
     }
 
-    /// Of the requests that wait behind the current one.
+    /// The most bytes of requests that may wait behind a connection's current request.
     private static let waitingBytesMaximum = 4 << 20
 
-    /// Until the first whole request, and from each one to the next.
+    /// The time allowed for the first whole request. `idleTimeout` applies between later requests.
     private static let firstTimeout: Duration = .seconds(10)
     private static let idleTimeout: Duration = .seconds(75)
-    /// A follower has learned of a commit by then.
+    /// The delay of `runSoon`: long enough for a follower to learn of the latest commit.
     private static let postponement: Duration = .milliseconds(50)
     private static let pagePolicy =
         "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
@@ -70,10 +70,10 @@ public struct AdminServer: Sendable {
     /// Operations that start later, the earliest first.
     @usableFromInline var postponed:
         [(connection: ConnectionID, steps: any AdminSteps, start: Instant)] = []
-    /// Those whose time has come.
+    /// The postponed operations whose time has come, and the resumed ones.
     @usableFromInline var ready: [(ConnectionID, any AdminSteps)] = []
-    /// Who waits for each chat list. `ChatRequests` knows lists by the gateway's numbers, so these
-    /// count down from the highest.
+    /// The connection that waits for each chat list. `ChatRequests` also serves the gateway, whose
+    /// request numbers count up, so these numbers count down from the highest.
     private var lists: SortedMap<RequestID, ConnectionID> = SortedMap()
     private var lastList = UInt64.max
     private var objectRequests: [(ConnectionID, ObjectRequest)] = []
@@ -89,8 +89,8 @@ public struct AdminServer: Sendable {
         metricsToken = secrets.metrics
     }
 
-    // The node calls `has`, `hasWork` and `nextDeadline` in every turn. They are inlined, so that
-    // it need not copy the server to pass it to this module.
+    // The node calls `has`, `hasWork` and `nextDeadline` in every iteration of the event loop. They
+    // are inlined, so that it need not copy the server to pass it to this module.
 
     @inlinable public func has(_ connection: ConnectionID) -> Bool {
         connections[connection] != nil
@@ -107,7 +107,8 @@ public struct AdminServer: Sendable {
         timeouts.set(connection, atNanoseconds: (now + Self.firstTimeout).nanoseconds)
     }
 
-    /// The connection is closed when its whole requests are answered.
+    /// The operator has stopped sending. The connection is closed once its complete requests are
+    /// answered.
     public mutating func halfClosed(_ connection: ConnectionID) {
         connections[connection]?.isEnded = true
         due.append(connection)
@@ -242,7 +243,8 @@ public struct AdminServer: Sendable {
 
     public mutating func send(_ request: ObjectRequest, for connection: ConnectionID) {
         objectRequests.append((connection, request))
-        // This sets `hasWork`, which each turn reads, without a further term in it.
+        // Listing the connection as due makes `hasWork` true. So `hasWork`, which every loop
+        // iteration reads, need not check `objectRequests` too.
         due.append(connection)
     }
 
@@ -268,7 +270,7 @@ public struct AdminServer: Sendable {
 
     public func awaitsList(_ number: RequestID) -> Bool { lists[number] != nil }
 
-    /// Nil if the list is the gateway's.
+    /// Returns the connection that waits for this chat list; nil if the gateway asked for the list.
     public mutating func endList(_ number: RequestID) -> ConnectionID? {
         lists.removeValue(forKey: number)
     }
@@ -320,7 +322,7 @@ public struct AdminServer: Sendable {
         if access == .anybody { return true }
         guard let given = request.bearerToken, !token.isEmpty else { return false }
         if ConstantTime.equal(Bytes(given), token) { return true }
-        // The target as written, because the operation was chosen by that.
+        // Compare the target as it was sent, undecoded, because that is what chose the operation.
         if let metricsToken, request.target.text.prefix(while: { $0 != "?" }) == "/metrics" {
             return ConstantTime.equal(Bytes(given), metricsToken)
         }

@@ -2,7 +2,8 @@ import AdminWire
 import Base
 import ZooKeeperWire
 
-/// Steps that start again when what they have waited for has come.
+/// Steps that wait for the nodes' reports, the coordination tree or the bucket. When the result
+/// arrives, the server sets `result` and calls `start` again.
 public protocol ResumedSteps: AdminSteps {
     var result: AwaitedResult? { get set }
 }

@@ -3,7 +3,7 @@ import Base
 import ClusterRequests
 import MembershipWire
 
-// Shows the ways into an account. `ChangeUser` ends them.
+// Lists an account's current log-ins. `ChangeUser` ends them.
 
 struct ListLogIns: AdminOperation {
     static let route = AdminRoutes.userLogIns

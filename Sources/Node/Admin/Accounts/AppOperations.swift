@@ -30,7 +30,7 @@ struct ListKeys: AdminOperation {
 struct CreateKey: AdminOperation {
     static let route = AdminRoutes.createKey
     let input: KeyCreation
-    /// While the membership group is asked whose limit refused the key.
+    /// Set after a refusal, while the membership group is asked which limit was reached.
     private var refused: RefusedCommand?
 
     init(input: KeyCreation) { self.input = input }

@@ -2,8 +2,9 @@ import Base
 import ClusterRequests
 import MembershipWire
 
-/// Ends a request that has found nothing to revoke, once all nodes know of the revocations so far.
-/// The request may be the repeat of one that has ended with a timeout.
+/// Delays the answer to a request that has found nothing to revoke, until all nodes know of the
+/// revocations so far. The request may be the retry of one that timed out, and some nodes may still
+/// accept the token that the first attempt revoked.
 struct AwaitRevocations: AdminSteps {
     /// Nil if the account was not found, so that any membership group may have had it.
     let user: UserID?

@@ -6,7 +6,7 @@ import HTTPWire
 import MessageWire
 import Placement
 
-/// What a reading call of the client API gives a user.
+/// Shows an operator what a read call of the client API would return to a given user.
 struct ShowUserView: AdminOperation {
     static let route = AdminRoutes.userView
     private var view: UserView

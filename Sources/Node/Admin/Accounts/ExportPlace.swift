@@ -4,8 +4,9 @@ import Placement
 
 /// The message group in which the next page of an export begins.
 ///
-/// Pages go through the partitions in their order, and a split only adds a border between two of
-/// them. So the cursor of an ended group is also a place in one of its successors.
+/// A group may be split between two pages. But pages go through the partitions in order, and a
+/// split only divides a range of partitions. So a cursor that names a split group is also a valid
+/// position in one of its successors.
 package enum ExportPlace: Hashable, Sendable {
     case within(GroupShare)
     /// Another node has made the cursor, and knows of a split that this one does not.

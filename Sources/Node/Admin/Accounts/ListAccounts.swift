@@ -3,7 +3,8 @@ import Base
 import ClusterRequests
 import MembershipWire
 
-/// A page of the accounts of all membership groups. Its position is an id, so it outlasts splits.
+/// A page of the accounts of all membership groups. Its cursor is a user id, so it stays valid
+/// across splits.
 struct ListAccounts: AdminOperation {
     static let route = AdminRoutes.accounts
     let input: AccountsQuery

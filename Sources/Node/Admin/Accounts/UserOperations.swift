@@ -23,7 +23,7 @@ extension AdminOperations {
 struct ShowUser: AdminOperation {
     static let route = AdminRoutes.userInPath
     let input: UserReference
-    /// Still without its chats.
+    /// The answer so far, which still lacks the number of chats.
     private var status: AdminWire.UserStatus?
 
     init(input: UserReference) { self.input = input }
@@ -48,7 +48,7 @@ struct ShowUser: AdminOperation {
         status?.external = account.app.external.isEmpty ? nil : account.app.external.text
         status?.data = account.app.data?.json
         status?.access = AccessSummary(account)
-        // This node may have no replica of the user's group.
+        // Ask the leader for the chats, because this node may have no replica of the user's group.
         return [.ask(.lookUp(.chatList(user: account.user, since: LogIndex(.max))))]
     }
 }
@@ -71,8 +71,9 @@ struct ListDevices: AdminOperation {
     }
 }
 
-/// An erasure repeats its command until the user has left all group chats, and then goes on in each
-/// message group.
+/// Changes an account: disables it, resets its password, revokes its devices and so on. An erasure
+/// repeats its command until the user has left all group chats, and then goes on in each message
+/// group.
 struct ChangeUser: AdminOperation {
     static let route = AdminRoutes.changeUser
     let input: ChangeOf<UserReference, AccountChange>
@@ -136,8 +137,9 @@ struct ImportUser: AdminOperation {
         .userImport(name: input.name)
     }
 
-    /// A line break in an address would add a header to a mail. The account is still created, since
-    /// the `clusterctl` of earlier releases passes such a text on.
+    /// The e-mail address, unless it has a control character: a line break would add a header to a
+    /// mail. The account is still created without it, since the `clusterctl` of earlier releases
+    /// sends such addresses unchecked.
     private var email: String? {
         input.email.flatMap { EmailAddress.hasControlCharacter($0) ? nil : $0 }
     }
@@ -174,7 +176,7 @@ struct IssueToken: AdminOperation {
     let input: TokenRequest
     private var user: UserID?
     private var device: DeviceID?
-    /// The group that was asked for its epoch.
+    /// The group that was asked for its token epoch.
     private var asked: ReplicaGroupID?
 
     init(input: TokenRequest) { self.input = input }
@@ -210,7 +212,8 @@ struct IssueToken: AdminOperation {
         }
     }
 
-    /// The list of devices shows the operator's name for the new one.
+    /// Stores the name that the operator gave the new device, for the list of devices, and then
+    /// asks for the token epoch.
     private mutating func name(_ device: DeviceID, of user: UserID, on node: AdminFacts)
         -> [AdminDirective]
     {
@@ -221,7 +224,7 @@ struct IssueToken: AdminOperation {
         return [.tell(.record(.account(naming))), askEpoch(of: group)]
     }
 
-    /// Each membership group has its own epoch of tokens.
+    /// A token's signature covers the token epoch, of which each membership group has its own.
     private mutating func askEpoch(of group: ReplicaGroupID) -> AdminDirective {
         asked = group
         return .ask(.lookUpIn(.revocations(after: LogIndex(.max)), group))

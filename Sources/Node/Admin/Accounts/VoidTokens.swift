@@ -3,7 +3,8 @@ import Base
 import ClusterRequests
 import MembershipWire
 
-/// Answers when all registered nodes reject the tokens that were issued so far.
+/// Invalidates all tokens that were issued so far, and answers when all registered nodes reject
+/// them.
 struct VoidTokens: AdminOperation {
     static let route = AdminRoutes.voidTokens
     let input: NoInput

@@ -60,8 +60,12 @@ struct ListObjects: AdminOperation, ResumedSteps {
     }
 }
 
-/// It deletes nothing itself. The group dooms those parts that are strays when it applies the
-/// command, and its leader checks the owner before it deletes them.
+/// Finds out what the given objects are to their group: needed, unknown, or strays that nothing
+/// needs.
+///
+/// It deletes nothing itself. If asked to, it has the group mark the strays as pending deletion.
+/// The group checks them again when it applies that command, and its leader checks the prefix's
+/// owner before it deletes them.
 struct FindStandings: AdminOperation {
     static let route = AdminRoutes.partStandings
     let input: StandingsQuery
@@ -122,8 +126,11 @@ struct VerifyObject: AdminOperation, ResumedSteps {
     }
 }
 
-/// Trusts no listing. It ends an attachment only if the part was cold, then the owner was this
-/// cluster, and then a read did not find the object, all in one epoch of the bucket.
+/// Writes an attachment part's object into the bucket again, or accepts its loss.
+///
+/// Accepting the loss deletes the attachment, so the operation trusts no listing. It checks in this
+/// order, within one epoch of the bucket: the part is only in the bucket, this cluster owns the
+/// prefix, and a read does not find the object.
 struct RepairPart: AdminOperation, ResumedSteps {
     private enum Phase {
         case readingOwner
@@ -202,7 +209,7 @@ struct RepairPart: AdminOperation, ResumedSteps {
     }
 }
 
-/// Requests to the part's present group. They pass on to a successor if that group splits.
+/// Requests to the part's current group. They pass on to a successor if that group splits.
 extension AttachmentPart {
     fileprivate func ask(_ query: BucketQuery) -> AdminDirective {
         .ask(.query(.attachment(.bucket(query)), chat: attachment.route))

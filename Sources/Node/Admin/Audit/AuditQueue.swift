@@ -5,14 +5,14 @@ import MembershipWire
 
 /// The audit entries of this node that the membership group has not committed yet.
 ///
-/// One batch is on its way at a time, and is repeated unchanged until it is committed.
+/// One batch is on its way at a time, and is retried unchanged until it is committed.
 public struct AuditQueue: Sendable {
     private static let waitingMaximum = 8_192
     private static let retryDelay: Duration = .seconds(1)
 
     private var batch: AuditBatch
     private var waiting: [AuditEntry] = []
-    /// Entries that found no room, and the time of the last one.
+    /// The number of entries that were dropped for lack of room, and the time of the last one.
     @OnHeap private var lost: (count: Int, time: WallTime)?
     private var isProposing = false
     private var retryAt = Instant(nanoseconds: .min)
@@ -24,7 +24,8 @@ public struct AuditQueue: Sendable {
     public var hasWork: Bool { !isProposing && !(waiting.isEmpty && batch.entries.isEmpty) }
 
     public mutating func add(_ entry: AuditEntry) {
-        // A flood of others' entries leaves room for those of operators.
+        // Operators' entries have a higher limit, so that a flood of other entries cannot crowd
+        // them out.
         let maximum = entry.actor == .operator ? 2 * Self.waitingMaximum : Self.waitingMaximum
         guard waiting.count < maximum else {
             lost = ((lost?.count ?? 0) + 1, entry.time)
@@ -40,7 +41,7 @@ public struct AuditQueue: Sendable {
         )
     }
 
-    /// The batch to propose now. Its end goes to `finished`.
+    /// The batch to propose now. Pass the response to `finished`.
     public mutating func takeBatch(at now: Instant) -> AuditBatch? {
         guard hasWork, retryAt <= now else { return nil }
         if batch.entries.isEmpty {

@@ -11,12 +11,13 @@ public struct AuditedChange: Hashable, Sendable {
         case cancel(ReplicaGroupID)
         /// `action` as `clusterctl` names it.
         case node(NodeID, action: String)
-        /// With its peer address.
+        /// A node that is added at this peer address.
         case newNode(at: String)
         case userImport(name: String)
         /// The server keys of a bot. `action` as `clusterctl` names it.
         case key(name: String, action: String)
-        /// For a name while the user is looked up, then for the user.
+        /// A token for the account with this name. Once the account is found, `tokenOfUser` is
+        /// used.
         case token(name: String)
         case tokenOfUser(UserID)
         case export(UserID)
@@ -29,7 +30,7 @@ public struct AuditedChange: Hashable, Sendable {
         case bucket(action: String)
         case purge
         case acceptTime
-        /// From a list of erasures.
+        /// A message that is deleted again, from a list of erasures.
         case deletion(ChatID, SequenceNumber)
         case chatDeletion(ChatID)
         case reportClosing(ReportID)
@@ -42,7 +43,7 @@ public struct AuditedChange: Hashable, Sendable {
     public enum Result: Hashable, Sendable {
         case done
         case unchanged
-        /// It goes on, but the operator was answered already.
+        /// The change is still running, but the operator has been answered.
         case begun
         case failed(String)
     }
@@ -100,7 +101,8 @@ extension AuditedChange: Loggable {
                 ("audit.requested_token", "issue token for \(LogLine.foreign(name))", [])
             case .tokenOfUser(let user):
                 ("audit.requested_token", "issue token for \(user)", [.user(user)])
-            // Earlier exports issued a token. Alerts on that event must still see each export.
+            // In earlier releases an export issued a token. It keeps that event, so that existing
+            // alerts still see each export.
             case .export(let user): ("audit.requested_token", "export \(user)", [.user(user)])
             case .voidTokens: ("audit.requested_token_voiding", "void all tokens", [])
             case .pushTest(let user):

@@ -5,7 +5,8 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Makes an erasure again that a restore has undone, with the commands that made it first.
+/// Erases again what a restore from a backup has brought back, with the same commands as the
+/// original erasure.
 struct ApplyErasure: AdminOperation {
     static let route = AdminRoutes.applyErasure
     let input: ErasureOrder
@@ -24,7 +25,7 @@ struct ApplyErasure: AdminOperation {
     }
 }
 
-/// The last step.
+/// The last step of `ApplyErasure`, which responds with the result.
 private struct ShowResult: AdminSteps {
     let result: ErasureResult
 
@@ -64,7 +65,7 @@ private struct RemoveAccount: AdminSteps {
             if account.isDeleted, removal == .delete { return [.result(.unchanged)] }
             return [isDryRun ? .result(.pending, name) : remove]
         case .membership(.unfinished): return [remove]
-        // An earlier try of the same deletion has got through.
+        // An earlier attempt has already deleted the account.
         case .membership(.refused(.notFound)): return [.result(.unchanged)]
         case .membership(.revoked) where removal == .erase:
             let last = ShowResult(result: ErasureResult(.applied, name))
@@ -75,8 +76,8 @@ private struct RemoveAccount: AdminSteps {
     }
 }
 
-/// Deletes in the name of the author, and like a server key, so the author need not be a member.
-/// If the chat refuses that, it tries the chat's admins as well.
+/// Deletes a message in the name of its author. It acts like a server key, so the author need not
+/// be a member. If the chat refuses that, it tries in the name of each of the chat's admins.
 private struct DeleteMessage: AdminSteps {
     let chat: ChatID
     let seq: SequenceNumber

@@ -5,7 +5,7 @@ import MembershipWire
 import MessageWire
 import Placement
 
-/// Deletes a chat with the rights of a key that manages all chats. No user is the actor.
+/// Deletes a chat as a server key that manages all chats would, without an acting user.
 struct DeleteChat: AdminOperation {
     static let route = AdminRoutes.deleteChat
     private static let actor = UserID(0)

@@ -9,14 +9,15 @@ import NodeReplicas
 import Placement
 import Replication
 
-/// A page of all that a group has ever deleted or erased.
+/// A page of everything that a group has ever deleted or erased.
 ///
-/// The leader reads its own state after a linearizable read, so no other node has to know a query
-/// for this. An ended group refuses, and `clusterctl` begins the list anew with its successors.
+/// Only the group's leader answers. It reads its own state after a linearizable read, so no query
+/// for this is needed between nodes. A group that was split refuses, and `clusterctl` then begins
+/// the list anew with its successors.
 struct ListErasures: AdminOperation {
     static let route = AdminRoutes.erasures
     private static let erasuresMaximum = 1_000
-    /// Of the accounts that one page looks at. Its JSON stays below the bound of a reader.
+    /// The most accounts that one page looks at, so that its JSON is small enough to be parsed.
     private static let accountsMaximum = 20_000
 
     let input: ErasureQuery
@@ -28,7 +29,8 @@ struct ListErasures: AdminOperation {
             guard group == GroupNumbers.membership, input.subject == .messages else {
                 return [.respond(.refusal(404, "not_found", "\(group) has no accounts or chats"))]
             }
-            // A list begins with this page, also after the group has ended.
+            // Every listing begins at the first membership group, so this page must name the
+            // current groups even after that group was split.
             var page = ErasurePage([], next: nil)
             page.groups = groups
             return [respond(page)]
@@ -74,7 +76,8 @@ struct ListErasures: AdminOperation {
         }
     }
 
-    /// A successor from before format 6 has all notes of its parent, and lists only its own.
+    /// A successor that was made before format 6 has all deletion records of its parent. So the
+    /// page is filtered by the successor's own partitions.
     private func page(of machine: MessageMachine, in partitions: PartitionRange)
         throws(DecodeFailure) -> ErasurePage
     {

@@ -3,8 +3,8 @@ import ClusterRequests
 import MessageWire
 import Placement
 
-/// Gives a command to one message group after the other. The command may be repeated, so an
-/// operator who gets an error asks again. If a group has ended, its successors get the command.
+/// Sends a command to one message group after the other. The command must be idempotent, so that an
+/// operator who gets an error can ask again. If a group was split, its successors get the command.
 public struct TellEveryGroup: AdminSteps {
     public let change: AuditedChange.Request?
     private let command: MessageCommand

@@ -11,30 +11,30 @@ public enum AdminDirective: Sendable {
     case ask(ClusterRequest)
     /// Nobody waits for the response.
     case tell(ClusterRequest)
-    /// The operation's `change` is made.
+    /// Records in the audit log that the operation's `change` is done.
     case audit
     case auditResult(AuditedChange.Result)
     /// Responds with the error. The audit log says that the operation's `change` has failed.
     case refuse(Int, AdminError)
     /// Other steps take the request over.
     case run(any AdminSteps)
-    /// The same a moment later, when a follower has learned of the latest commits.
+    /// Like `run`, but a moment later, when a follower has learned of the latest commits.
     case runSoon(any AdminSteps)
     /// The steps start again with the reports of all nodes.
     case survey(any ResumedSteps)
-    /// The steps start again when the tree has accepted or refused the multi.
+    /// The steps start again when the coordination tree has accepted or refused this transaction.
     case write([MultiOperation], any ResumedSteps)
     /// The steps start again with the bucket's answer.
     case request(ObjectRequest.Action, at: String, any ResumedSteps)
     case beginScrub
-    /// Metrics show the digests that were computed last.
+    /// Remembers these digests of the groups' states for later reports.
     case keepDigests([GroupStatus])
-    /// Later probes go on from what this one has found.
+    /// Remembers what this readiness probe has found, for later probes.
     case keepReadiness(ReplicaReadiness)
 
-    // A component of the node responds to these.
+    // For the following directives, a component of the node sends the response.
 
-    /// The monitor notes the symptoms that it reports.
+    /// Responds with this node's status report. The monitor records the symptoms in it.
     case report
     case issueToken(UserID, DeviceID, TokenEpoch)
     case gather(MonitorRequest)
@@ -50,7 +50,7 @@ public enum AdminDirective: Sendable {
     case testPush(PushTest)
     case testMail(to: EmailAddress)
 
-    /// Refuses for any response but the expected one.
+    /// The refusal for a response that the operation did not expect.
     public init(failing response: ClusterResponse) {
         let (status, code, message) = AdminAnswer.describe(response)
         self = .refuse(status, AdminError(code: code, message: message))

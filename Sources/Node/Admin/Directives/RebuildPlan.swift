@@ -44,21 +44,21 @@ public struct RebuildPlan: Sendable {
             under: rules, voter: (node, replica))
     }
 
-    /// Only its descent tells a successor its partitions. An empty one inherits nothing, so it
-    /// names the one group that has neither runs nor partitions as its parent.
+    /// A successor learns its partitions only from its `Descent`. An empty one must inherit
+    /// nothing, so it names the coordination group as its parent, which has no history files.
     private var newDescent: Descent? {
         guard GroupNumbers.isSuccessor(group) else { return nil }
         let none = GroupShare(GroupNumbers.coordination, partitions: .allPartitions)
         return Descent(of: share, from: [Ancestor(none, lastIndex: .zero, lastFlush: .none)])
     }
 
-    /// The parts that the operator can supply.
+    /// The attachment parts that the operator can supply from the backup.
     public func parts(of image: RebuiltImage) -> [AttachmentPart] {
         let lost = Set((saved?.lostParts ?? []).compactMap(AttachmentPart.init(name:)))
         return image.parts.filter { !lost.contains($0) }
     }
 
-    /// Why the state and the runs are not those of the group; nil if they are.
+    /// Why the state and the history files do not belong to the group; nil if they do.
     public func flaw(of image: RebuiltImage) -> String? {
         guard (image.descent != nil) == GroupNumbers.isSuccessor(group) else {
             return "\(RebuildFailure.otherGroup)"
@@ -78,6 +78,6 @@ public enum RebuildStep: Sendable {
     case begin(RebuildPlan)
     case poll(UInt64)
     case take(RebuildPiece)
-    /// The tree has the recovery.
+    /// The recovery is recorded in the coordination tree, so the new replica may be installed.
     case install(UInt64, Era)
 }

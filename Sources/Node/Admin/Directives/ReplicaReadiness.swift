@@ -1,21 +1,25 @@
 import Base
 
-/// Whether this process has once had all its replicas whole, for `/readyz?replicas=whole`.
+/// Whether all replicas of this process have at some time been whole, that is, voters that have
+/// caught up and have all their history. It answers `/readyz?replicas=whole`.
 ///
-/// Tools replace the next machine as soon as this one passes. The answer never goes back to no: a
-/// probe that followed the groups would take all nodes out of service when one of them dies.
+/// Deployment tools replace the next machine as soon as this one passes. The answer never goes back
+/// to no: a probe that followed the groups' health would take all nodes out of service when one of
+/// them dies.
 ///
 /// A follower cannot tell how far it is behind, because heartbeats carry only the index that it has
-/// reached. So a probe asks the nodes for their reports, and the leaders' word counts.
+/// reached. So a probe asks all nodes for their reports, and relies on those of the leaders.
 public struct ReplicaReadiness: Sendable {
-    /// The node may stand in for a machine that had another id.
+    /// Whether the node started without any replica. If so, it may be the replacement for a machine
+    /// that had another id.
     public let beganEmpty: Bool
     public var isWhole: Bool = false
     private var nextSurvey = Instant(nanoseconds: 0)
 
     init(beganEmpty: Bool) { self.beganEmpty = beganEmpty }
 
-    /// Whether a probe may ask the other nodes now. Probes need no token, so they take turns.
+    /// Whether a probe may ask the other nodes now. Probes need no token, so this is limited to
+    /// once a second.
     public mutating func beginSurvey(at now: Instant) -> Bool {
         guard nextSurvey <= now else { return false }
         nextSurvey = now + .seconds(1)

@@ -31,16 +31,18 @@ public struct PushTest: Sendable {
     fileprivate var isComplete: Bool { trials.allSatisfy { $0.notice == nil || $0.answer != nil } }
 }
 
-/// The tests that wait for push services. They bypass the readers' queues and pauses, so that an
-/// operator sees the effect of a repair at once. A worker answers each notice, so each test ends.
+/// The push tests that wait for push services. They bypass the queues and back-offs of ordinary
+/// notifications, so that an operator sees the effect of a repair at once. A worker answers every
+/// notification, so every test ends.
 public struct PushTests: Sendable {
-    /// Names one notice of a test.
+    /// Identifies one notification of a test.
     public struct Key: Sendable {
         fileprivate let connection: ConnectionID
         fileprivate let trial: Int
     }
 
-    /// A test outlasts its connection, so the number of connections does not bound them.
+    /// The most tests at a time. A test outlasts its connection, so the limit of connections would
+    /// not bound them.
     static let runningMaximum = 4
 
     private var running: SortedMap<ConnectionID, PushTest> = SortedMap()

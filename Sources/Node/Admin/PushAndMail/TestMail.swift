@@ -15,7 +15,8 @@ struct TestMail: AdminOperation {
         guard node.settings.mail != nil else {
             return [.refusing("\(node.id) was started without the section \"mail\"")]
         }
-        // A test outlasts its connection, so the number of connections does not bound them.
+        // Only one test at a time. A test outlasts its connection, so the limit of connections
+        // would not bound them.
         guard !node.isTestingMail else {
             let message = "a mail test is running on this node"
             return [.refuse(503, AdminError(code: "overloaded", message: message))]
@@ -24,7 +25,7 @@ struct TestMail: AdminOperation {
     }
 }
 
-/// How far a node is with its one test mail.
+/// The state of a node's test mail. There is at most one at a time.
 public enum MailTest: Sendable {
     case unsent(to: EmailAddress, for: ConnectionID)
     case running
