@@ -9,12 +9,13 @@ import Placement
 import Replication
 import Settings
 
-/// What a node remembers for operators. Nothing here changes what the node does.
+/// The samples, symptoms and recent log lines that a node keeps for operators. Nothing here changes
+/// what the node does.
 ///
-/// It has no timer for samples: the shell sends `sampleRequested`, and a simulated node only
-/// reports.
+/// The monitor has no timer. The shell asks for each sample with `sampleRequested`, and a simulated
+/// node takes no samples.
 public struct NodeMonitor: Sendable {
-    /// The period of present rates.
+    /// The period over which current rates are averaged.
     private static let recentSeconds = 10
     private static let eventsMaximum = 10_000
     private static let versionCheckInterval: Duration = .seconds(10)
@@ -46,14 +47,16 @@ public struct NodeMonitor: Sendable {
         (isOn, self.pages, self.replicasCount) = (true, pages, replicasCount)
     }
 
-    /// The groups that should serve, as long as the tables do not say it.
+    /// The groups that should serve according to the configuration file. They count until the
+    /// cluster's tables name the groups.
     public func planned(inFile groups: [GroupPlan]) -> [PlannedGroup] {
         groups.map { PlannedGroup($0, replicasCount: replicasCount) }
     }
 
     // MARK: Samples
 
-    /// - Parameter registrations: seldom called, because it costs too much for each sample.
+    /// - Parameter registrations: returns the registered nodes. It is too costly to call for each
+    ///   sample.
     public mutating func sample(
         _ readings: NodeReadings, logged: [(time: WallTime, line: LogLine)],
         registrations: (ReplicaSet) -> SortedMap<NodeID, NodeRegistration>?
@@ -71,20 +74,23 @@ public struct NodeMonitor: Sendable {
         _ = recordSymptoms(readings)
     }
 
-    /// Registrations have no commit: `Diagnosis` compares those in the nodes' reports.
+    /// Finds nodes whose version or configuration file differs. Registrations lack the build's Git
+    /// commit, so `Diagnosis` compares those in the nodes' reports.
     private mutating func compare(
         _ registrations: SortedMap<NodeID, NodeRegistration>, with own: ClosedRange<ClusterFormat>
     ) {
         hasMixedVersions = registrations.values.contains {
             $0.version != Release.version || $0.formats != own
         }
-        // The keys of tokens differ while they are rotated. `secrets_differ` knows when that harms.
+        // Token keys are not compared here, because they differ during a rotation. The problem
+        // `secrets_differ` reports the harmful cases.
         differingFiles =
             Self.differences(in: "hooks", \.hooks, among: registrations)
             + Self.differences(in: "accounts.appKeys", \.appKeys, among: registrations)
     }
 
-    /// Names the nodes that differ from most others. All nodes find the same sentence.
+    /// The symptoms that name the nodes whose section differs from that of most others. The order
+    /// is fixed, so that all nodes produce the same sentence.
     private static func differences(
         in section: String, _ hash: (FileHashes) -> UInt64,
         among registrations: SortedMap<NodeID, NodeRegistration>
@@ -136,7 +142,7 @@ public struct NodeMonitor: Sendable {
 
     // MARK: Reports
 
-    /// Nil if the node does not watch itself.
+    /// Nil if monitoring is off, as in the simulator.
     public mutating func health(_ readings: NodeReadings) -> NodeHealth? {
         guard isOn else { return nil }
         var health = NodeHealth()
@@ -169,10 +175,11 @@ public struct NodeMonitor: Sendable {
         ).answer
     }
 
-    /// This node's partial answer in a gathering; nil if that is its `StatusReport`.
+    /// This node's partial answer to a `Gathering`; nil if the answer is its `StatusReport`, which
+    /// the caller makes.
     ///
-    /// A question of a later version gets `notLeader`. The node that asks then lists this one as
-    /// unreported.
+    /// A question that only a later version knows gets `notLeader`. The node that asks then lists
+    /// this one as unreported.
     public func partialAnswer(for question: RoutedRequest, of node: NodeID, at time: WallTime)
         -> RequestResult?
     {
@@ -191,7 +198,7 @@ public struct NodeMonitor: Sendable {
         return .notLeader(leader: nil)
     }
 
-    /// As JSON.
+    /// The recent log lines that the filter admits, as JSON.
     private func events(_ filter: EventFilter, of node: NodeID) -> Bytes {
         var found: [String] = []
         for (time, line) in lines.reversed() {

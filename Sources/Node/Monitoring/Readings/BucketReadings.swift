@@ -13,9 +13,10 @@ struct BucketReadings: Sendable {
 
     /// The node's groups with a bucket, except those that another node leads.
     let groups: [BucketStatus.Group]
-    /// The oldest critical failure, or else the oldest. Their causes are mostly the same.
+    /// The oldest critical failure, or else the oldest failure. One is enough, because the groups'
+    /// failures mostly have the same cause.
     let failure: Failure?
-    /// The reads of cold parts, by their results.
+    /// The numbers of reads of attachment parts from the bucket, by result.
     let reads: [(String, UInt64)]
 
     init(_ reports: [BucketReport], replicas: ReplicaSet, history: HistoryStore) {

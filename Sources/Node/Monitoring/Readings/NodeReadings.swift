@@ -42,7 +42,7 @@ public struct NodeReadings: Sendable {
     /// Nil until the shell has measured it.
     public var space: (freeBytes: Int, usedBytes: Int, usableBytes: Int, lacksBytes: Bool)?
     public var spaceLevel: NodeStatus.Disk = .ample
-    /// What the log, snapshots, runs and attachments take.
+    /// The size of the log, the snapshots, the history files and the attachments.
     public var filesBytes: Int = 0
     public var refusesUploads: Bool = false
     /// The free inodes, if they are too few.
@@ -51,7 +51,8 @@ public struct NodeReadings: Sendable {
     public var slowReads: Symptom?
     public var slowSyncs: Symptom?
 
-    /// The links to the other nodes that are not gone, and how long the silent ones have been so.
+    /// The links to the other nodes, except removed ones. `silences` says for how long each silent
+    /// node has been silent.
     public var links: [PeerLinkStatus] = []
     public var silences: [(node: NodeID, time: Duration)] = []
     /// The peers that are connected and not silent.
@@ -69,11 +70,12 @@ public struct NodeReadings: Sendable {
 
     /// When the cluster's last backup was completed; nil if none was.
     public var lastBackup: WallTime?
-    /// That time, or else when the cluster began, if the next backup is overdue.
+    /// If the next backup is overdue: the time of the last one, or else when the cluster began.
     public var withoutBackupSince: WallTime?
-    /// This node's state in the roster.
+    /// This node's state in the cluster's node list.
     public var rosterState: NodeRecord.State = .active
-    /// The groups that should serve. Nil until the tables say it, and those of the file stand in.
+    /// The groups that should serve. Nil until the tables name them; `groupsOfFile` counts until
+    /// then.
     public var planned: [PlannedGroup]?
     public var groupsOfFile: [GroupPlan] = []
     public var changes: [RunningChange] = []
@@ -94,7 +96,7 @@ public struct NodeReadings: Sendable {
         (shortfalls, keptHistory) = (history.shortfalls, history.keptHistory(at: moment.monotonic))
     }
 
-    /// Counted since the start. Two of them give the rates between.
+    /// The counters since the node's start. Two such totals give the rates between them.
     var totals: Figures {
         let refusals = traffic.refusals
         var totals = Figures()

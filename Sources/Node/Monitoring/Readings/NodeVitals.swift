@@ -10,7 +10,7 @@ public struct NodeVitals: Sendable {
     public var descriptorsMaximum: Int?
     public var dataDirectory: String?
     public var longestTurn: Duration = .zero
-    /// Of the batches of the write-ahead log.
+    /// The durations of the write-ahead log's syncs.
     public var syncs = Histogram()
     public var memoryBytesMaximum: Int?
     public var pid: Int32 = 0
@@ -57,7 +57,8 @@ public struct SecretInUse: Hashable, Sendable {
     /// The name of its file, such as `tokens` or `hook-app`.
     public let name: String
     public let signing: UInt64
-    /// Begins with `signing`. Only `tokens` can have more, at most three in all.
+    /// The fingerprints that the node accepts, beginning with `signing`. Only `tokens` can have
+    /// more than one, and at most three.
     public let accepted: [UInt64]
 
     public init(name: String, signing: UInt64, alsoAccepted: [UInt64] = []) {

@@ -4,9 +4,11 @@ import Peering
 import Replication
 import Settings
 
-/// A request that waits for the partial answers of all nodes.
+/// An operator's request that this node has put to all nodes, and that waits for their partial
+/// answers.
 ///
-/// It keeps them as bytes, because a large cluster's take about an election timeout to decode.
+/// It keeps the answers as bytes, for a worker thread to decode. In a large cluster, decoding them
+/// takes about an election timeout.
 public struct Gathering: Sendable {
     public enum Purpose: Sendable {
         case request(MonitorRequest, ConnectionID)
@@ -25,8 +27,9 @@ public struct Gathering: Sendable {
         public internal(set) var malformed: [(node: NodeID, failure: AdminFailure)] = []
     }
 
-    /// Requests to this group are for the node itself. Nodes of an earlier version answer that they
-    /// do not lead it, whereas a new kind of section would end their connection.
+    /// The pseudo-group of requests that are meant for a node itself. A node of an earlier version
+    /// answers that it does not lead this group, whereas a new kind of message would make it close
+    /// the connection.
     public static let group = ReplicaGroupID(.max)
     private static let timeout: Duration = .seconds(1)
     /// Nodes of an earlier version ignore the parameter.
@@ -36,7 +39,7 @@ public struct Gathering: Sendable {
     public let purpose: Purpose
     @usableFromInline let deadline: Instant
     private let tablesIndex: LogIndex?
-    /// Without reports.
+    /// The survey of the cluster, still without the nodes' reports.
     var survey: ClusterSurvey
     /// Nodes that were asked and have not answered yet.
     var awaited: [NodeID] = []
@@ -52,7 +55,8 @@ public struct Gathering: Sendable {
         longestRoundTrip: Duration, at moment: Moment
     ) {
         (self.purpose, self.tablesIndex) = (purpose, tablesIndex)
-        // A node behind a slow link is not silent, but operators should not wait long for it.
+        // Allow for slow links, so that a node behind one does not count as silent. The allowance
+        // is bounded because an operator waits.
         var allowance: Duration = min(longestRoundTrip, .seconds(3))
         if isPlanted(.gatheringTimeoutFixed) { allowance = .zero }
         deadline = moment.monotonic + (Self.timeout + allowance)
@@ -67,7 +71,7 @@ public struct Gathering: Sendable {
         }
     }
 
-    /// What each node is asked.
+    /// The admin path that each node is asked for.
     var target: String {
         switch purpose {
         case .request(.history(let span), _):
@@ -90,7 +94,7 @@ public struct Gathering: Sendable {
         return applied.rawValue > known
     }
 
-    /// Slow. Nodes that are still awaited count as silent.
+    /// Decodes and merges the answers, which is slow. Nodes that have not answered count as silent.
     public func decoded() -> Findings {
         var findings = Findings(survey: survey)
         for (node, bytes) in partials {

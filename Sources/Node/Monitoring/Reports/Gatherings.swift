@@ -20,9 +20,10 @@ public struct Gatherings: Sendable {
     public static let limit = ReachedLimit(
         of: .node, countMaximum, "requests that wait for other nodes")
 
-    /// They end in this order, even if a later one has a shorter time-out.
+    /// The gatherings that wait for answers. They time out in this order, even if a later one has a
+    /// shorter time-out.
     @usableFromInline private(set) var waiting = SortedMap<RequestID, Gathering>()
-    /// All nodes have answered these, or their time is over.
+    /// The gatherings that all nodes have answered, or whose time is over.
     @usableFromInline private(set) var ended: [Gathering] = []
     /// How many have begun and are not answered yet, including those that a worker has.
     private var count = 0
@@ -34,13 +35,15 @@ public struct Gatherings: Sendable {
     public mutating func begin(
         _ new: Gathering, on own: NodeID, nodes: [NodeID], silent: [NodeID], at now: Instant
     ) -> [Directive] {
-        // `Scrapes` begins one gathering at a time, so that one needs no limit.
+        // A gathering for metrics has no connection and needs no limit, because `Scrapes` begins
+        // only one at a time.
         if count >= Self.countMaximum, let connection = new.connection {
             return [.refuse(connection)]
         }
         count += 1
         var gathering = new
-        // Peers may still answer an earlier process of this node, so the numbers follow the clock.
+        // Peers may still answer a request from before this node restarted. So request numbers
+        // follow the clock, and are not reused.
         lastRequest = max(lastRequest + 1, UInt64(clamping: now.nanoseconds))
         let question = RoutedRequest(RequestID(lastRequest), asking: Bytes(gathering.target))
         let section: PeerSection = question.section

@@ -32,7 +32,8 @@ extension HookStatus {
 }
 
 extension HookDispatcher {
-    /// Counts one page at most, and only on the leader of the group that has the reports.
+    /// The number of reports that wait for the hook. It counts one page at most, and only on the
+    /// leader of the group that has the reports.
     fileprivate func reportsWaiting(for hook: String, in replicas: ReplicaSet) -> Int {
         guard let group = reportsGroup, replicas.isLeader(of: group) else { return 0 }
         let query = MembershipQuery.app(.backlog(hook: hook))
@@ -41,8 +42,8 @@ extension HookDispatcher {
         return reports.count
     }
 
-    /// For a hook or a push service: in the groups that this node leads, for the slowest reader of
-    /// each.
+    /// The number of entries that wait for a hook or a push service, in the groups that this node
+    /// leads. In each group, the slowest reader counts.
     func entriesWaiting(for destination: String, in replicas: ReplicaSet) -> Int {
         var counts = SortedMap<ReplicaGroupID, Int>()
         for (group, reader) in positions(of: destination) {

@@ -109,7 +109,8 @@ struct MetricsPage {
         ])
     }
 
-    /// The replicas of membership groups. An ended one would count what its successors have.
+    /// The replicas of membership groups that have not been split. A split group's accounts would
+    /// be counted again in its successors.
     private var serving: [GroupStatus] { groups.filter { $0.kind == .membership && !$0.hasEnded } }
 
     private func crossPartitionCommandsWaiting(in group: ReplicaGroupID, _ replicas: ReplicaSet)
@@ -120,7 +121,7 @@ struct MetricsPage {
 }
 
 extension MetricsText.Reading {
-    /// Of a metric with one label.
+    /// The reading of a metric with one label.
     fileprivate static func counts(_ counts: [(String, some BinaryInteger)]) -> Self {
         .samples(counts.map { ([$0], Double($1)) })
     }

@@ -8,8 +8,8 @@ import Replication
 /// If each of 256 nodes gathered for its own scrape, they would send 65,000 reports. So a node asks
 /// a voter of the coordination group, which shares the result of one gathering with all that ask.
 ///
-/// Each event gets `voters`: those that are worth asking now, in the same order on all nodes. If
-/// there are none, this node gathers.
+/// The parameter `voters` of the methods lists the voters that are worth asking now, in the same
+/// order on all nodes. If there are none, this node gathers.
 public struct Scrapes: Sendable {
     public enum Directive: Sendable {
         case send(PeerSection, to: NodeID)
@@ -24,7 +24,8 @@ public struct Scrapes: Sendable {
 
     /// Enough for a voter's gathering and its decoding, unless a link is slow.
     private static let voterTimeout: Duration = .milliseconds(2_500)
-    /// Prometheus waits for 10 s by default, and this node may still have to gather for 4 s.
+    /// The most voters whose time-out a scrape waits for. Prometheus waits for 10 s by default, and
+    /// this node may still have to gather for 4 s by itself.
     private static let timeoutsMaximum = 2
     /// How long a node of a large cluster answers with the result of its last gathering.
     public static let sharingTime: Duration = .seconds(5)
@@ -35,7 +36,8 @@ public struct Scrapes: Sendable {
     private var peers = SortedMap<NodeID, RequestID>()
     private var kept: (samples: [MetricSample], encoded: Bytes, until: Instant)?
     private var isGathering = false
-    /// All voters get the same number, so that a late answer still counts.
+    /// The number of the current question. Each voter that is asked gets the same number, so that a
+    /// late answer still counts.
     private var question: RequestID?
     private var asked: [NodeID] = []
     private var timeoutsCount = 0
@@ -53,7 +55,7 @@ public struct Scrapes: Sendable {
         return begin(voters, at: now)
     }
 
-    /// Nil if the peer asks for something else.
+    /// Handles a peer's question for the cluster's metrics. Returns nil for any other question.
     public mutating func receive(_ question: RoutedRequest, from node: NodeID, at now: Instant)
         -> [Directive]?
     {
@@ -101,7 +103,8 @@ public struct Scrapes: Sendable {
 
     private mutating func begin(_ voters: [NodeID], at now: Instant) -> [Directive] {
         guard question == nil, !isGathering else { return [] }
-        // The number follows the clock as those of `Gatherings` do, which never have the top bit.
+        // The number follows the clock, like those of `Gatherings`. The top bit keeps the two
+        // apart.
         question = RequestID(1 << 63 | UInt64(clamping: now.nanoseconds))
         (asked, timeoutsCount) = ([], 0)
         return ask(voters, at: now)

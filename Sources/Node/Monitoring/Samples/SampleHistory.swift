@@ -58,7 +58,8 @@ package struct SampleHistory: Sendable {
         return FigureHistory(time: time, stepSeconds: UInt32(step), points: points)
     }
 
-    /// At the rate of the last hour; nil if space does not shrink, and in the first half hour.
+    /// The estimate at the rate of the last hour; nil if the free space does not shrink, and in the
+    /// first half hour.
     package var secondsUntilDiskIsFull: Double? {
         guard let first = sample(secondsAgo: 3_600), let last = sample(secondsAgo: 0) else {
             return nil
@@ -68,7 +69,7 @@ package struct SampleHistory: Sendable {
         return seconds >= 1_800 && spent > 0 ? last.totals[.diskFreeBytes] / spent * seconds : nil
     }
 
-    /// The last sample that is at least so much older than the newest, or else the oldest.
+    /// The last sample that is at least `age` seconds older than the newest, or else the oldest.
     private func sample(secondsAgo age: Int) -> Sample? {
         guard let newest = tiers[0].samples.last else { return nil }
         let second = newest.second - age

@@ -1,11 +1,11 @@
 import AdminWire
 import Base
 
-/// A move, a removal or a split that runs, and how far this node knows it to have come.
+/// A replica move, a node removal or a split in progress, and how far this node knows it to be.
 public struct RunningChange: Sendable {
-    /// Without an age.
+    /// The symptom that describes the change. `ChangeWatch` adds its age.
     let symptom: Symptom
-    /// Counts that differ after each step forward.
+    /// Counters that change whenever the change makes progress.
     let progress: [UInt64]
 
     public init(symptom: Symptom, progress: [UInt64]) {
@@ -17,7 +17,8 @@ public struct RunningChange: Sendable {
 struct ChangeWatch: Sendable {
     private var known: [(change: RunningChange, since: Instant)] = []
 
-    /// Forgets all others, and returns the symptoms of these with their ages.
+    /// Replaces the known changes by `changes`, and returns their symptoms. Each has the time since
+    /// its last progress.
     mutating func record(_ changes: [RunningChange], at now: Instant) -> [Symptom] {
         known = changes.map { [known] change in
             let earlier = known.first {

@@ -10,11 +10,11 @@ package struct OverloadWatch: Sendable {
         let isShedding: Bool
     }
 
-    /// The overload lasts if so many of the kept samples have shed load. They need not follow each
-    /// other, because refused clients return in waves.
+    /// An overload counts as lasting if this many of the kept samples have shed load. They need not
+    /// be consecutive, because refused clients return in waves.
     private static let sheddingSamplesMinimum: Int = 10
     private static let samplesMaximum: Int = 30
-    /// It is over after so many samples without shedding.
+    /// An overload is over after this many samples without shedding.
     private static let calmSamplesCount: Int = 5
 
     /// The oldest first.
@@ -40,8 +40,8 @@ package struct OverloadWatch: Sendable {
         samples.append(Sample(isBehind: wasBehind, isShedding: isShedding))
     }
 
-    /// If mostly only the router has shed load, the node waits for the groups' leaders. Its symptom
-    /// then names no node.
+    /// The symptom of a lasting overload, if there is one. If it is mostly the router that sheds
+    /// load, the groups' leaders are the bottleneck, so the symptom does not name this node.
     package func symptom(on node: NodeID) -> Symptom? {
         let sheddingCount: Int = samples.count(where: \.isShedding)
         guard sheddingCount >= Self.sheddingSamplesMinimum,

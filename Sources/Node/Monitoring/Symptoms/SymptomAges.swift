@@ -3,14 +3,17 @@ import Base
 
 /// Since when each symptom has been seen without a break.
 struct SymptomAges: Sendable {
-    /// Only used for look-ups. The keys have no details, which change from sample to sample.
+    /// When each symptom began. The keys lack the details, which change from sample to sample. The
+    /// dictionary is never iterated.
     private var onsets: [Symptom: Instant] = [:]
-    /// Of replicas that are behind. Only used for look-ups.
+    /// How many entries each lagging replica lacked. The dictionary is never iterated.
     private var lags: [Symptom: Int] = [:]
 
-    /// Forgets all others, and returns these with their ages. A new one may have an age already.
+    /// Replaces the known symptoms by `seen`, and returns them with their ages. A new symptom may
+    /// already have an age.
     ///
-    /// - Parameter lags: a symptom whose lag has shrunk begins anew.
+    /// - Parameter lags: how many entries each lagging replica lacks. If that number has shrunk,
+    ///   the replica is catching up, and the age of its symptom starts again at zero.
     mutating func record(_ seen: [Symptom], lags: [Symptom: Int], at now: Instant) -> [Symptom] {
         let earlier = self
         (onsets, self.lags) = ([:], lags)

@@ -7,7 +7,8 @@ import Settings
 
 /// What hangs, what is missing, and what will fail later.
 extension SymptomFinder {
-    /// A short-lived certificate is renewed later than this, so only its last quarter counts.
+    /// How long before its end a certificate causes a warning. A short-lived certificate is
+    /// normally renewed later than this, so the warning begins no earlier than its last quarter.
     private static let certificateWarningMilliseconds: Int64 = 14 * 86_400_000
     /// A longer list of files ends with a count.
     private static let filesNamedMaximum = 3

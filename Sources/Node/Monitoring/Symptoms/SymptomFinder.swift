@@ -49,7 +49,8 @@ struct SymptomFinder {
         var lags: [Symptom: Int] = [:]
         for planned in planned {
             let group = planned.group
-            // A voter that has lost its replica reports too: all voters may have.
+            // A voter that has lost its replica reports a missing leader too. If all voters have
+            // lost theirs, nobody else would.
             var isVoter = planned.lastVoters.contains(node)
             if isPlanted(.onlyReplicasReport) { isVoter = false }
             if replicas.hasReplica(of: group) || isVoter, replicas.leader(of: group) == nil {
@@ -99,7 +100,8 @@ struct SymptomFinder {
             seen.append(Symptom(.versionsMixed, detail: "the nodes run different versions"))
         }
         if recent[.failed] > recent[.requests] * Threshold.failedShare {
-            // A refused connection is no request.
+            // A refused connection counts as a failure but not as a request, so failures can
+            // outnumber requests.
             let percent = Int(100 * recent[.failed] / max(recent[.requests], recent[.failed]))
             let codes = failureCodes.joined(separator: ", ")
             seen.append(own(.clientsRefused, "\(percent)% of the requests fail (\(codes))"))
@@ -177,7 +179,8 @@ struct SymptomFinder {
 }
 
 extension Symptom {
-    /// One symptom for both delays of a disk. Only `first` can make it critical.
+    /// Merges this symptom of slow reads into `first`, that of slow syncs. Only `first` can make
+    /// the result critical.
     package func following(_ first: Symptom?) -> Symptom {
         guard var both = first else { return self }
         both.detail += ", \(detail)"
