@@ -1,7 +1,7 @@
 import Base
 
-/// An instance of another module as a component of the node, with the directives that it gave and
-/// nobody has carried out yet.
+/// Holds an instance of another module inside the node, together with its directives that have not
+/// been carried out yet.
 struct Component<Instance: Sendable, Directive: Sendable>: Sendable {
     private var instance: Boxed<Instance>
     private var directives = DirectiveQueue<Directive>()
@@ -17,7 +17,7 @@ struct Component<Instance: Sendable, Directive: Sendable>: Sendable {
         instance.read(body)
     }
 
-    /// Calls the instance where it is, without copying its state.
+    /// Calls the instance in place, without copying its state.
     mutating func call(_ body: (inout Instance, inout [Directive]) -> Void) {
         body(&instance.value, &directives.waiting)
     }

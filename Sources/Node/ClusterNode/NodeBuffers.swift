@@ -1,10 +1,10 @@
 import Base
 import MessageWire
 
-/// Memory that the path of a message uses again, instead of allocating it each time. Its content
+/// Buffers that the path of a message reuses instead of allocating them each time. Their content
 /// means nothing between two events.
 struct NodeBuffers: Sendable {
-    /// For commands, which stay until they have a result.
+    /// The memory of encoded commands, which are kept until they have a result.
     var commands = ByteArena()
     var recipients: [UserID] = []
     var changes: [AppliedEffect<AppliedChange>] = []

@@ -21,12 +21,12 @@ public enum NodeEvent: Sendable {
     /// Like `clientReceived`, for bytes that an overloaded shell has left unread for too long. The
     /// node refuses the chat messages in them, and serves all other requests.
     case overdueClientReceived(ConnectionID, Bytes)
-    /// True while the shell is behind with its clients. The node then drops typing and delays
-    /// receipts.
+    /// True while the shell is behind with its clients. The node then drops typing events, and
+    /// delays delivery and read receipts.
     case overloadChanged(to: Bool)
     /// How many bytes the client's socket still has to send, whenever that changes much.
     case clientBacklog(ConnectionID, bytes: Int)
-    /// The client has ended its direction. The node closes the connection after its answers.
+    /// The client has closed its sending side. The node closes the connection after its answers.
     case clientHalfClosed(ConnectionID)
     case clientClosed(ConnectionID)
     /// Another node connected to this one.
@@ -41,22 +41,26 @@ public enum NodeEvent: Sendable {
     /// How many bytes the peer's socket still has to send, whenever that changes.
     case peerBacklog(ConnectionID, bytes: Int)
     case peerClosed(ConnectionID)
-    /// The name of a seed has other addresses than before, or its first ones.
+    /// The host name of a seed, a node through which this one joins, has resolved to new addresses.
     case seedResolved(String, addressesCount: Int)
     /// New limits for clients, from a configuration that was read again.
     indirect case settingsReloaded(GatewaySettings)
-    /// Before each sample, and before an operator's request.
+    /// The shell has measured the process, as it does before each sample and each operator's
+    /// request.
     indirect case vitalsMeasured(NodeVitals)
-    /// Once a second, with the lines that were logged since the last sample.
+    /// Asks for a monitoring sample, once a second, with the lines that were logged since the last
+    /// one.
     case sampleRequested(logged: [(time: WallTime, line: LogLine)])
     case storageCompleted(StorageToken)
-    /// The disk had no space for the directives before the token, which is not the log's.
+    /// The disk had no space for the directives before the token. The token never belongs to the
+    /// write-ahead log, which has a reserve.
     case storageOutOfSpace(StorageToken)
-    /// Measured once a second.
+    /// The disk's space, which the shell measures once a second.
     case diskMeasured(DiskSpace)
-    /// Work that reports none within `DiskWork.timeoutSeconds` counts as stalled.
+    /// Disk work has made progress. Work that reports none within `DiskWork.timeoutSeconds` counts
+    /// as stalled.
     case diskProgressed(DiskProgress)
-    /// Nobody knows what is durable from now on, so the node stops.
+    /// A write or a sync has failed. It is now unknown what is durable, so the node stops.
     case storageFailed(String)
     indirect case workCompleted(WorkID, WorkResult)
     /// The node should stop gracefully.
@@ -73,11 +77,11 @@ public enum ClientListener: Hashable, Sendable {
 public enum StorageLane: Hashable, Sendable {
     /// The write-ahead log. Acknowledgements wait for it.
     case log
-    /// Snapshots, runs and spare segments.
+    /// Snapshots, history files and spare segments of the log.
     case bulk
 }
 
-/// One piece of slow work.
+/// Identifies one job of a worker thread.
 public struct WorkID: Identifier {
     public static let symbol = "w"
     public let rawValue: UInt64
@@ -90,11 +94,11 @@ public enum WorkRequest: Sendable {
     case verify(password: Bytes, hash: Bytes?)
     case encode(any MachineSnapshot)
     case restore(any MachineRestoration)
-    /// Like `restore`, but clients wait for it.
+    /// Make a successor's state in a split. It is like `restore`, but urgent, because clients wait.
     case makeSuccessor(any MachineRestoration)
     /// Decode the reports of all nodes, and find the problems. The result is `restored`.
     case diagnose(any MachineRestoration)
-    /// Let go of something large.
+    /// Free something large, which would take too long on the event loop.
     case release(any Sendable)
     /// For a `HistoryWorker`.
     case history(HistoryWork)
@@ -128,7 +132,7 @@ public enum WorkResult: Sendable {
 /// What a node wants done, in array order.
 public enum NodeDirective: Sendable {
     case sendToClient(ConnectionID, Bytes)
-    /// After everything sent before has left.
+    /// Close the connection after everything that was sent before has left.
     case closeClient(ConnectionID)
     /// Read nothing more from the client until it is resumed.
     case pauseClient(ConnectionID)
@@ -136,10 +140,11 @@ public enum NodeDirective: Sendable {
     case dial(ConnectionID, NodeID, PeerChannel)
     /// Like `dial`, to a seed. `index` chooses among the addresses of its name.
     case dialSeed(ConnectionID, address: String, index: Int)
-    /// No link came of the address at which the peer was last dialled for this channel. If its
-    /// name has another one, the next dial should take that.
+    /// The address at which the peer was last dialled for this channel has not led to a link. If
+    /// its host name has another address, the next dial should use that.
     case tryNextAddress(NodeID, PeerChannel)
-    /// The roster's addresses of the other nodes, before any of them is dialled.
+    /// The addresses of the other nodes, from the node list. It comes before any of them is
+    /// dialled.
     case locatePeers(SortedMap<NodeID, String>)
     /// One whole frame.
     case sendToPeer(ConnectionID, Bytes)
@@ -151,7 +156,8 @@ public enum NodeDirective: Sendable {
     case halt(String)
     /// End the process at once. A supervisor should not start it again.
     indirect case refuse(NodeRefusal)
-    /// End the process at once and start it again: the disk has changed under it.
+    /// End the process at once and start it again, because the node has set its log aside or
+    /// changed its state on the disk.
     case restart
     /// The graceful stop is complete: everything is sent and durable.
     case finished

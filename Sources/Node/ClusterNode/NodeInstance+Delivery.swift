@@ -12,7 +12,7 @@ import Placement
 import Replication
 import Settings
 
-/// What the delivery of entries and the revocation of tokens want from the rest of the node.
+/// Connects the delivery streams and the revocation of tokens to the rest of the node.
 extension NodeInstance {
     /// Subscribes to each message group to which this node is not subscribed, as soon as its leader
     /// is known.
@@ -88,7 +88,7 @@ extension NodeInstance {
     // MARK: Revocations
 
     /// Whether the node is registered, serves the cluster's format, and has read a list of revoked
-    /// tokens. Others reject clients.
+    /// tokens. Otherwise it rejects clients.
     public var acceptsClients: Bool {
         !isFenced && tables.isServed && revocations.mayServe
     }

@@ -16,7 +16,8 @@ import Settings
 /// Directives of one component become calls of others. Each `carryOut...` function handles the
 /// directives of one component.
 extension NodeInstance {
-    /// Carries out directives until no component has any. The lowest component comes first.
+    /// Carries out directives until no component has any. The order is by layer, beginning with
+    /// storage.
     mutating func dispatch(at moment: Moment, into directives: inout [NodeDirective]) {
         while true {
             if storage.hasDirectives {
@@ -71,7 +72,7 @@ extension NodeInstance {
         }
     }
 
-    /// The changes of operators also go into the audit log.
+    /// Emits the collected observations. Operators' changes among them also go into the audit log.
     private mutating func passOnObservations(
         at moment: Moment, into directives: inout [NodeDirective]
     ) {
@@ -85,7 +86,8 @@ extension NodeInstance {
         observations.removeAll(keepingCapacity: true)
     }
 
-    /// Returns whether a batch was due. Heartbeats bring a node here often enough for repeats.
+    /// Proposes the next batch of the audit log, and returns whether one was due. A retry needs no
+    /// timer, because heartbeats make the node call this often enough.
     private mutating func proposeAudit(at moment: Moment) -> Bool {
         guard audit.read({ $0.hasWork }), tables.isServed, plan.membershipGroup != nil,
             let batch = audit.call({ $0.takeBatch(at: moment.monotonic) })
@@ -94,7 +96,8 @@ extension NodeInstance {
         return true
     }
 
-    /// Call it about once a second.
+    /// Starts due purges, attachment sweeps and repairs after a recovery. Call it about once a
+    /// second.
     mutating func removeLeftovers(at moment: Moment) {
         guard isReady, !isFenced, stopping == nil, tables.isServed else { return }
         let (now, reached) = (agreed(moment), peers.reachedTime(at: moment))

@@ -66,8 +66,8 @@ extension NodeInstance {
         }
     }
 
-    /// Renews the time on which the nodes' clocks agree, and tells it to clients. This node's own
-    /// clock may be wrong.
+    /// Recomputes the time on which the nodes' clocks agree, and gives it to the gateway for
+    /// clients. This node's own clock may be wrong.
     mutating func followClocks(at moment: Moment) {
         let logTime = diskFormat.has(.laterClockMayCount) ? replicas.lastLogTime : nil
         peers.followClocks(logTime: logTime, at: moment)
@@ -161,7 +161,8 @@ extension NodeInstance {
 
     // MARK: Blocks
 
-    /// A sender learns which recipients are offline, but not of those who hide it from the sender.
+    /// Acknowledges a send. The sender learns which recipients are offline, except for those who
+    /// hide that from the sender. If this node cannot tell who does, `BlockChecks` asks first.
     mutating func answer(
         _ request: RequestID, of sender: UserID, with posted: inout Posted, at moment: Moment
     ) {

@@ -8,17 +8,21 @@ import NodeReplicas
 import Placement
 import Replication
 
-/// What the readers of hooks want from the rest of the node.
+/// Connects `HookDispatcher`, which sends events to hooks and push services, to the rest of the
+/// node.
 extension NodeInstance {
-    /// A leader comes here with each heartbeat.
+    /// Tells the hooks the time, and which groups this node leads. A leader calls this with each
+    /// heartbeat.
     mutating func advanceHooks(to moment: Moment) {
         guard !hooks.isEmpty, tables.isServed else { return }
         let led = stopping == nil ? replicas.servedGroups : []
         hooks.timeDidAdvance(to: agreed(moment), leading: led, accounts: tables.accounts)
     }
 
-    /// Call it before the leader proposes a command. A new hook begins at the end of all chats, and
-    /// its reader's first move comes later than the commands that have waited for this leader.
+    /// Registers new hooks in the group's log. Call it before the leader proposes a command.
+    ///
+    /// A new hook begins at the current end of all chats. Left to itself, its reader would register
+    /// only after the commands that have waited for this leader, and so would miss them.
     mutating func proposeNewHooks(in group: ReplicaGroupID) {
         guard hooks.preparedGroups[group] == nil, GroupNumbers.storesMessages(group) else { return }
         let unknown = hooks.entryReaders(of: group).filter {

@@ -22,28 +22,29 @@ extension NodeInstance {
     /// Whether the node may vote and acknowledge.
     public var takesPart: Bool { isReady }
 
-    /// The map by which this node routes.
+    /// The map by which this node routes requests about chats.
     public var partitions: PartitionMap { tables.partitions }
-    /// The same for membership groups.
+    /// The map by which this node routes requests about accounts.
     public var accounts: PartitionMap { tables.accounts }
-    /// The notes that wait in this node's replica of a membership group.
+    /// The number of cross-partition commands that wait in this node's replica of a membership
+    /// group.
     public func queuedCommandsCount(of group: ReplicaGroupID) -> Int {
         replicas.withMembership(of: group) { $0.queuedCommandsCount } ?? 0
     }
     /// The groups with a replica here.
     public var groups: [ReplicaGroupID] { replicas.groups }
-    /// The Raft state of one of them.
+    /// The Raft state of the group's replica.
     public func consensus(of group: ReplicaGroupID) -> RaftInstance? { replicas.raft(of: group) }
-    /// The last log index that its state machine has applied.
+    /// The last log index that the group's replica has applied.
     public func applied(of group: ReplicaGroupID) -> LogIndex { replicas.applied(of: group) }
-    /// A hash over the whole state of its state machine. Slow.
+    /// A hash over the whole state of the group's replica. Slow.
     public func digest(of group: ReplicaGroupID) -> UInt64 { replicas.digest(of: group) }
     /// The present answer of this node's state machine.
     public func localAnswer(to query: Bytes, in group: ReplicaGroupID) -> Bytes? {
         replicas.answer(query, of: group)
     }
 
-    /// Its state, as a backup takes it.
+    /// The state of the group's replica, as a backup takes it.
     public func captured(_ group: ReplicaGroupID) -> CapturedState? { replicas.captured(group) }
 
     /// Stops the process if a state machine, the history store or the tables break one of their
@@ -67,10 +68,10 @@ extension NodeInstance {
     /// Sessions of clients that are connected to this node.
     public var sessionsCount: Int { gateway.read { $0.counters.sessions } }
 
-    /// The messages of overdue clients that this process has refused.
+    /// The number of chat messages that this process has refused because it was overloaded.
     public var shedMessagesCount: Int { gateway.read { Int($0.traffic.messagesShed) } }
 
-    /// The memory in which this node notes who is connected where.
+    /// The bytes of the table in which this node records who is connected where.
     public var connectedUsersBytes: Int { gateway.read { $0.connected.allocatedBytes } }
 
     /// Tells the shell whether a client's bytes have brought work for the cluster.
@@ -90,15 +91,15 @@ extension NodeInstance {
     /// Whether the node tells load balancers that it serves clients.
     public var isReadyForClients: Bool { state == .ready }
 
-    /// The runs from which the group's replica reads.
+    /// The history files from which the group's replica reads.
     public func runs(of group: ReplicaGroupID) -> [Run] { history.runs(of: group) }
 
-    /// The seals of the group that have no intact run here.
+    /// The group's flushes that have no intact history file here.
     public func missingFlushes(of group: ReplicaGroupID) -> [ClosedRange<UInt64>] {
         history.missingFlushes(of: group)
     }
 
-    /// The sealed parts that the replica needs on its disk. Slow.
+    /// The flushed attachment parts that the replica needs on its disk. Slow.
     public func parts(of group: ReplicaGroupID) -> [AttachmentPart] {
         replicas.withMachine(of: group) { $0.flushedContents.parts } ?? []
     }
@@ -108,7 +109,7 @@ extension NodeInstance {
         replicas.withMachine(of: group) { $0.bucket } ?? nil
     }
 
-    /// Slow, like `partsPendingDeletion`.
+    /// The attachment parts that are only in the bucket. Slow, like `partsPendingDeletion`.
     public func coldParts(of group: ReplicaGroupID) -> [AttachmentPart] {
         replicas.withMachine(of: group) { $0.coldParts } ?? []
     }

@@ -10,7 +10,8 @@ import Placement
 import Replication
 import Settings
 
-/// What calls about accounts, outboxes and notes want from the rest of the node.
+/// Connects the calls about accounts, the outboxes and the cross-partition commands to the rest of
+/// the node.
 extension NodeInstance {
     mutating func carryOutAccountRequests(at moment: Moment) {
         var taken = Drain(accountRequests.takeDirectives())
@@ -25,7 +26,9 @@ extension NodeInstance {
         case .send(let one, let step):
             let purpose: RequestPurpose = accountRequests.purpose(of: step) ?? .unawaited
             var handling = handling(one.repetition, for: purpose)
-            // A refusal would leave the change half done, and its repeat would add to the load.
+            // A later step of a change counts as the node's own request, so that it is not refused
+            // under load. A refusal would leave the change half done, and the retry would add to
+            // the load.
             if one.continuesChange { handling.origin = .node }
             router.submit(
                 one.payload, to: one.place, as: one.kind, handling, for: .step(step),
@@ -71,7 +74,8 @@ extension NodeInstance {
         outboxes.reuse(taken, of: group)
     }
 
-    /// If this node no longer sends the chat's changes, the one that does finds the change.
+    /// Proposes to remove an applied change from the outbox. If this node no longer sends the
+    /// chat's changes, it leaves that to the node that does.
     mutating func removeFromOutbox(_ change: BackupSource.HeldChange, at moment: Moment) {
         let (chat, version) = (change.chat, change.version)
         guard let group = outboxes.group(of: chat) else { return }
@@ -83,7 +87,8 @@ extension NodeInstance {
     mutating func stopSending(for group: ReplicaGroupID) {
         outboxes.leadershipEnded(of: group, in: replicas)
         crossPartitionDispatcher.stop(group)
-        // A recovery may replace the group's state before this node leads it again.
+        // Check the hooks again next time: a recovery may replace the group's state before this
+        // node leads it again.
         hooks.preparedGroups[group] = nil
     }
 }

@@ -34,7 +34,8 @@ extension NodeInstance {
             router.peerConnected(node)
             for group in ledGroups { announceLeadership(of: group, to: [node]) }
             gateway.call { $0.peerLinked(node, at: moment, into: &$1) }
-            // A piece of a snapshot that was due while there was no connection is lost.
+            // A snapshot piece that was due while there was no connection is lost, so tell the
+            // replicas.
             driveAll(.bulkLinkLost(node), at: moment)
         case .opened(let node, .consensus): peerConnected(node, at: moment)
         case .lost(let node, .bulk): bulkLost(to: node, at: moment)
@@ -149,7 +150,7 @@ extension NodeInstance {
             try delivery.receive(section, from: node, replicas: replicas, at: moment.monotonic)
         case .revocationsKnown:
             let index: LogIndex = try LogIndex(decoding: section.body)
-            // A higher index is of a history that a recovery has lost.
+            // A higher index comes from before a recovery, which has lost those entries.
             guard index <= replicas.lastIndex(of: group) else { return }
             revocations.acknowledged(index, of: group, by: node)
         case .connectedUsers:
@@ -194,12 +195,12 @@ extension NodeInstance {
         }
     }
 
-    // MARK: The roster
+    // MARK: The node list
 
-    /// Whether the tables are those of the cluster now.
+    /// Whether this node's tables are known to be up to date.
     var isCurrent: Bool { isReady && !isFenced && tables.areComplete }
 
-    /// The node knows more of its cluster's id.
+    /// The node has learned a part of its cluster's id that it lacked.
     private mutating func follow(_ id: ClusterID, at moment: Moment) {
         storage.identify(as: id)
         roster.call { $0.clusterID = id }
@@ -262,7 +263,8 @@ extension NodeInstance {
         }
     }
 
-    /// The caller asks again until the tree has its record, so nobody waits for the write.
+    /// Answers a node that asks to join, and writes its record into the node list. The caller asks
+    /// again until the tree has the record, so nobody waits for the write.
     private mutating func admit(
         _ registration: NodeRegistration, of caller: PeerCaller, at moment: Moment
     ) -> Admission {

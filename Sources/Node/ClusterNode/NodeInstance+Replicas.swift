@@ -15,7 +15,7 @@ import Raft
 import Replication
 import Settings
 
-/// What happens to this node's replicas, and what they want done.
+/// Passes events to this node's replicas, and carries out their directives.
 extension NodeInstance {
     /// Hands an event to a replica. `dispatch` carries out what the replica wants.
     mutating func drive(_ group: ReplicaGroupID, _ event: ReplicaEvent, at moment: Moment) {
@@ -58,14 +58,14 @@ extension NodeInstance {
         router.replicaFollows(replicas.leader(of: group), in: group)
     }
 
-    // MARK: What they want
+    // MARK: The replicas' directives
 
     mutating func carryOutReplicas(at moment: Moment, into directives: inout [NodeDirective]) {
         var taken = Drain(replicas.takeDirectives())
         let batches = replicas.takeBatches()
         var start = 0
         for batch in batches {
-            // Nothing but the results counts of a replica that was removed since.
+            // If the replica has been removed since, only its replies are still carried out.
             let isHere = replicas.hasReplica(of: batch.group)
             var isRemoved = false
             for _ in start..<batch.end {
@@ -158,7 +158,7 @@ extension NodeInstance {
         }
     }
 
-    /// The replica does nothing any more, but its group may go on.
+    /// The replica has stopped for good, but its group may go on elsewhere.
     private mutating func replicaStopped(of group: ReplicaGroupID, at moment: Moment) {
         delivery.leadershipLost(of: group)
         stopSending(for: group)
@@ -254,8 +254,8 @@ extension NodeInstance {
         crossPartitionDispatcher.follow(group, in: replicas, tables.accounts)
     }
 
-    /// Sends a replica's result to the node that asked. The outbox may hold a decision back, and
-    /// the guard of revocations an answer to `awaitRevocations`.
+    /// Sends a replica's result to the node that asked. The outbox may hold back the result of a
+    /// decision, and `RevocationGuard` the answer to `awaitRevocations`.
     mutating func reply(
         _ result: RequestResult, to requester: Requester, of group: ReplicaGroupID,
         at moment: Moment

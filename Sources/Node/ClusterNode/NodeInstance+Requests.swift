@@ -83,7 +83,8 @@ extension NodeInstance {
             at: moment.monotonic)
     }
 
-    /// Mutating, like `origin`, so that the node is not copied.
+    /// How the router treats a request. It is mutating, like `origin`, so that the node is not
+    /// copied.
     mutating func handling(_ repetition: Repetition, for purpose: RequestPurpose) -> RequestHandling
     {
         let isDeferrable = mayDefer(purpose)
@@ -108,6 +109,8 @@ extension NodeInstance {
         }
     }
 
+    /// Whether a request counts as a user's, which the router may shed, or as the node's own.
+    ///
     /// Only what clients ask for directly is unbounded. Marks are merged into a few commands, and
     /// the rest has a limit of its own or follows from commands that were carried out.
     private mutating func origin(of purpose: RequestPurpose) -> RequestHandling.Origin {
@@ -159,7 +162,7 @@ extension NodeInstance {
     mutating func handleRequest(_ request: RoutedRequest, from node: NodeID, at moment: Moment) {
         let requester = Requester(
             node: node, request: request.request, isDeferrable: request.isDeferrable)
-        // An end is committed, so each replica that has applied it may answer.
+        // A split is committed, so any replica that has applied it may tell the sender.
         var end = replicas.end(of: request.group)
         if isPlanted(.endedGroupAnswersRead) { end = nil }
         if let end {
@@ -178,14 +181,15 @@ extension NodeInstance {
             ? refusalOfCommands(in: request.group) ?? refusalOfVoters(for: request, at: moment)
                 ?? storage.refusalOfLongCommand(bytes: request.payload.count, at: moment.monotonic)
             : nil
-        // The sender repeats what is overloaded, so the rest of its stream must not pass.
+        // The sender retries a request that is refused as overloaded. Its later requests must be
+        // refused too, or they would overtake that one.
         guard router.accept(request, from: node, isLeader: isLeader && refusal != .overloaded)
         else {
             if refusal == .overloaded {
                 return refuse(requester, with: .overloaded, in: request.group, at: moment)
             }
-            // Only what this node's own replica knows: passing on hearsay could send a request in
-            // circles without a delay.
+            // Name only a leader that this node's own replica follows. Passing on what other nodes
+            // have said could send a request in circles without a delay.
             let leader = replicas.leader(of: request.group)
             let hint = leader == plan.node ? nil : leader
             return refuse(requester, with: .notLeader(leader: hint), in: request.group, at: moment)
@@ -202,8 +206,9 @@ extension NodeInstance {
         }
     }
 
-    /// Answers a request that no replica has got. `reply` would take the refusal of a repeat for
-    /// the result of its original, whose own result would then pass the outbox without waiting.
+    /// Refuses a request that has not reached a replica. This must not go through `reply`: the
+    /// outbox would take the refusal of a retry for the result of the original, and would then let
+    /// the original's real result pass without waiting.
     private mutating func refuse(
         _ requester: Requester, with result: RequestResult, in group: ReplicaGroupID,
         at moment: Moment
@@ -212,8 +217,9 @@ extension NodeInstance {
         router.reply(result, to: requester, in: group, at: moment.monotonic)
     }
 
-    /// Before the tables exist, the rules of the first commands are not known. The coordination
-    /// group creates the tables.
+    /// Whether this node may take requests for the group. Until the tables exist, the rules for a
+    /// group's first commands are unknown. The coordination group is exempt, because it creates the
+    /// tables.
     private func mayLead(_ group: ReplicaGroupID) -> Bool {
         tables.areComplete || group == GroupNumbers.coordination
     }
@@ -250,7 +256,7 @@ extension NodeInstance {
         }
     }
 
-    /// Logs an answer that does not decode.
+    /// Decodes a leader's result. One that does not decode is logged, and becomes a failure.
     mutating func decode(
         _ result: RequestResult, from group: ReplicaGroupID, as kind: RoutedRequest.Kind
     ) -> ClusterResponse {

@@ -33,14 +33,16 @@ extension NodeInstance {
         node.storage.started(
             leftovers: SnapshotFile.leftovers(among: names, groups: recovery.groups),
             leftFiles: names.filter(LeftFiles.contains))
-        // Files that a fault removes too early go at once, before the first turn.
+        // This deliberate bug for the fault tests removes files too early, before the event loop
+        // starts.
         if isPlanted(.leftoversRemovedTooEarly) {
             node.carryOutStorage(at: moment, into: &directives)
         }
         return node
     }
 
-    /// The files for browsers. Call it before the first turn.
+    /// Sets the static files that the gateway serves to browsers. Call it before the event loop
+    /// starts.
     public mutating func serve(_ pages: [StaticPage]) {
         gateway.call { gateway, _ in gateway.serve(pages) }
     }

@@ -14,7 +14,7 @@ extension NodeInstance {
         let hasClients = gateway.read { $0.counters.connections } > 0
         let drainTimeout = hasClients ? plan.settings.drainTimeout : .zero
         let waits = ledGroups.count { transferToAnyVoter($0, at: moment) } > 0
-        // A transfer takes no longer.
+        // A leadership transfer succeeds or fails within this time.
         let transferTimeout = plan.settings.replica.raft.electionTimeoutMinimum * 2
         gateway.call { $0.drain(at: moment, into: &$1) }
         stopping = Stopping(
@@ -35,19 +35,19 @@ extension NodeInstance {
             ? max(stopping.deadline, stopping.transferDeadline) : stopping.deadline
     }
 
-    /// The next start applies only what came after these snapshots.
+    /// Has the replicas save snapshots, so that the next start has little of the log to replay.
     private mutating func keepSnapshotsBeforeStop(at moment: Moment) {
         guard isReady, storage.level == .ample else { return }
         for group in replicas.groups { drive(group, .stopBegan, at: moment) }
     }
 
-    /// The clients have left, or had the time to. Now the node ends its registration.
+    /// Ends the node's registration once the clients have left, or have had the time to.
     mutating func leaveIfDue(at moment: Moment) {
         guard let stopping, stopping.leaveDeadline == nil, let deadline = nextStopDeadline,
             deadline <= moment.monotonic
         else { return }
         self.stopping?.leaveDeadline = moment.monotonic + Stopping.leaveTimeout
-        // The groups have gone on meanwhile.
+        // Save snapshots again, because the groups have applied more entries meanwhile.
         keepSnapshotsBeforeStop(at: moment)
         carryOutSession(coordination?.endSession(at: moment.monotonic), at: moment)
     }

@@ -20,13 +20,14 @@ import Settings
 /// but itself. What a component wants from others it gives as directives, which `dispatch` carries
 /// out. So no component is called while it is still working.
 ///
-/// What goes to the disk and to peers is collected over the whole turn and leaves in `endTurn`: at
-/// most one write, one sync, and one frame for each peer and channel.
+/// What goes to the disk and to peers is collected over a whole iteration of the event loop (a
+/// turn) and leaves in `endTurn`: at most one write, one sync, and one frame for each peer and
+/// channel.
 public struct NodeInstance: Sendable {
     private let byAddress = PassedByAddress()
     let plan: NodePlan
 
-    // The machine.
+    // Disk and network.
     var storage: NodeStorage
     var history: HistoryStore
     var repairs = FileRepairs()
@@ -41,7 +42,7 @@ public struct NodeInstance: Sendable {
     var router: RequestRouter<RequestPurpose>
     var tables: ClusterTables
 
-    // The cluster.
+    // Work across groups and nodes.
     var delivery: DeliveryStreams
     var accountRequests: AccountRequests<RequestPurpose>
     var outboxes = Outboxes()
@@ -61,7 +62,7 @@ public struct NodeInstance: Sendable {
 
     // Clients.
     var gateway: Component<GatewayInstance, GatewayDirective>
-    /// It and `controller` are set by the start, and never nil afterwards.
+    /// The start sets this and `controller`, and they are never nil afterwards.
     var coordination: CoordinationServer?
     var admin: Boxed<AdminServer>
     var treeReads = PendingTreeReads()
@@ -70,11 +71,12 @@ public struct NodeInstance: Sendable {
 
     /// The newest ring that this node knows; the plan's until another one comes.
     public internal(set) var ring: Ring
-    /// As the shell has measured them last.
+    /// The facts about the process, as the shell has last measured them.
     var vitals: NodeVitals { storedVitals ?? NodeVitals() }
     @OnHeap private var storedVitals: NodeVitals?
     var random: SeededRandom
-    /// The life that this node gives its cluster as the controller, if the cluster has none.
+    /// The random nonce that this node puts into the cluster id if it becomes the controller of a
+    /// cluster that has none.
     let newClusterNonce: UInt64
     var work = PendingWork()
     var buffers = NodeBuffers()
@@ -83,10 +85,11 @@ public struct NodeInstance: Sendable {
     public internal(set) var isFenced: Bool = true
     /// Whether it has accepted clients since its start. Every node begins fenced.
     var hasServed = false
-    /// What was noticed where no directives are at hand. `dispatch` passes it on.
+    /// Observations from code that has no array of directives at hand. `dispatch` passes them on.
     var observations: [Observation] = []
 
-    /// The recovered log is durable again, and no peer remembers more of it: the node takes part.
+    /// Whether the node may vote and acknowledge: its recovered log is durable again, and no peer
+    /// remembers a longer one.
     @inline(never) var isReady: Bool { storage.isRecovered && rollback.takesPart }
 
     /// The work that hangs on this node's disk.
@@ -94,9 +97,11 @@ public struct NodeInstance: Sendable {
     public var spaceLevel: SpaceLevel { storage.level }
 
     struct Stopping: Sendable {
-        /// Nobody waits longer for a snapshot: the log has everything that it would have.
+        /// The longest wait for snapshots. They only speed up the next start: the log has all the
+        /// data.
         static let snapshotTimeout: Duration = .seconds(10)
-        /// A working leader answers long before. A session that is not closed expires.
+        /// The longest wait for the session to close. A working leader answers much sooner, and a
+        /// session that is not closed expires.
         static let leaveTimeout: Duration = .milliseconds(300)
 
         var deadline: Instant
@@ -153,7 +158,7 @@ public struct NodeInstance: Sendable {
         dispatch(at: moment, into: &directives)
     }
 
-    /// Calls everything that waited for this moment.
+    /// Runs everything whose deadline has come.
     public mutating func timeDidAdvance(
         to moment: Moment, into directives: inout [NodeDirective]
     ) {
@@ -172,7 +177,8 @@ public struct NodeInstance: Sendable {
         callIfNeeded(at: now)
         history.timeDidAdvance(to: now)
         backup.timeDidAdvance(to: now)
-        // A flag and no argument, because almost every event of the store may begin a merge.
+        // This is a flag and not an argument, because almost every event of the store may begin a
+        // merge.
         history.isMergingPaused = backup.isOpen
         sendLogReports(at: moment)
         for piece in storage.takePiecesThatFit() { drive(piece.group, piece.event, at: moment) }
@@ -211,7 +217,8 @@ public struct NodeInstance: Sendable {
         reportPurgeIfFinished()
     }
 
-    /// The turn is over: everything that it collected leaves.
+    /// Ends an iteration of the event loop (a turn): proposes the collected commands, sends the
+    /// frames and writes the log.
     ///
     /// No component has directives after a `dispatch`. So a step needs another one only if the
     /// components that it has called have new directives.
@@ -262,7 +269,7 @@ public struct NodeInstance: Sendable {
     }
 
     private mutating func endTurnsOfReplicas(at moment: Moment) {
-        // A copy: the list changes meanwhile.
+        // Iterate over a copy, because the list changes meanwhile.
         buffers.groups.replaceSubrange(buffers.groups.indices, with: replicas.queuedGroups)
         for group in buffers.groups {
             let clock = peers.clock(for: router.voters(of: group), at: moment)
@@ -283,7 +290,7 @@ public struct NodeInstance: Sendable {
         return earliest
     }
 
-    /// The next deadline of each component, for people.
+    /// The next deadline of each component, as text for debugging.
     public var deadlines: String {
         var parts: [String] = []
         forEachDeadline { name, deadline in
@@ -306,7 +313,7 @@ public struct NodeInstance: Sendable {
         consider("snapshots", replicas.nextPieceDeadline)
         consider("router", router.nextDeadline)
         consider("gateway", gateway.read { $0.nextDeadline })
-        // Without a replica of the tree there is nothing to do at any time.
+        // Without a replica of the tree, these components have no deadlines.
         if isReady, replicas.hasTree {
             consider("coordination", coordination?.nextDeadline)
             consider("session", coordination?.session.nextDeadline)
@@ -318,15 +325,16 @@ public struct NodeInstance: Sendable {
         consider("chat requests", chatRequests.nextDeadline)
         consider("blocks", blockChecks.nextDeadline)
         consider("hooks", hooks.nextDeadline)
-        // An answer at the end of a turn may have led to another request. An overloaded replica
-        // would only refuse it again, so it waits for the next event or heartbeat.
+        // An answer at the end of an iteration may have led to another request, which needs another
+        // iteration at once. An overloaded replica would only refuse it again, so that request
+        // waits for the next event or heartbeat.
         if isReady, replicas.isAsked, !replicas.isOverloaded {
             consider("requests", Instant(nanoseconds: 0))
         }
         consider("account requests", accountRequests.nextDeadline)
         consider("outbox", outboxes.nextDeadline)
         consider("notes", crossPartitionDispatcher.nextDeadline)
-        // `plan.membershipGroup` would copy the whole plan in each turn.
+        // `plan.membershipGroup` would copy the whole plan in each iteration of the event loop.
         if isReady, !isFenced, plan.groups.contains(where: { $0.kind == .membership }) {
             consider("revocations", revocations.nextDeadline)
         }

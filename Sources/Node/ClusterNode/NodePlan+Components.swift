@@ -77,8 +77,8 @@ extension NodePlan {
     {
         var voters: SortedMap<ReplicaGroupID, [NodeID]> = SortedMap()
         for group in groups { voters[group.id] = group.voters }
-        // No earlier incarnation of this node began with this number, because it is random: peers
-        // may still answer the requests of that incarnation.
+        // Begin the request numbers at a random value, because peers may still answer requests from
+        // before this node restarted.
         var number = random.next() >> 2
         if isPlanted(.requestNumbersStartOver) { number = 0 }
         return RequestRouter(

@@ -9,12 +9,15 @@ public struct NodePlan: Sendable {
     public var node: NodeID
     /// The nodes that the file names, including this one.
     public var nodes: [NodeDescription]
-    /// Peer addresses of running nodes, through which this one joins. With them it creates no
-    /// cluster, and its groups, ring and partitions only stand in until it has read the tree.
+    /// Peer addresses of running nodes, through which this one joins. A node with seeds creates no
+    /// cluster, and the plan's groups, ring and partitions only stand in until it has read the
+    /// tree.
     public var seeds: [String] = []
-    /// The roster on the disk has nodes that the file lacks, so the file's groups are outdated.
+    /// Whether the node list on the disk has nodes that the configuration file lacks. The file's
+    /// groups are then outdated.
     var isOutgrown = false
-    /// The disk has the life of a cluster, so this node must not found one.
+    /// Whether the disk has a cluster id with its nonce. The cluster then exists, so this node must
+    /// not found one.
     var isFounded = false
     public var groups: [GroupPlan]
     public var ring: Ring
@@ -29,15 +32,15 @@ public struct NodePlan: Sendable {
     public var formats = ClusterFormat.supported
     /// `replicas` of the configuration file; nil for as many as the groups have.
     public var replicasCount: Int?
-    /// What the program was built from, for operators; nil if that is unknown.
+    /// The Git commit that the program was built from; nil if that is unknown.
     public var commit: String?
-    /// An operator says that the coordination group lost its majority for good, and that its
-    /// replica here has this term.
+    /// The term of `--recover-coordination`. With it, an operator says that the coordination group
+    /// has lost its majority for good, and that its replica here has this term.
     public var lostCoordinationTerm: Term?
-    /// An operator says that the node shall use the log that it holds back, or has left, under
-    /// this number.
+    /// The number of `--keep-log`. With it, an operator tells the node to use the log that it has
+    /// held back or set aside after a rollback of the disk.
     public var keptLog: UInt64?
-    /// The start has put that log back.
+    /// Whether this start has restored the files of that log.
     var isLogPutBack = false
     /// Restores the snapshots of a start, and returns the results in the same order. A shell may
     /// use threads for that.
@@ -79,8 +82,8 @@ public struct NodePlan: Sendable {
             limits: settings.limits, formats: formats, replicas: replicasCount)
     }
 
-    /// The ring of the configuration file, which may name other nodes than the cluster's has. So it
-    /// is older than any in the tree.
+    /// The ring of the configuration file. It may name other nodes than the cluster has, so it gets
+    /// epoch 0, and any ring in the tree replaces it.
     var ringAtStart: Ring {
         Ring(epoch: RingEpoch(0), owners: ring.owners)
     }

@@ -8,16 +8,18 @@ public enum NodeStartFailure: Error, Hashable, Sendable {
     case log(LogStorageFailure)
     /// The damaged or missing bytes were the only replica of a group.
     case damaged([LogDamage])
-    /// This program cannot decode an undamaged snapshot, which is the only replica of its group.
+    /// This program cannot decode an undamaged snapshot.
     case snapshot(FileName, DecodeFailure)
-    /// The run is of another history than the snapshot of its group, or than another run.
+    /// A history file belongs to another history than the snapshot of its group, or than another
+    /// file.
     case otherLineage(FileName, reason: String)
     /// A new log and its reserve do not fit on the disk.
     case noSpace(freeBytes: Int, neededBytes: Int)
 }
 
 extension StoredFiles {
-    /// Only its reserve lets a log survive a full disk, so none begins without space for that.
+    /// Refuses to create a log without space for its reserve, the spare segments with which it
+    /// survives a full disk.
     func checkSpace(
         for settings: LogStorageSettings
     ) throws(NodeStartFailure) {
@@ -28,8 +30,8 @@ extension StoredFiles {
 }
 
 extension Recovery {
-    /// Throws if damage has hit the only replica of a group. The file says nothing about replicas
-    /// if it has seeds, or if other nodes have joined.
+    /// Throws if damage has hit the only replica of a group. The configuration file tells whether
+    /// it is the only one, unless the file has seeds or other nodes have joined.
     func checkDamage(under plan: NodePlan) throws(NodeStartFailure) {
         guard plan.seeds.isEmpty, !plan.isOutgrown else { return }
         let unreplicated = plan.groups.filter { $0.initialVoters == [plan.node] }.map(\.id)

@@ -17,7 +17,7 @@ public enum Observation: Hashable, Sendable {
     case started(NodeID, Incarnation, ClusterID)
     /// The node has learnt more of its cluster's id.
     case identified(ClusterID)
-    /// The write that the node's last end interrupted was removed.
+    /// A write that a crash had interrupted was cut from the end of the log.
     case tornTailCut(FileName, offset: Int)
     /// The system refused to read a file, or a part of it.
     case unreadable(FileName, ReadFailure)
@@ -63,13 +63,14 @@ public enum Observation: Hashable, Sendable {
     /// Bytes on the disk are not what was written. Replicas that may have forgotten something got
     /// new ids, and their groups add them again by themselves.
     case damaged(LogDamage)
-    /// Peers remember more of this node's log than its disk has.
+    /// Peers remember more of this node's log than its disk has, so the node sets the log aside.
     case rolledBack(frame: UInt64, RollbackVerdict)
-    /// The same, but groups may need the log, so the node keeps it and takes no part.
+    /// The disk was rolled back, but groups may need the log, so the node keeps it and takes no
+    /// part.
     case logHeldBack(RollbackVerdict)
-    /// The node uses such a log, as an operator has ordered.
+    /// The node uses a rolled-back log, as an operator has ordered.
     case logKept
-    /// The opposite: the cluster goes on with an older disk of a peer.
+    /// A peer has taken part with a rolled-back disk.
     case peerRolledBack(NodeID, remembered: LogMark, standsAside: Bool)
     case coordination(CoordinationServiceObservation)
     case gateway(GatewayObservation)
@@ -87,9 +88,10 @@ public enum Observation: Hashable, Sendable {
     case formatUnknown(ClusterFormat, supported: ClosedRange<ClusterFormat>)
     /// The cluster writes a format that this program does not serve, and cannot upgrade yet.
     case upgradeAwaited(ClusterFormat, advice: String)
-    /// The configuration file has another value for a limit than the cluster, and does not count.
+    /// The configuration file has another value for a limit than the cluster. The cluster's value
+    /// counts.
     case limitIgnored(String, file: Int64, Int64)
-    /// The group's log time was so far ahead of its voters' clocks, and has been set back.
+    /// The group's log time was this far ahead of its voters' clocks, and has been set back.
     case logTimeCorrected(ReplicaGroupID, milliseconds: Int64)
     /// The group follows rules that this program does not know: its replica here has stopped.
     case rulesUnknown(ReplicaGroupID, at: LogIndex, DecodeFailure)
@@ -364,7 +366,7 @@ extension Recovery {
 }
 
 extension RollbackVerdict {
-    /// For the log and for `clusterctl problems`, with both ways on.
+    /// The text for the log and for `clusterctl problems`. It names the operator's two choices.
     var explanation: String {
         "takes no part, since \(witness) remembers more of its log than its disk has. It keeps the"
             + " log until each of its groups has a majority without it. If \(witness) is right and"

@@ -8,7 +8,8 @@ import Replication
 /// This node's connections to its peers, the messages that wait for the next frame, and the
 /// peers' clocks.
 ///
-/// A turn sends at most one frame to each peer and channel, unless the frame would grow too large.
+/// Messages are the sections of a frame. An iteration of the event loop sends at most one frame to
+/// each peer and channel, unless the frame would grow too large.
 package struct PeerLinks: Sendable {
     private let own: NodeID
     /// All nodes of the cluster.
@@ -17,7 +18,7 @@ package struct PeerLinks: Sendable {
     private var clocks = Boxed(PeerClocks())
     private var watch: Boxed<DelayWatch>
     private var outgoing: OutgoingFrames
-    /// For the bodies of requests and results.
+    /// The memory for the bodies of requests and results.
     private var arena = ByteArena(blockBytes: 16 << 10)
     private var dropped = Boxed(DroppedMessageCounters())
     private var directives = DirectiveQueue<PeeringDirective>()
@@ -33,20 +34,21 @@ package struct PeerLinks: Sendable {
             frameBytesMaximum: frameBytesMaximum, deferralMaximum: Self.linkDeferral(among: nodes))
     }
 
-    /// A link defers for 0.75 ms times the number of nodes, so deferrable sections cause at most
-    /// 1,333 frames a second with up to 200 nodes. The upper limit is half of the time for which a
-    /// subscriber waits for a leader's answer.
+    /// How long a deferrable message may wait for the next frame: 0.75 ms times the number of
+    /// nodes. So such messages cause at most 1,333 frames a second with up to 200 nodes. The upper
+    /// limit is half of the time for which a subscriber waits for a leader's answer.
     private static func linkDeferral(among nodes: [NodeID]) -> Duration {
         .microseconds(750 * min(max(nodes.count, 1), 200))
     }
 
-    /// How long deferrable work waits at most for other work to join it: marks, appends, rounds of
-    /// confirmations and questions about receipts. These do not multiply with the nodes as frames
-    /// do, so their deferral stops growing at 25 ms.
+    /// How long deferrable work waits at most for other work to join it: marks, appends, the
+    /// confirmations of linearizable reads, and queries about delivery and read receipts. These do
+    /// not multiply with the nodes as frames do, so their deferral stops growing at 25 ms.
     var deferral: Duration { min(outgoing.deferralMaximum, .milliseconds(25)) }
 
-    /// How long a query of a list or a notification can wait for its frame, its round and the frame
-    /// of its answer. Zero in a small cluster, which does not defer them.
+    /// The total time for which a query of a chat list or a notification can be deferred: for its
+    /// frame, its read confirmation and the frame of its answer. Zero in a small cluster, which
+    /// does not defer them.
     var queryDeferral: Duration {
         guard nodes.count >= Limits.batchingNodesMinimum else { return .zero }
         return outgoing.deferralMaximum * 2 + deferral
@@ -78,7 +80,8 @@ package struct PeerLinks: Sendable {
 
     var clusterID: ClusterID { instance.clusterID }
 
-    /// Takes the halves of the id that this node lacks. `identified` follows if there were any.
+    /// Takes the parts of the cluster id that this node lacks. `identified` follows if there were
+    /// any.
     mutating func adopt(_ id: ClusterID, at moment: Moment) {
         instance.adopt(id, at: moment, into: &directives.waiting)
     }
@@ -93,7 +96,7 @@ package struct PeerLinks: Sendable {
 
     mutating func setPartners(_ nodes: Set<NodeID>) { instance.partners = nodes }
 
-    // MARK: Calls
+    // MARK: Calls, with which a node asks to join or finds a peer
 
     /// Returns the dial with which the call begins.
     mutating func call(
@@ -119,7 +122,8 @@ package struct PeerLinks: Sendable {
         instance.runningProcesses(at: moment.monotonic)
     }
 
-    /// The node's present process takes part: no other one takes its place while it lives.
+    /// Records that the peer's current process has voted or stored entries. No other process with
+    /// its id may take its place while it lives.
     mutating func confirm(_ node: NodeID, at moment: Moment) {
         instance.confirm(node, at: moment, into: &directives.waiting)
     }
@@ -176,8 +180,8 @@ package struct PeerLinks: Sendable {
     // MARK: Messages
 
     /// Adds a section to the next frame. Without a connection the section is lost, and so is one
-    /// that no frame can hold. Whoever makes sections limits them; if one is forgotten, a request
-    /// fails instead of the node.
+    /// that no frame can hold. The code that makes a section must limit its size. If such a limit
+    /// is missing, a request fails, but the node does not crash.
     package mutating func send(
         _ section: PeerSection, to node: NodeID, over channel: PeerChannel
     ) {
@@ -196,7 +200,8 @@ package struct PeerLinks: Sendable {
 
     mutating func send(_ result: RequestResult, to requester: Requester, of group: ReplicaGroupID) {
         let body = arena.make { result.encode(for: requester.request, into: &$0) }
-        // After a refusal, the peer sends nothing to the group until it has all its answers.
+        // A refusal is never deferred: after one, the peer sends nothing to the group until it has
+        // all its answers.
         let isDeferrable = if case .done = result { requester.isDeferrable } else { false }
         sendBulk(.reply, body, of: group, to: requester.node, isDeferrable: isDeferrable)
     }
@@ -237,14 +242,14 @@ package struct PeerLinks: Sendable {
         watch.value.update(DelayTable(own: own, nodes: measured), isCorrection: isCorrection)
     }
 
-    /// To each peer that is measured, however short.
+    /// The round trip to each peer that has been measured, however short.
     var roundTrips: [(node: NodeID, time: Duration)] {
         instance.responsivePeers.compactMap { peer in peer.roundTrip.map { (peer.node, $0) } }
     }
 
     // MARK: Clocks
 
-    /// Returns whether the agreed time may have jumped.
+    /// Records the wall time in a peer's frame. Returns whether the agreed time may have jumped.
     mutating func reported(_ wall: WallTime, by node: NodeID, at moment: Moment) -> Bool {
         clocks.value.received(wall, from: node, at: moment)
     }

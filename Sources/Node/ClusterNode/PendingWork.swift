@@ -13,7 +13,7 @@ struct PendingWork: Sendable {
         case gateway(RequestID)
         case snapshot(ReplicaGroupID, ReplicaID, SnapshotPurpose)
         case restoration(ReplicaGroupID, ReplicaID, SnapshotPosition)
-        /// The parent and its replica.
+        /// The making of a successor's state, with the parent group and the id of its replica.
         case successor(of: ReplicaGroupID, ReplicaID)
         case splitTrial
         case gathering
@@ -34,24 +34,28 @@ struct PendingWork: Sendable {
         case mailTest(ConnectionID)
     }
 
-    /// What no longer waits for a disk whose reads hang. Queries are not among it: their routers
-    /// send them to the next leader, or end them.
+    /// A read that no longer waits for a disk that hangs. Queries are not among these: their
+    /// routers send them to the next leader, or end them.
     enum LateReading: Sendable {
-        /// Ask the group's leader instead. The reading's result will find no purpose.
+        /// Ask the group's leader instead. The local read's result will be ignored.
         case download(RequestID, ClusterRequest)
-        /// End it with this refusal, so that it no longer holds the commands of its chat.
+        /// End the lookup with this refusal, so that it no longer holds up the commands of its
+        /// chat.
         case lookup(WorkID, refusal: Bytes)
     }
 
-    /// By then another voter has taken over, if one can. It gets the held commands.
+    /// After this time another voter has taken over the leadership, if one can. The held commands
+    /// then go to it.
     private static let lookupTimeoutSeconds = 8
 
     private var purposes: SortedMap<WorkID, Purpose> = SortedMap()
     private var last: UInt64 = 0
-    /// `last` in each of the past seconds, the oldest first.
+    /// The value of `last` in each of the past seconds, the oldest first. It tells the age of a
+    /// job.
     private var earlierLasts = [UInt64](repeating: 0, count: lookupTimeoutSeconds)
 
-    /// Whether further readings are refused. Each holds entries, and counts twice here.
+    /// Whether further reads of history are refused. Each read holds entries in memory, and counts
+    /// twice in `purposes`.
     var isCrowded: Bool { purposes.count >= 4_096 }
 
     mutating func begin(for purpose: Purpose) -> WorkID {
@@ -82,6 +86,6 @@ struct PendingWork: Sendable {
         return late
     }
 
-    /// Whether so many readings hang that lookups and peers get none either.
+    /// Whether so many reads hang that even lookups and peers' reads are refused.
     func isChoked(_ disk: DiskWatch) -> Bool { isCrowded && disk.isStalled(.reading) }
 }

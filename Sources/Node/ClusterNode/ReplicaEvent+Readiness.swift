@@ -1,7 +1,8 @@
 import Replication
 
 extension ReplicaEvent {
-    /// Until the recovered log is durable again, a replica neither votes nor answers.
+    /// Whether a replica may get this event before the node is ready. Until the recovered log is
+    /// durable again, a replica must neither vote nor answer.
     var isAllowedBeforeReady: Bool {
         switch self {
         case .recordsPersisted, .snapshotEncoded, .snapshotRestored, .snapshotSaved,

@@ -7,7 +7,8 @@ import Replication
 /// Who waits for the response to a request of this node. Each caller has its own case.
 enum RequestPurpose: Sendable {
     case gateway(RequestID)
-    /// A question of the gateway about typing or receipts.
+    /// A request of the gateway that may wait to share a frame, such as for typing or a read
+    /// receipt.
     case deferrable(RequestID)
     /// A message that a client sends. Its answer must not name those who have blocked the sender.
     case post(RequestID, sender: UserID)
@@ -22,11 +23,11 @@ enum RequestPurpose: Sendable {
     case crossPartition(RequestID)
     /// The query of `BlockChecks` about the users of this group.
     case blocks(ReplicaGroupID)
-    /// Where the chats of a chat list are.
+    /// The query for the partitions that have a user's chats, with which a chat list begins.
     case list(RequestID)
     /// A subrequest of a chat list.
     case heads(RequestID, ReplicaGroupID)
-    /// Collected marks. They go to the successors if the group has ended.
+    /// Collected marks. They go to the successors if the group was split.
     case marks([CollectedMark], ReplicaGroupID)
     /// A membership change that the message group of its chat has to apply.
     case applyChange(ChatID, version: UInt64)

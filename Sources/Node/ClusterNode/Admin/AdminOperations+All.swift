@@ -11,7 +11,8 @@ extension AdminOperations {
                 ? route : route.wrapped { AwaitFormat(then: $0) }
         }
 
-    /// What an operator needs to understand and to finish an upgrade from an old format.
+    /// The routes that also work while the cluster has an old format: those that an operator needs
+    /// to understand and to finish the upgrade.
     private static let forAnyFormat: [AdminPath] =
         monitoring.map(\.path) + [
             AdminRoutes.status.path, AdminRoutes.nodes.path, AdminRoutes.groups.path,

@@ -23,8 +23,8 @@ extension AdminOperations {
     ]
 }
 
-/// Tries this node's own key and network. The key must be able to delete, or erased files would
-/// stay in the bucket.
+/// Tests whether this node can reach the bucket with its own access key. The key must be able to
+/// delete, or erased files would stay in the bucket.
 struct TestBucket: AdminOperation, ResumedSteps {
     static let route = AdminRoutes.testBucket
     /// Nothing ever writes this object, so its deletion loses nothing.
@@ -58,7 +58,8 @@ struct TestBucket: AdminOperation, ResumedSteps {
     }
 }
 
-/// Asks one message group after the other about its bucket, and then decides.
+/// Asks one message group after the other about its bucket, and then shows the result or turns the
+/// bucket on or off.
 private struct SurveyBucket: AdminSteps {
     enum Aim {
         case show
@@ -121,8 +122,9 @@ private struct SurveyBucket: AdminSteps {
         return .run(ClaimPrefix(order: order, isInUse: status.state != .off))
     }
 
-    /// Groups that are leaving do not count: an earlier order has found room for them, and their
-    /// files may have taken it already.
+    /// A refusal if some voter has no room for the attachments that it must fetch back from the
+    /// bucket. Groups that are already leaving do not count: an earlier order has found room for
+    /// them, and their files may have taken it by now.
     private func lackOfRoom(on node: borrowing NodeInstance) -> AdminDirective? {
         var needed = SortedMap<NodeID, UInt64>()
         for group in found where !group.isLeaving {
@@ -145,8 +147,8 @@ private struct SurveyBucket: AdminSteps {
 }
 
 extension AdminDirective {
-    /// All orders go through the groups in the same sequence. So of two that name different
-    /// addresses, the later one fails at the first group.
+    /// Sends a bucket command to all message groups. Every order visits them in the same sequence.
+    /// So if two orders name different addresses, the later one fails at the first group.
     static func tellGroups(_ command: BucketCommand, as action: String) -> Self {
         .run(
             TellEveryGroup(

@@ -8,7 +8,8 @@ import MessageWire
 struct ClaimPrefix: ResumedSteps {
     enum Phase {
         case reading
-        /// The operator of an outer prefix would one day delete this one with it.
+        /// Checks that no enclosing prefix belongs to a cluster. Its operator might one day delete
+        /// it, and this prefix with it.
         case readingOuter(String)
         case listing(wasUsed: Bool)
         case claiming(OwnerClaim)
@@ -32,19 +33,21 @@ struct ClaimPrefix: ResumedSteps {
         switch (phase, found) {
         case (.readingOuter(let outer), .bytes(let owner)) where owner.count == own.count:
             return [.refusing("\(address) is inside \(outer), a cluster's prefix: choose another")]
-        // A failure is no obstacle, because the key may be limited to the prefix.
+        // Go on even after a failure, because the access key may be limited to the prefix.
         case (.readingOuter(let outer), _): return readOwner(above: outer)
         case (.claiming(let claim), _): return proceed(with: claim, after: found)
         case (.reading, .bytes(own)) where isInUse || order.allowsReuse:
             return proceed(with: newClaim, after: found)
-        // The operator may be deleting the earlier prefix, and would delete new objects with it.
+        // This cluster has used the prefix before, so it must be empty. The operator may still be
+        // deleting its objects, and would delete the new ones too.
         case (.reading, .bytes(own)): return go(to: .listing(wasUsed: true), .list(token: nil))
         // Once groups use the prefix, a missing owner means a wrong server or lost objects.
         case (.reading, .missing) where !isInUse: return readOwner(above: address)
         case (.reading, _):
             return [AdminDirective(wrongOwner: found, of: address, expecting: id)]
         case (.listing(let wasUsed), .page(let objects, let next)):
-            // The writes of an interrupted order may have arrived since the read.
+            // The objects of a claim are allowed: an interrupted order may have written them since
+            // the read.
             guard objects.allSatisfy({ OwnerClaim.writes($0.key) }) else {
                 let reuse =
                     wasUsed ? ". If nothing is deleting its objects, you can add --reuse" : ""
@@ -68,7 +71,8 @@ struct ClaimPrefix: ResumedSteps {
         }
     }
 
-    /// Goes on to the listing if only the bucket itself is above the prefix.
+    /// Reads the owner of the prefix that encloses `inner`. If there is only the bucket itself, it
+    /// goes on to the listing.
     private func readOwner(above inner: String) -> [AdminDirective] {
         let names = inner.split(separator: "/").dropFirst().dropLast()
         guard names.count > 1 else { return go(to: .listing(wasUsed: false), .list(token: nil)) }

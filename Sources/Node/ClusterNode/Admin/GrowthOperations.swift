@@ -4,7 +4,7 @@ import Base
 import ZooKeeperWire
 
 extension AdminOperations {
-    /// The roster, and the orders that change it or the groups.
+    /// The node list, and the orders that change it or the groups.
     static let growth: [ServedRoute] = [
         .passing(AdminRoutes.addNode) { input, moment in
             [.survey(GiveOrder(.add(input), at: moment))]
@@ -46,16 +46,17 @@ struct ShowProgress: AdminOperation, ResumedSteps {
     }
 }
 
-/// Asks all nodes for their reports, plans the order, and writes it. Begins anew while the obstacle
-/// may pass by itself, or if the tables have changed meanwhile.
+/// Carries out an operator's order to change nodes or groups: asks all nodes for their reports,
+/// plans the order, and writes it into the tables. It begins anew if the obstacle may be temporary,
+/// or if the tables have changed meanwhile.
 struct GiveOrder: ResumedSteps {
-    /// Leaders write the tables once a second, and a split that has just begun needs a few of these
-    /// turns. `clusterctl` waits for 12 s.
+    /// How long an order is retried. Leaders write the tables once a second, and a split that has
+    /// just begun needs a few such writes. `clusterctl` waits for 12 s.
     private static let retryTimeout: Duration = .seconds(5)
 
     private let order: GrowthOrder
     private let deadline: Instant
-    /// What is being written.
+    /// The plan that is being written into the tables.
     private var plan: GrowthOrder.Plan?
     var result: AwaitedResult?
 
@@ -90,7 +91,7 @@ struct GiveOrder: ResumedSteps {
 
     private static func refusal(for error: ZooKeeperError) -> GrowthOrder.Refusal {
         let message = "the order may not have been written (\(error)): give it again"
-        // Orders are safe to repeat, also if this one was written after all.
+        // Orders are idempotent, so a retry is safe even if this write has succeeded after all.
         return GrowthOrder.Refusal("timeout", message, status: 503).forNow
     }
 }

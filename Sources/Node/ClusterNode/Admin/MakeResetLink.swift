@@ -7,7 +7,8 @@ import Gateway
 import MembershipWire
 import Placement
 
-/// Also serves an account without a password, such as an imported one. It changes nothing yet.
+/// Makes a link with which a user can set a new password. It also works for an account without a
+/// password, such as an imported one. The account changes only when the link is used.
 struct MakeResetLink: AdminOperation {
     static let route = AdminRoutes.resetLink
     let input: ChangeOf<UserReference, ResetLinkRequest>

@@ -13,7 +13,8 @@ extension NodeInstance {
     mutating func serveAdmins(at moment: Moment, into directives: inout [NodeDirective]) {
         let answerer = Answerer(plan.node, of: peers.clusterID)
         var output: [AdminServer.Directive] = []
-        // By this node's own clock, because `clusterctl status` compares the nodes' dates.
+        // The `Date` header has this node's own clock, because `clusterctl status` compares the
+        // nodes' dates.
         admin.call { $0.sendResponses(as: answerer, at: moment.wall, into: &output) }
         directives += output.map(NodeDirective.init)
         output = []
@@ -48,7 +49,7 @@ extension NodeInstance {
     mutating func continueOperation(
         of connection: ConnectionID, with response: ClusterResponse, at moment: Moment
     ) {
-        // The user is told of a change also if the operator has left.
+        // Send the user's security notice about the change, even if the operator has disconnected.
         var response = response
         gateway.call { response = $0.takeNotice(from: response, at: moment, into: &$1) }
         guard let steps = admin.call({ $0.takeWaiting(of: connection) }) else { return }

@@ -8,7 +8,7 @@ import NodeReplicas
 import Placement
 
 extension AdminOperations {
-    /// The way on for a group that has lost every replica.
+    /// The routes that rebuild a group which has lost every replica.
     static let rebuilds: [ServedRoute] = [
         .passing(AdminRoutes.rebuildPiece) { input, _ in [.rebuild(.take(input))] },
         .operation(RebuildGroup.self), .operation(JudgeBackupOrigin.self),
@@ -65,7 +65,8 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
             }
             runs.append(Run(name, bytes: file.bytes))
         }
-        // The same request may come again, and its replica must then get another id.
+        // Mix in the time, because the same request may come again, and its replica must then get
+        // another id.
         var random = node.random.stream(
             XXH64.hash(request.rebuild, seed: UInt64(bitPattern: moment.monotonic.nanoseconds)))
         let plan = RebuildPlan(
@@ -109,7 +110,8 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
             return refuse(404, "not_found", "there is no group \(group)")
         }
         let relatives = assignment.successors + [assignment.parent].compactMap(\.self)
-        // In a split, either the parent or its successors serve the partitions.
+        // During a split, either the parent or its successors serve the partitions. Only a group
+        // that serves may be rebuilt.
         guard tables.publishedMap(like: group)?.contains(group) != false else {
             let message =
                 "\(group) is part of a split and serves nobody: recover \(relatives.names)"
@@ -124,7 +126,9 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
     }
 }
 
-/// Timelines are random, and a group remembers its own and those of its ancestors.
+/// Tells whether a backup comes from this cluster. A backup has no cluster id, but it has the
+/// random ids of its groups' timelines, and each group remembers its own timelines and those of its
+/// ancestors.
 struct JudgeBackupOrigin: AdminOperation {
     static let route = AdminRoutes.backupOrigin
     let input: BackupTimelines

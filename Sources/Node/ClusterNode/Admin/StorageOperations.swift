@@ -34,7 +34,8 @@ struct ShowChat: AdminOperation {
         guard
             case .description(let found)? = node.replicas.answer(.describe(chat: input), of: group)
         else {
-            // A follower learns of a commit a moment after the client has got its answer.
+            // Try once more: a follower learns of a commit a moment after the client has got its
+            // answer.
             if !isRepeat, node.replicas.hasReplica(of: group), !node.replicas.isLeader(of: group) {
                 var again = self
                 again.isRepeat = true
@@ -59,7 +60,8 @@ struct ShowChat: AdminOperation {
         return [respond(status)]
     }
 
-    /// Until this node has begun a successor, the chat is in its replica of the parent.
+    /// The group to read the chat from. After a split, the chat is in the parent's replica until
+    /// this node has created the successor's.
     private static func group(of chat: ChatID, on node: borrowing NodeInstance) -> ReplicaGroupID {
         let (serving, replicas) = (node.group(of: chat), node.replicas)
         guard !replicas.hasReplica(of: serving) else { return serving }
@@ -104,7 +106,8 @@ struct Purge: AdminOperation {
         return [.run(TellEveryGroup(command, as: .purge, then: last))]
     }
 
-    /// A purge right after `clusterctl set` must not destroy by the value before.
+    /// A message group that does not follow the current retention yet. A purge right after
+    /// `clusterctl set` must wait for it, or it would destroy messages by the old value.
     private static func groupWithOldRetention(on node: borrowing NodeInstance) -> ReplicaGroupID? {
         let (seconds, replicas) = (node.limits.retentionSeconds, node.replicas)
         return node.tables.partitions.messageGroups.first { group in

@@ -13,21 +13,25 @@ import Placement
 import Replication
 import Settings
 
-/// This node's share of a backup: the states that it has captured, until an operator has read them.
+/// This node's share of a backup: the states that it has captured, until `clusterctl` has read
+/// them.
 ///
 ///     begin ──▶ message groups captured ──▶ membership groups captured ──▶ pieces are read ──▶ end
-///       └────── outboxes, notes and attachments are held ──────┘
+///       └───────────────────── the hold ─────────────────────┘
 ///
-/// While an outbox is held, changes reach their message groups but do not leave it. So a change
-/// that the state of a message group lacks is in the outbox of its membership group's state.
+/// The groups are captured at different moments, but their states must fit together. So during the
+/// hold, the node delays three things:
 ///
-/// Notes are neither sent nor removed. So a receiver has only notes that were queued before the
-/// hold, and one that it lacks is still in the sender's queue, also if it was on its way.
-///
-/// An attachment and its claims are in the uploader's group, and a message that uses it is often in
-/// another. A call may use an attachment only after the response to its `AttachmentHold`, and the
-/// sweep releases a claim only after the response that the claim is unused. Both responses wait. So
-/// the claim of each captured use was made before all captures, and is released after them.
+/// - Membership changes still reach their message groups, but are not removed from the outbox. So a
+///   change that a captured message group lacks is in the captured outbox.
+/// - Cross-partition commands are neither sent nor removed. So a receiver has only commands that
+///   were queued before the hold, and one that it lacks is still in the sender's queue, even if it
+///   was on its way.
+/// - An attachment and its claims are in the uploader's group, and a message that uses it is often
+///   in another. A call may use an attachment only after the response to its `AttachmentHold`, and
+///   the sweep releases a claim only after the response that the claim is unused. Both responses
+///   are held back. So the claim of each captured use was made before all captures, and is released
+///   after them.
 package struct BackupSource: Sendable {
     package enum Directive: Sendable {
         /// Make a linearizable read of the group, and report to `confirmed`.
@@ -35,18 +39,19 @@ package struct BackupSource: Sendable {
         case began
         /// Write the time into the tables, and answer.
         case recordCompletion(for: ConnectionID)
-        /// Answer with the `captures` and these runs.
+        /// Answer with the `captures` and these history files.
         case respond(to: ConnectionID, runs: [BackupStatus.File] = [])
         case answer(AdminAnswer, to: ConnectionID)
-        /// For a worker. Report to `completed`.
+        /// Have a worker read from the disk, and report to `completed`. `orElse` is the request to
+        /// the bucket if the file is missing.
         case copy(HistoryWork, orElse: ObjectRequest?, for: ConnectionID)
-        /// For the bucket. Report to `completed`.
+        /// Send the request to the bucket, and report to `completed`.
         case fetch(ObjectRequest, for: ConnectionID)
         /// The change may leave the outbox now.
         case remove(HeldChange)
         /// The response may go on to its caller now.
         case resume(HeldResponse)
-        /// For a worker. Report to `completed`.
+        /// Have a worker encode the state, and report to `completed`.
         case encode(any MachineRestoration, ReplicaGroupID, backup: UInt64)
         case release(any Sendable)
     }
@@ -72,7 +77,7 @@ package struct BackupSource: Sendable {
 
     package enum Piece: Hashable, Sendable {
         case bytes(Bytes)
-        /// A worker encodes the state.
+        /// A worker is still encoding the state, so ask again.
         case later
         case missing
     }
@@ -88,11 +93,13 @@ package struct BackupSource: Sendable {
         let index: LogIndex
         let flush: HistoryFlush
         var content: Content
-        /// The runs of the state that were not on the disk at the capture. Encoded with the state.
+        /// The history files of the state that were not on the disk at the capture. They are
+        /// encoded in memory, together with the state.
         var unwritten: [(run: Run, bytes: Bytes)] = []
     }
 
-    /// Workers run any `MachineRestoration` and return its result, so the encoding is one too.
+    /// Encodes a captured state on a worker thread. It conforms to `MachineRestoration` only
+    /// because workers run any such job and return its result.
     private struct Encoding: MachineRestoration {
         struct Outcome: Sendable {
             let state: Bytes
@@ -108,12 +115,12 @@ package struct BackupSource: Sendable {
     }
 
     package static let holdMaximum = BackupRequest.holdMaximum
-    /// A backup without a request for this long was given up.
+    /// A backup that has sent no request for this long counts as abandoned.
     package static let silenceMaximum: Duration = .seconds(300)
 
     @OnHeap private var open: (backup: UInt64, until: Instant)?
     private var holdsUntil: Instant?
-    /// What follows when the hold ends.
+    /// The directives that are held back until the hold ends.
     private var held: [Directive] = []
     /// The request to capture that has no answer yet, and the groups that it waits for.
     private var request: (connection: ConnectionID, groups: [ReplicaGroupID])?
@@ -137,7 +144,8 @@ package struct BackupSource: Sendable {
         let led: [ReplicaGroupID]
     }
 
-    /// The page of the module `Backup` describes the whole.
+    /// Handles one step of `clusterctl backup`. The page of the module `Backup` describes the
+    /// sequence.
     mutating func serve(
         _ request: BackupRequest, for connection: ConnectionID, _ facts: Facts,
         _ history: HistoryStore, _ replicas: ReplicaSet, at now: Instant
@@ -192,7 +200,8 @@ package struct BackupSource: Sendable {
         groups[group]?.unwritten.map(\.run) ?? []
     }
 
-    /// Nil if the run is neither in memory nor on the disk, or ends before `offset`.
+    /// Reads a piece of a history file. Nil if the file is neither in memory nor on the disk, or
+    /// ends before `offset`.
     private func copy(
         _ name: RunName, at offset: Int, from history: HistoryStore, for connection: ConnectionID
     ) -> Directive? {
@@ -207,7 +216,8 @@ package struct BackupSource: Sendable {
         return .answer(.piece(.bytes(piece)), to: connection)
     }
 
-    /// A replica keeps a part in memory until its file is durable.
+    /// Reads an attachment part. Memory is searched first, because a replica keeps a part there
+    /// until its file is durable.
     private static func copy(
         _ part: AttachmentPart, from history: HistoryStore, _ replicas: ReplicaSet,
         for connection: ConnectionID
@@ -227,8 +237,9 @@ package struct BackupSource: Sendable {
         directives.append(.copy(history.copying(part), orElse: nil, for: connection))
     }
 
-    /// The request for a part that the disk lacks; nil unless its group is here and has a bucket.
-    /// The attachment may have ended since the capture, so the part need not be cold now.
+    /// The bucket request for a part that the disk lacks; nil unless its group is here and has a
+    /// bucket. It does not require the part to be cold, that is, listed as only in the bucket,
+    /// because the attachment may have been deleted since the capture.
     private static func object(of part: AttachmentPart, in replicas: ReplicaSet) -> ObjectRequest? {
         for group in replicas.groups {
             let bucket = replicas.withMachine(of: group) { machine -> BucketSummary? in
@@ -255,7 +266,7 @@ package struct BackupSource: Sendable {
         _ history: HistoryStore, _ replicas: ReplicaSet
     ) {
         if case .failed = response { return confirmed(group, backup: backup, state: nil) }
-        // The group may have ended since the read. Its successors then have newer states.
+        // The group may have been split since the read. Its successors then have newer states.
         let serves = replicas.isLeader(of: group) && replicas.loggedRules(of: group)?.end == nil
         let pendingFlushes = replicas.withMachine(of: group) { $0.unwrittenFlushes } ?? []
         confirmed(
@@ -287,7 +298,8 @@ package struct BackupSource: Sendable {
         holdsUntil = now + Self.holdMaximum
     }
 
-    /// Notes a request. Returns false if its backup is not the open one.
+    /// Extends the life of the open backup after a request. Returns false if the request belongs to
+    /// another backup.
     package mutating func continues(_ backup: UInt64, at now: Instant) -> Bool {
         guard open?.backup == backup else { return false }
         open = (backup, now + Self.silenceMaximum)
@@ -308,7 +320,7 @@ package struct BackupSource: Sendable {
 
     // MARK: The hold
 
-    /// While it is true, no membership group may send or remove notes.
+    /// While this is true, no membership group may send or remove cross-partition commands.
     package var isHoldingCrossPartitionCommands: Bool {
         if isPlanted(.notesSentInHold) { return false }
         return holdsUntil != nil
@@ -333,7 +345,8 @@ package struct BackupSource: Sendable {
 
     // MARK: Capturing
 
-    /// Captures each group once it has all that was acknowledged before now.
+    /// Captures each group after a linearizable read, so that its state has every write that was
+    /// acknowledged before now.
     package mutating func capture(_ wanted: [ReplicaGroupID], for connection: ConnectionID) {
         endRequest()
         guard let open, !wanted.isEmpty else { return directives.append(.respond(to: connection)) }
@@ -341,7 +354,7 @@ package struct BackupSource: Sendable {
         for group in wanted { directives.append(.confirm(group, backup: open.backup)) }
     }
 
-    /// - Parameter state: nil if the read failed, the group has ended, or another node leads it.
+    /// - Parameter state: nil if the read failed, the group was split, or another node leads it.
     package mutating func confirmed(
         _ group: ReplicaGroupID, backup: UInt64, state: CapturedState?,
         unwritten: UnwrittenRuns = .none
@@ -351,7 +364,8 @@ package struct BackupSource: Sendable {
             let content = Content.captured(Encoding(state: state, unwritten: unwritten))
             groups[group] = Capture(index: state.index, flush: state.flush, content: content)
         }
-        // Only `keep` says that other nodes have captured their membership groups too.
+        // With the one original membership group, this was the last capture. With several, the hold
+        // lasts until the step `keep` says that the other nodes have captured theirs too.
         if group == GroupNumbers.membership, state != nil { endHold() }
         request?.groups.removeAll { $0 == group }
         if request?.groups.isEmpty == true { endRequest() }
@@ -368,12 +382,13 @@ package struct BackupSource: Sendable {
         }
     }
 
-    /// The last seal in the group's state; nil if that was not captured here.
+    /// The last flush in the group's captured state; nil if the group was not captured here.
     package func lastFlush(of group: ReplicaGroupID) -> HistoryFlush? { groups[group]?.flush }
 
     // MARK: Reading
 
-    /// States are encoded when they are asked for, so that only one takes memory twice.
+    /// Returns a piece of the group's encoded state. A state is encoded only when it is asked for,
+    /// so that only one at a time takes memory twice.
     package mutating func piece(of group: ReplicaGroupID, from offset: Int) -> Piece {
         guard let open, let content = groups[group]?.content else { return .missing }
         switch content {
@@ -411,7 +426,8 @@ enum BackupWork: Sendable {
 }
 
 extension BackupStatus {
-    /// Until a group is split, the number of the groups says which they are.
+    /// The groups' partition ranges are listed only after a split. Until then they follow from the
+    /// number of groups.
     init(cluster: String, tables: ClusterTables) {
         self.init(cluster: cluster, shardsCount: tables.partitions.shardsCount)
         func sharesIfSplit(_ map: PartitionMap) -> [GroupShare] {
@@ -422,7 +438,7 @@ extension BackupStatus {
 }
 
 extension AdminAnswer {
-    /// `clusterctl` checks the hash of each part.
+    /// Passes an object's bytes on unchecked, because `clusterctl` checks the hash of each part.
     fileprivate static func object(_ result: ObjectResult) -> Self {
         switch result {
         case .bytes(let bytes): .piece(.bytes(bytes))
@@ -446,7 +462,8 @@ extension AdminAnswer {
 }
 
 extension AttachmentCommand {
-    /// Whether a call may wait for it before it uses the attachment.
+    /// Whether a call uses the attachment once this command is answered. A backup holds such
+    /// answers back.
     var precedesUse: Bool {
         switch self {
         case .hold, .claim: true

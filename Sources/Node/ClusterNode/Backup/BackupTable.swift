@@ -8,7 +8,7 @@ package struct BackupTable: Hashable, Sendable {
 
     package init(completed: WallTime) { self.completed = completed }
 
-    /// The age of the backup, if the settings call that too old.
+    /// The age of the backup if it exceeds `backupAgeMaximum`, and otherwise nil.
     package func overdueAge(at now: WallTime, _ settings: NodeSettings) -> Duration? {
         let age = Duration.milliseconds(now.milliseconds - completed.milliseconds)
         return settings.backupAgeMaximum > .zero && age > settings.backupAgeMaximum ? age : nil

@@ -9,25 +9,29 @@ import ZooKeeperWire
 /// What a change of the cluster's tables is for.
 package enum TableChange: Hashable, Sendable {
     case controller(ControllerChangeID)
-    /// The voters of a group, as its leader writes them down. The next check repeats it.
+    /// A group's leader records the group's voters. After a failure, the next check tries again.
     case assignment(ReplicaGroupID)
     /// The assignment that an operator's change needs before Raft begins it.
     case groupChange(GroupChangeRequest, ConfigurationChange)
-    /// The same for ZooKeeper's `reconfig`.
+    /// The assignment that ZooKeeper's `reconfig` needs before Raft begins the change.
     case reconfiguration([NodeID], toPublish: ServerList, for: CoordinationRequester)
-    /// A group goes on from this node's replica, for an operator who waits on this connection.
+    /// The recovery of a group from this node's replica, for an operator who waits on this
+    /// connection.
     case recovery(ReplicaGroupID, for: ConnectionID)
     /// The format in force, for an operator who waits on this connection.
     case format(ClusterFormat, for: ConnectionID)
-    /// The oldest format that this program serves. The next check repeats it, so nobody waits.
+    /// Raises the cluster format to the oldest that this program serves. Nobody waits, because the
+    /// next check tries again.
     case automaticUpgrade
     /// A limit of all groups, for an operator who waits on this connection.
     case setting(SettingsStatus.Setting, for: ConnectionID)
-    /// The record of a node that has called. It calls again, so nobody waits.
+    /// The node-list record of a node that has asked to join. Nobody waits, because that node asks
+    /// again.
     case record
-    /// See `RecoveredTree`. The next check repeats it, so nobody waits.
+    /// Keeps a longer retention after the tree was recovered: see `RecoveredTree`. Nobody waits,
+    /// because the next check tries again.
     case keptRetention
-    /// The roster or the assignments, for an operator who waits on this connection.
+    /// A change of the node list or the assignments, for an operator who waits on this connection.
     case order(for: ConnectionID)
     /// The time of the last backup, for an operator who waits on this connection.
     case backup(for: ConnectionID)
@@ -52,12 +56,13 @@ package struct ClusterSession: Sendable {
         case connect(ConnectionID)
         case send(Bytes)
         case disconnect(ConnectionID)
-        /// Tell the leader at once that the session is active. The service would tell it only
-        /// later, so the answer to a read would not prove that the leader's timeout has restarted.
+        /// Tell the leader at once that the session is active. The service would batch this, and
+        /// the answer to a read would then not prove that the leader has restarted the session's
+        /// timeout.
         case touch(CoordinationSessionID)
         /// Ask the leader for a read index, and report that to `renewalAnswered`.
         case renew
-        /// The tree accepted or refused a change. `connectionLoss`: nobody knows what became of it.
+        /// The tree accepted or refused a change. With `connectionLoss`, the outcome is unknown.
         case finished(TableChange, ZooKeeperError?)
     }
 
@@ -80,7 +85,7 @@ package struct ClusterSession: Sendable {
         var sentAt: Instant
     }
 
-    /// The owner of the cluster's tables.
+    /// The ZooKeeper identity that owns the cluster's tables.
     static let identity = AccessIdentity(scheme: "rookery", id: "cluster")
     static let timeout: Duration = .seconds(6)
     /// Without an answer for this long the node fences itself. That is early enough: its session
@@ -88,7 +93,7 @@ package struct ClusterSession: Sendable {
     static let fenceDelay: Duration = timeout * 2 / 3
     private static let requestInterval: Duration = timeout / 6
     private static let retryInterval: Duration = .milliseconds(500)
-    /// Between two attempts to announce that the node is about to stop.
+    /// The pause between two attempts to announce that the node is about to stop.
     private static let announcementInterval: Duration = .milliseconds(100)
     private static let persistentPaths: [ZnodePath] = ["/rookery", "/rookery/nodes"]
 
@@ -123,7 +128,7 @@ package struct ClusterSession: Sendable {
         retryAt = now
     }
 
-    /// Marks the connections of nodes' own sessions, on every node.
+    /// This bit in a connection id marks a node's own session. All nodes use the same bit.
     private static let mark: UInt64 = 1 << 62
 
     static func isOwn(_ connection: ConnectionID) -> Bool { connection.rawValue & mark != 0 }
@@ -195,7 +200,8 @@ package struct ClusterSession: Sendable {
     /// Whether such a change has no answer yet.
     func isChanging(_ change: TableChange) -> Bool { changes.values.contains(change) }
 
-    /// Announces that the node is about to stop, so that the controller gives its arcs to others.
+    /// Announces that the node is about to stop, so that the controller gives its ranges of the
+    /// ring to other nodes.
     ///
     /// If there is no leader now, the session announces it again to the next one.
     mutating func drain(at now: Instant) -> [Directive] {
@@ -224,7 +230,7 @@ package struct ClusterSession: Sendable {
 
     private mutating func connect(at now: Instant) -> [Directive] {
         connectionsCount += 1
-        // Above all ids of sockets.
+        // The mark keeps the id above those of all sockets.
         let id = ConnectionID(Self.mark | connectionsCount)
         (connection, connectedAt) = (id, now)
         stage = .greeting
@@ -328,7 +334,8 @@ package struct ClusterSession: Sendable {
             directives.append(.send(encode(.delete(DeleteRequest(path: path)))))
             directives.append(create(at: now))
         case (.inspection, .noNode?):
-            // The znode is new, or was deleted: then the controller takes this node for lost.
+            // The znode has never existed, or was deleted. In that case the controller takes this
+            // node for lost.
             stage = .registering
             confirmedUntil = nil
             for path in Self.persistentPaths {
@@ -352,7 +359,7 @@ package struct ClusterSession: Sendable {
 
     private mutating func confirm(_ request: PendingRequest) {
         if stage == .registering { stage = .registered }
-        // Counted from the request: nobody knows when it was carried out.
+        // Count from the sending of the request, because the time of its execution is unknown.
         let until = request.sentAt + Self.fenceDelay
         confirmedUntil = max(until, confirmedUntil ?? until)
     }
@@ -362,7 +369,7 @@ package struct ClusterSession: Sendable {
             guard case .stat(let stat) = try reply.body(answering: .exists) else { return false }
             return stat.ephemeralOwner == session?.session
         } catch {
-            // An unreadable znode counts as another's and is created anew.
+            // An unreadable znode is treated as that of another session, and is created anew.
             return false
         }
     }

@@ -31,7 +31,7 @@ extension CoordinationMachine {
     private static var operatorsIdentities: [AccessIdentity] {
         [AccessIdentity(scheme: "super", id: "")]
     }
-    /// One answer contains at most so many bytes of names.
+    /// The most bytes of children's names in one answer.
     private static var childrenBytesMaximum: Int { 8 << 20 }
 
     func status(_ question: ZnodeRequest) throws(ZooKeeperError) -> ZnodeStatus {

@@ -16,7 +16,8 @@ enum CoordinationMessage: Sendable {
     case reconfigurationRefused(CoordinationRequester, ZooKeeperError)
     /// Tells the leader which sessions are alive.
     case touches([CoordinationSessionID])
-    /// After a transfer, tells the new leader which sessions have had their whole timeout.
+    /// After a leadership transfer, tells the new leader which sessions have been silent for their
+    /// whole timeout.
     case silentSessions(SilentSessions)
 
     var section: PeerSection {

@@ -11,7 +11,8 @@ import ZooKeeperWire
 
 /// The members of the coordination group, as ZooKeeper's clients see and change them.
 extension CoordinationServer {
-    /// Comparing these is much cheaper than parsing a list of hundreds of servers each second.
+    /// The inputs from which the list of servers was last computed. Comparing them is much cheaper
+    /// than parsing a list of hundreds of servers each second.
     struct ServerListInputs: Equatable, Sendable {
         let text: Bytes
         let configuration: RaftConfiguration
@@ -96,7 +97,8 @@ extension CoordinationServer {
         }
     }
 
-    /// Lists the servers in the tree. That entry answers the client.
+    /// Proposes the list of servers for `/zookeeper/config`. The client is answered when that entry
+    /// is applied.
     func publish(
         _ list: ServerList, for requester: CoordinationRequester
     ) -> CoordinationDirective? {
@@ -109,8 +111,8 @@ extension CoordinationServer {
 
     // MARK: Learners
 
-    /// Every node has a replica of the tree: a voter where the plan says, else a learner. Returns
-    /// the nodes that this one, as the leader, asks to create theirs.
+    /// The nodes that this one, as the leader, asks to create a replica of the tree. Every node has
+    /// one: as a voter where the plan says so, and otherwise as a learner.
     static func nodesWithoutReplica(
         nodes: [NodeDescription], replicas: ReplicaSet, format: ClusterFormat
     ) -> [NodeID] {

@@ -8,12 +8,12 @@ import Replication
 import Settings
 import ZooKeeperWire
 
-/// The coordination service of a node, this node's own session with it, and how far the service
-/// follows the replica of the tree.
+/// Holds the node's ZooKeeper-compatible service and the node's own session with it, and feeds the
+/// service with what the replica of the coordination tree has applied.
 ///
-/// Without a replica there is nothing to serve, so the service is not called. `machine` is the tree
-/// as it is now. Functions that take all `replicas` in each turn are not inlined: inlined, they may
-/// work on a copy, see `PassedByAddress`.
+/// In the methods, `machine` is the current tree. It is nil without a replica, and the service is
+/// then not called. The methods that take all `replicas` in every iteration of the event loop are
+/// not inlined, because inlined code may work on a copy: see `PassedByAddress`.
 struct CoordinationServer: Sendable {
     /// What the replica has applied, and the service does not know yet.
     enum Lag: Sendable { case nothing, entries, snapshot }
@@ -31,7 +31,8 @@ struct CoordinationServer: Sendable {
     /// The newest leader's term of which the replica has applied an entry, as the service knows it.
     private var settledTerm = Term.zero
     private var installationsCount = 0
-    /// The node that this one has transferred the group to, until it is told of silent sessions.
+    /// The node to which this one has transferred the leadership. It is kept until that node has
+    /// been told which sessions are silent.
     private var nextLeader: NodeID?
     private var connections: Set<ConnectionID> = []
     /// The inputs with which `publishServers` last found nothing to write.
@@ -161,7 +162,8 @@ struct CoordinationServer: Sendable {
 
     /// - Parameter epoch: `leadershipEpoch` when the renewal was sent.
     mutating func renewalAnswered(sentAt: Instant, epoch: Int, index: LogIndex?, at now: Instant) {
-        // After a change of the leader or of the link, the index says nothing about the touch.
+        // A renewal is a touch followed by a read. If the leader or the link has changed in
+        // between, the read's answer does not prove that the touch arrived.
         guard let index, let term = leadership.term, epoch == leadershipEpoch else { return }
         session.renewalAnswered(sentAt: sentAt, in: term, index: index, at: now)
     }
@@ -204,7 +206,8 @@ struct CoordinationServer: Sendable {
             through: appliedThrough, machine: machine, at: moment, into: &directives.waiting)
     }
 
-    /// Nil without a replica. Mutating, so that the service is not copied for each call.
+    /// What the replica has applied that the service has not seen; nil without a replica. Mutating,
+    /// so that the service is not copied for each call.
     @inline(never) mutating func lag(behind replicas: ReplicaSet) -> Lag? {
         guard let applied = replicas.readCoordination({ $0.applied }) else { return nil }
         if replicas.readCoordination({ $0.installationsCount }) != installationsCount {
@@ -235,7 +238,8 @@ struct CoordinationServer: Sendable {
     /// This node has transferred the group's leadership.
     mutating func transferred(to node: NodeID) { nextLeader = node }
 
-    /// Forgets a leader whose link broke. `recordLeader` misses that if a new link replaces it.
+    /// Forgets the leader if its link has broken. `recordLeader` would miss the break if a new link
+    /// had already replaced the old one.
     mutating func peerLost(_ node: NodeID, replicas: ReplicaSet, at moment: Moment) {
         proposals.peerLost(node)
         if isPlanted(.brokenLinkGoesUnnoticed) { return }
@@ -279,7 +283,8 @@ struct CoordinationServer: Sendable {
         return peers.isOpen(leader, .bulk) ? .other(leader, term) : .unknown
     }
 
-    /// After the first entry of a leader's own term, no entry of an earlier leader can follow.
+    /// Tells the service when the replica has applied an entry of the current leader's term. No
+    /// entry of an earlier leader can follow, so earlier commands without a reply are lost.
     private mutating func settleLeader(_ replicas: ReplicaSet, at moment: Moment) {
         guard let term = leadership.term, settledTerm != term,
             replicas.readCoordination({ $0.appliedTerm }) == term,
@@ -330,16 +335,17 @@ struct CoordinationServer: Sendable {
 
     var hasEndedProposals: Bool { mutating get { proposals.hasEnded } }
 
-    /// Lets nodes forget that they refused streams which are stopped now.
+    /// Tells the nodes that have refused a client's command that its stream of commands is stopped
+    /// now, so that they can forget the refusal.
     ///
-    /// - Precondition: all commands of this turn have left, so none of them arrives later.
+    /// - Precondition: all commands of this loop iteration have been sent, so none arrives later.
     mutating func reportEndedProposals(
         peers: PeerLinks, machine: CoordinationMachine?, at moment: Moment
     ) -> [CoordinationDirective] {
         var reports: [CoordinationDirective] = []
         while let (stream, node) = proposals.takeEnded() {
-            // The stream may have gone on in this turn. Those commands may be refused too, and
-            // nothing may follow them once the refusal is forgotten.
+            // The stream may have sent more commands in this iteration. They may be refused too,
+            // and nothing may follow them once the refusal is forgotten.
             commandFailed(stream, .unknown, machine: machine, at: moment)
             if node == ownNode {
                 proposals.forget(Proposer(node: node, stream: stream))
@@ -350,7 +356,7 @@ struct CoordinationServer: Sendable {
         return reports
     }
 
-    /// A command of a client here failed, or nobody knows what became of it.
+    /// A command of a client here has failed, or its outcome is unknown.
     private mutating func commandFailed(
         _ stream: CoordinationStream, _ failure: CommandFailure, machine: CoordinationMachine?,
         at moment: Moment

@@ -9,7 +9,8 @@ import Replication
 import Settings
 
 extension CoordinationVitals {
-    /// The answers to ZooKeeper's four-letter words, as far as they concern the node.
+    /// The facts about the node that the answers to ZooKeeper's four-letter words, such as `mntr`,
+    /// need.
     init(plan: NodePlan, replicas: ReplicaSet, peers: PeerLinks, uptime: Duration) {
         self.init()
         guard let raft = replicas.readCoordination({ $0.raft }) else { return }
@@ -36,8 +37,8 @@ extension CoordinationVitals {
         }
     }
 
-    /// Adds what concerns files. The sizes come from what the node knows of its files, since anyone
-    /// may ask, and a walk through the directory would take long.
+    /// Adds the facts about files. The sizes come from the node's bookkeeping, since anyone may
+    /// ask, and a walk through the directory would take long.
     mutating func addFiles(
         _ process: NodeVitals, log: WriteAheadLog, history: HistoryStore, replicas: ReplicaSet
     ) {

@@ -11,12 +11,14 @@ import Replication
 import Settings
 import ZooKeeperWire
 
-/// What happens to the coordination server, and what it wants from the rest of the node.
+/// Connects `CoordinationServer` to the rest of the node: passes it events, and carries out its
+/// directives.
 extension NodeInstance {
     mutating func coordinationConnected(
         _ connection: ConnectionID, from address: Bytes, at moment: Moment
     ) {
-        // The disk's format suffices, so that a restarted node without a quorum answers `ruok`.
+        // Check the format on the disk, not that in the tables, so that a restarted node without a
+        // quorum still answers `ruok`.
         if replicas.hasTree, stopping == nil, isReady, diskFormat >= .oldestServed {
             coordination?.accept(connection, from: address, at: moment)
         } else {
@@ -142,12 +144,13 @@ extension NodeInstance {
         for report in reports ?? [] { carryOut(report, at: moment) }
     }
 
-    /// How many refused connections this node remembers. None once the cluster is quiet.
+    /// The number of client connections whose commands this node refuses. It is zero in a quiet
+    /// cluster.
     package var refusedProposersCount: Int { coordination?.refusedProposersCount ?? 0 }
 
     // MARK: Barriers
 
-    /// Asks for the log index that the reads of this turn have to wait for.
+    /// Asks the leader for the log index that the reads of this loop iteration have to wait for.
     mutating func askCoordinationBarrier(at moment: Moment) {
         if let barrier = coordination?.takeBarrier() { askBarrier(barrier, at: moment) }
     }
@@ -231,7 +234,8 @@ extension NodeInstance {
             let intake = intake(of: proposal.proposer.stream)
             carryOut(coordination?.admit(proposal, to: intake), at: moment)
         case .append(let proposal):
-            // Effects tell clients, and the leader itself, that their commands were applied.
+            // No reply is needed: clients, and the leader itself, learn from the entry's effects
+            // that a command was applied.
             replicas.propose(
                 proposal.command, for: proposal.proposer.requester, in: group, needsReply: false)
         case .refuse(let proposer, let why):
@@ -278,7 +282,8 @@ extension NodeInstance {
         switch outcome {
         case .accepted?, .unchanged?: next = coordination?.publish(list, for: requester)
         case .refused?, nil:
-            // A leader may still follow the assignment, so the client must not count on a refusal.
+            // The assignment may have been written, and a leader may still follow it. So the client
+            // gets a timeout, which does not promise that nothing changes.
             next = coordination?.refuseReconfiguration(
                 requester, .operationTimeout, machine: replicas.tree)
         }

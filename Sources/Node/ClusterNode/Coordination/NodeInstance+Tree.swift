@@ -60,7 +60,8 @@ extension NodeInstance {
         submit(.treeIndex, for: .treeRead(connection, subject), at: moment)
     }
 
-    /// The leader named the log index that this node has to apply first, or no leader answered.
+    /// Takes the response to the read barrier: the log index that this node has to apply before it
+    /// answers, or a failure.
     mutating func treeReadBarrierEnded(
         _ subject: TreeSubject, for connection: ConnectionID,
         _ response: ClusterResponse, at moment: Moment

@@ -9,7 +9,8 @@ import ZooKeeperWire
 
 /// Operators' reads of the coordination tree that wait until this node has applied enough.
 ///
-/// They wait behind a barrier, so that they see every change that was confirmed before them.
+/// Each waits for the leader's commit index (a read barrier), so that it sees every change that was
+/// confirmed before it.
 struct PendingTreeReads: Sendable {
     /// An operator gets an answer within this time. `clusterctl` waits a little longer.
     private static let answerTimeout: Duration = .seconds(10)
@@ -41,7 +42,8 @@ struct PendingTreeReads: Sendable {
 
     /// Answers the reads whose log index the replica of `node` has applied.
     ///
-    /// - Parameter voters: of the coordination group; operators are sent there without a replica.
+    /// - Parameter voters: the coordination group's voters. If this node has no replica, the
+    ///   refusal tells the operator to ask them.
     mutating func answer(
         from replicas: ReplicaSet, node: NodeID, voters: [NodeID], at now: WallTime
     ) -> [Response] {

@@ -35,7 +35,7 @@ extension CoordinationStream {
 
     var request: RequestID {
         switch self {
-        // Nothing waits for its result.
+        // The leader's own commands share one id, because nothing waits for their results.
         case .housekeeping: RequestID(Self.requestMark)
         case .connection(let connection): RequestID(Self.requestMark | connection.rawValue)
         }

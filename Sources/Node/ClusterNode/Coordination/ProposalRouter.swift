@@ -3,10 +3,11 @@ import CoordinationService
 import Peering
 import Settings
 
-/// Takes the commands of coordination clients to the group's leader, and admits them there.
+/// Takes the commands of ZooKeeper clients to the coordination group's leader, and admits them
+/// there.
 ///
-/// They go there directly, and at most once in a term. A node learns the result when its own
-/// replica applies the command, so only failures are sent back.
+/// A command goes there directly, and at most once in a term. The client's node learns the result
+/// when its own replica applies the command, so the leader sends back only failures.
 struct ProposalRouter: Sendable {
     /// Whether this node's log takes a command now.
     struct Intake: Sendable {
@@ -21,11 +22,13 @@ struct ProposalRouter: Sendable {
     }
 
     private let own: NodeID
-    /// Proposers of whose commands this node has refused one. None of their later commands may go
-    /// into the log, also if this node leads again before they arrive. So they are remembered until
-    /// their node has stopped their stream, or the link to it breaks.
+    /// The clients for which this node has refused a command. ZooKeeper promises a client's
+    /// commands in order, so none of their later commands may go into the log, even if this node
+    /// leads again before they arrive. They are remembered until their node has stopped their
+    /// stream, or the link to it breaks.
     private var refused: Set<Proposer> = []
-    /// Connections here with a command that was refused in this turn, and the node that did so.
+    /// This node's client connections with a command that was refused in this loop iteration, each
+    /// with the node that refused it.
     private var ended: [(stream: CoordinationStream, refusedBy: NodeID)] = []
 
     init(own: NodeID) { self.own = own }
@@ -44,7 +47,7 @@ struct ProposalRouter: Sendable {
             if case .housekeeping(let wanted) = stream, wanted != term { return nil }
             return .offer(proposal)
         case .other(let leader, _):
-            // Only the leader itself does this work.
+            // Housekeeping commands are the leader's own, so they are never forwarded.
             if case .housekeeping = stream { return nil }
             return .send(.proposal(proposal.command, stream, proposal.term), to: leader)
         case .unknown: return .refuse(proposal.proposer, .noLeader)
@@ -55,7 +58,7 @@ struct ProposalRouter: Sendable {
         ended.append((stream, node))
     }
 
-    /// Returns a stream that was refused in this turn, and the node that did so.
+    /// Returns a stream that was refused in this loop iteration, and the node that refused it.
     mutating func takeEnded() -> (stream: CoordinationStream, refusedBy: NodeID)? {
         ended.popLast()
     }
@@ -85,7 +88,7 @@ struct ProposalRouter: Sendable {
 
     /// Refuses all later commands of the proposer. Returns whether the proposer has to be told.
     mutating func refuse(_ proposer: Proposer, peers: PeerLinks) -> Bool {
-        // The leader repeats its own commands. A client's stream stops.
+        // The leader retries its own commands by itself, so only a client's stream is stopped.
         if case .housekeeping = proposer.stream { return false }
         // Without a link, no command of that node is on its way.
         guard proposer.node == own || peers.isOpen(proposer.node, .bulk) else { return false }
@@ -96,7 +99,8 @@ struct ProposalRouter: Sendable {
     /// The proposer's node has stopped the stream.
     mutating func forget(_ proposer: Proposer) { refused.remove(proposer) }
 
-    /// The commands on the link to this node are lost. No later command of their clients follows:
-    /// the other node sends none before it knows what became of the earlier ones.
+    /// Forgets the refusals for a node whose link has broken. The commands on that link are lost,
+    /// and the node sends no later command of those clients before it knows what became of the
+    /// earlier ones.
     mutating func peerLost(_ node: NodeID) { refused = refused.filter { $0.node != node } }
 }

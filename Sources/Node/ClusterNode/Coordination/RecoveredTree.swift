@@ -6,20 +6,23 @@ import Placement
 import Replication
 import ZooKeeperWire
 
-/// Repairs the tree after a recovery of the coordination group, since others remember entries that
-/// it has lost. Its leader takes no other command before that.
+/// Repairs the tree after a recovery of the coordination group. The recovered tree may have lost
+/// entries that clients, nodes and other groups have already seen. The leader takes no other
+/// command before that.
 ///
 /// - The sessions of ZooKeeper's clients end, because the tree may have kept a session and lost its
 ///   lock. The nodes keep theirs: each checks its own registration, and creates it again.
 /// - The ring's epoch and the revision of the settings jump ahead of all that were lost. Nodes,
 ///   gateways and the logs of groups follow only higher numbers, so they all take these tables.
-/// - Only a longer retention stays in a group's log. The group's leader writes it into the table.
+/// - If a group has followed a lost change to a longer retention, it keeps that retention, and its
+///   leader writes it into the table. So the repair destroys no message.
 ///
 /// The last command is an expiry in the new era, whose term the tree stores. So the replicated
 /// state and the term alone say that the repair is due, and after a crash the next leader repeats
 /// it. The commands exist in every format.
 enum RecoveredTree {
-    /// The writes have no connection, and nobody waits for their replies.
+    /// The requester of the repair's writes. It has no connection, and nobody waits for the
+    /// replies.
     private static let requester: CoordinationRequester = CoordinationRequester(
         session: .none,
         owner: CoordinationOwner(
@@ -44,7 +47,8 @@ enum RecoveredTree {
         return expiries(in: tree) + [.write(write), .expireSessions([], term: term)]
     }
 
-    /// Nil unless a group that this node leads has kept a longer retention than the table's.
+    /// The write that puts a longer retention into the settings, if a group that this node leads
+    /// has kept one. Otherwise nil.
     static func keptRetention(
         _ plan: NodePlan, tables: ClusterTables, replicas: ReplicaSet
     ) -> MultiOperation? {
@@ -61,7 +65,8 @@ enum RecoveredTree {
         return nil
     }
 
-    /// They name the term of the last expiry, so that the repair stays due until its last command.
+    /// The commands that expire all clients' sessions. They carry the old term of the last expiry,
+    /// so that the repair stays due until its last command.
     private static func expiries(in tree: CoordinationMachine) -> [CoordinationCommand] {
         let sessions: [ExpiringSession] = tree.allSessions
             .filter { !ClusterSession.isOwn($0.owner.connection) }
@@ -87,9 +92,10 @@ enum RecoveredTree {
         return operations
     }
 
-    /// Adds more than 2^32. A later era adds more, so it also passes a jump that was lost itself.
-    /// The numbers stay exact in JavaScript for 2,000 recoveries. The lowest 16 bits stay, for
-    /// `MachineRules.retentionSeconds(after:)`.
+    /// Raises a counter above every value that the lost entries can have had, by adding more than
+    /// 2^32. A later era adds more, so it also passes an earlier jump that was itself lost. The
+    /// numbers stay exact in JavaScript for 2,000 recoveries. The lowest 16 bits do not change,
+    /// because `MachineRules.retentionSeconds(after:)` reads them.
     private static func jump(from number: UInt64, in era: Era) -> UInt64 {
         min(number + UInt64(era.rawValue) << 16, UInt64(Int64.max))
     }

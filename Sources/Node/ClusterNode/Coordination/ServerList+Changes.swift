@@ -5,7 +5,7 @@ import ZooKeeperWire
 
 /// How the list follows the group's configuration, and clients' requests.
 extension ServerList {
-    /// The members of the group, and the servers of this list that are not nodes.
+    /// A list of the group's current members, plus those servers of this list that are not nodes.
     func listing(_ configuration: RaftConfiguration, of nodes: [NodeDescription]) -> ServerList {
         var list = ServerList(version: version)
         let nodes = nodes.byNumber
@@ -13,7 +13,8 @@ extension ServerList {
         for member in configuration.members {
             guard let node = nodes[UInt32(member.node.rawValue)] else { continue }
             let role: ServerList.Role = configuration.isVoter(member) ? .participant : .observer
-            // ZooKeeper's parser demands two different ports. Elections have none of their own.
+            // ZooKeeper's parser demands two different ports. Elections have no port of their own
+            // here, so the second is 0.
             let address = node.peerAddress.isEmpty ? "\(node.id):1" : node.peerAddress
             let clientAddress = node.coordinationAddress.map { ";\($0)" } ?? ""
             let number = UInt32(member.node.rawValue)
@@ -74,9 +75,11 @@ extension ServerList {
         return list
     }
 
-    /// Servers that are no nodes have lines as clients write them.
+    /// The limit of the whole list. It needs one because clients write the lines of servers that
+    /// are not nodes.
     private static let listBytesMaximum = 1 << 20
-    /// Room for 512 servers. Anybody can have a request checked, at a step for each pair of them.
+    /// The limit of each text of a request, enough for 512 servers. Any client can have a request
+    /// checked, and the check takes time quadratic in the number of servers.
     private static let requestTextBytesMaximum = 64 << 10
 }
 

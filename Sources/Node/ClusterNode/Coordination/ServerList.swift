@@ -3,7 +3,7 @@ import Base
 /// The content of `/zookeeper/config`: one line for each server, and the list's version.
 ///
 /// Clients of ZooKeeper's `reconfig` may list servers that are not nodes of this cluster, as
-/// observers. These decide nothing.
+/// observers. Such servers have no effect on the cluster.
 package struct ServerList: Hashable, Sendable {
     enum Role: String, Hashable, Sendable { case participant, observer }
 
@@ -60,7 +60,7 @@ package struct ServerList: Hashable, Sendable {
 
     // MARK: As clients write it
 
-    /// Reads `server.4=host:2888:3888:observer;2181` and more such entries behind commas.
+    /// Parses a comma-separated list of entries such as `server.4=host:2888:3888:observer;2181`.
     static func servers(_ text: Bytes) -> [Server]? {
         guard let text = text.text else { return nil }
         var servers: [Server] = []

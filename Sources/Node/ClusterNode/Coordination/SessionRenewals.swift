@@ -1,10 +1,11 @@
 import Base
 
-/// Confirmations of the node's registration that do not wait in its session's queue.
+/// Confirms the node's registration without waiting in its session's queue.
 ///
-/// A session's requests are answered in order, so a read waits for earlier writes and barriers. On
-/// slow disks or links, that outlasts the fence delay. A renewal instead tells the leader that the
-/// session is active, and then asks it for a read index over the same connection.
+/// The node normally confirms its registration with a read. But a session's requests are answered
+/// in order, so that read waits for earlier writes and barriers. On slow disks or links this can
+/// take so long that the node fences itself. A renewal instead tells the leader that the session is
+/// active, and then asks it for a read index over the same connection.
 ///
 /// A renewal counts only if it was answered while the registration was still confirmed. The leader
 /// cannot have begun to expire the session by then, and now waits a whole timeout again.
@@ -13,7 +14,8 @@ package struct SessionRenewals: Sendable {
         let sentAt: Instant
         let answeredAt: Instant
         let index: LogIndex
-        /// The term of the leader that was told. A later one may have answered instead.
+        /// The term of the leader to which the renewal was sent. A later leader may have answered
+        /// instead.
         let term: Term
     }
 
@@ -30,9 +32,10 @@ package struct SessionRenewals: Sendable {
         answers.append(Answer(sentAt: sentAt, answeredAt: now, index: index, term: term))
     }
 
-    /// Returns until when the registration is confirmed with the renewals.
+    /// Returns the time until which the registration is confirmed, counting the renewals.
     ///
-    /// - Parameter applied: of the tree. A node serves only with tables as new as its confirmation.
+    /// - Parameter applied: how far this node has applied the tree. A renewal counts only once its
+    ///   index is applied, so that the node never serves with older tables.
     package mutating func extend(
         _ confirmedUntil: Instant?, applied: (index: LogIndex, term: Term), at now: Instant
     ) -> Instant? {

@@ -4,13 +4,14 @@ import Placement
 import Raft
 import Settings
 
-/// What this node and its responsive peers have measured, and what that means for a group's voters.
+/// The sync times and round trips that this node and its responsive peers have measured. It derives
+/// Raft's time-outs from them, and tells which voter of a group is slow.
 package struct DelayTable: Sendable {
     package typealias Delay = RaftDelays.Delay
 
-    /// A time is slow if it is this much above the usual one, and twice as long.
+    /// A time counts as slow if it exceeds the usual one by this much, and is also twice as long.
     package static let margin: Duration = .milliseconds(200)
-    /// A node that is farther from the coordination group's leader may be fenced.
+    /// A node whose round trip to the coordination group's leader is longer may get fenced.
     private static let confirmationRoundTripMaximum: Duration = .seconds(1)
 
     package let own: NodeID
@@ -34,7 +35,7 @@ package struct DelayTable: Sendable {
 
     /// The nodes that report, this one included.
     var measuredNodes: [NodeID] { nodes.keys.filter { self[$0] != nil } }
-    /// The nodes that report a write of the log which has taken as long as a stalled one.
+    /// The nodes that report a log write that has taken long enough to count as stalled.
     var hangingNodes: [NodeID] {
         nodes.keys.filter { self[$0]?.sync ?? .zero >= .seconds(DiskWork.log.timeoutSeconds) }
     }
@@ -42,8 +43,8 @@ package struct DelayTable: Sendable {
 
     // MARK: Time-outs
 
-    /// The delays of the fastest majority of `voters`, from this node. If it hears no majority,
-    /// those of the slowest voter that it hears.
+    /// The delays of the fastest majority of `voters`, as seen from this node. If it hears no
+    /// majority, they are the delays of the slowest voter that it hears.
     package func quorumDelay(of voters: [NodeID]) -> Delay {
         delay(ofFastest: voters.count / 2 + 1, among: voters)
     }
@@ -54,8 +55,9 @@ package struct DelayTable: Sendable {
         var delays = RaftDelays()
         delays.quorum = quorumDelay(of: voters)
         delays.slowest = delay(ofFastest: voters.count, among: voters)
-        // A late leader of the coordination group gets sound nodes fenced, so it goes early. Other
-        // leaders have the time for a transfer, and a burst of writes should not depose them.
+        // `roundMaximum` makes a slow leader step down. A slow leader of the coordination group
+        // gets healthy nodes fenced, so its limit is short. Other leaders have time for a transfer,
+        // and a burst of writes should not depose them.
         let isUrgent = group == GroupNumbers.coordination
         guard isUrgent || isSlow(own, among: voters) else { return delays }
         let limit = settings.quorumTimeout * (isUrgent ? 1 : 2)
@@ -103,7 +105,8 @@ package struct DelayTable: Sendable {
         }
     }
 
-    /// The best that a majority without `node` can do; nil if no such majority is measured.
+    /// The delays of the fastest majority that does not include `node`; nil if no such majority is
+    /// measured.
     private func delay(of voters: [NodeID], without node: NodeID) -> Delay? {
         let (others, majority) = (voters.filter { $0 != node }, voters.count / 2 + 1)
         let syncs = others.compactMap { self[$0]?.sync }.sorted()

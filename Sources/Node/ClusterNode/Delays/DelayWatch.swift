@@ -4,13 +4,13 @@ import Peering
 import Raft
 import Settings
 
-/// Keeps the `DelayTable` of the last seconds, and finds the slow disks and links to report.
+/// Keeps a `DelayTable` for each of the last seconds, and finds the slow disks and links to report.
 package struct DelayWatch: Sendable {
     /// Elections and sends are sure to succeed while a sync and two round trips take no longer.
     private static let toleratedMaximum: Duration = .seconds(2)
 
-    /// A delay is steady once so many readings in a row have shown it. One long sync, or one pause
-    /// of the process, shows in fewer.
+    /// A delay counts as steady once this many readings in a row have shown it. One long sync, or
+    /// one pause of the process, shows in fewer.
     private static let steadyReadingsCount = 4
     private static let peakReadingsCount = 10
     private static let readingsCount = 20
@@ -43,12 +43,14 @@ package struct DelayWatch: Sendable {
         }
     }
 
-    /// A leader is late only if the other voters have been close to each other for some seconds.
+    /// The delays for a group's Raft. The limit after which a slow leader steps down is the most
+    /// lenient of the last seconds, so it is short only if the other voters have been fast for that
+    /// long.
     package func raftDelays(of group: ReplicaGroupID, voters: [NodeID], _ settings: RaftSettings)
         -> RaftDelays
     {
         var delays = table.raftDelays(of: group, voters: voters, settings)
-        // A node whose own links have been fast is spared the look at the earlier tables.
+        // Skip the earlier tables if all of this node's own links have been fast.
         guard delays.roundMaximum != nil, !table.peakRoundTrips.isEmpty else { return delays }
         delays.roundMaximum = tables.suffix(Self.peakReadingsCount).compactMap {
             $0.raftDelays(of: group, voters: voters, settings).roundMaximum
@@ -65,10 +67,10 @@ package struct DelayWatch: Sendable {
         return symptom
     }
 
-    /// One for each node that this one blames for a slow link.
+    /// One symptom for each node that this one blames for a slow link.
     package func linkSymptoms(places: [NodeDescription]) -> [Symptom] {
         let readings = readings
-        // A disk that is beyond the limit by itself has its own symptom.
+        // A disk that exceeds the limit by itself has its own symptom, so it is not counted here.
         var sync = Self.steadyTime(in: readings.map(\.sync))
         if sync > Self.toleratedMaximum { sync = .zero }
         var blamed = SortedMap<NodeID, [(end: NodeID, time: Duration, isCritical: Bool)]>()
@@ -81,8 +83,8 @@ package struct DelayWatch: Sendable {
             guard let time = isCritical ? steady : Self.slowTime(in: times, usual: usual) else {
                 continue
             }
-            // The end with more such links is at fault. With equal counts, each end names itself.
-            // The counts may differ a little, because the peer's measurements arrive later.
+            // Blame the end that has more slow links. With equal counts, each end blames itself. A
+            // small difference counts as equal, because the peer's measurements arrive later.
             let excess = linksCount(of: peer, near: time) - linksCount(of: table.own, near: time)
             let isPeers = excess >= Self.steadyReadingsCount
             let (node, end) = isPeers ? (peer, table.own) : (table.own, peer)
@@ -101,8 +103,8 @@ package struct DelayWatch: Sendable {
         times.suffix(steadyReadingsCount).min() ?? .zero
     }
 
-    /// The time to report, if the delay is steady, or if several spells make up a quarter of the
-    /// readings.
+    /// The delay to report, or nil. A delay is reported if it is steady, or if it comes and goes
+    /// and makes up a quarter of the readings.
     private static func slowTime(in times: [Duration], usual: Duration) -> Duration? {
         func isSlow(_ time: Duration) -> Bool { DelayTable.isMuchLonger(time, than: usual) }
         if isSlow(steadyTime(in: times)) { return steadyTime(in: times) }
@@ -112,7 +114,8 @@ package struct DelayWatch: Sendable {
         return slow[slow.count / 2]
     }
 
-    /// Nodes in different zones may be far apart. Others should be close.
+    /// The round trip that counts as normal: the shortest one seen between different zones, and
+    /// zero within a zone.
     private func usualRoundTrip(to peer: NodeID, _ places: [NodeDescription]) -> Duration {
         let zones = Set(places.filter { $0.id == peer || $0.id == table.own }.map(\.zone))
         return zones.count > 1 ? shortest[peer] ?? .zero : .zero

@@ -1,22 +1,22 @@
 import AdminWire
 import Base
 
-/// Whether this node's disk has a lasting delay in reading runs and parts.
+/// Decides whether this node's disk is persistently slow in reading history files and attachments.
 ///
 /// It learns only of the slow reads. Most others come from the page cache, so a mean would hide a
-/// slow disk. A node that has given its groups away gets no reads from users, so `DiskWatch` asks
-/// for probes until the verdict ends.
+/// slow disk. A node that has given its leaderships away gets no reads from users, so `DiskWatch`
+/// asks for probe reads until the disk counts as fast again.
 package struct SlowReads: Sendable {
-    /// A pause of the process looks like one long read. So a read counts for fewer seconds than a
-    /// verdict needs.
+    /// The most slow seconds that one read counts for. A pause of the process looks like one long
+    /// read, so this is too few for a verdict.
     private static let countedSecondsMaximum: Int = 3
 
     package private(set) var verdict: SlowVerdict = SlowVerdict()
-    /// How many of the next checks count as slow. A long read covers the time until the next one
-    /// can end.
+    /// How many of the next checks count as slow. A long read counts for several, because no other
+    /// read may end meanwhile.
     private var slowChecksCount: Int = 0
     private var lastTime: Duration = .zero
-    /// The first slow check after a time without any.
+    /// When the current slow period began.
     private var since: Instant = Instant(nanoseconds: 0)
 
     mutating func slowReadEnded(after time: Duration) {
@@ -48,10 +48,11 @@ package struct SlowReads: Sendable {
 extension DiskProgress {
     /// A file is read in pieces of at most this size, and each piece is timed.
     private static let pieceBytes: Int = 1 << 20
-    /// What a whole piece may take in addition, so that size alone makes no read slow.
+    /// The extra time that a full piece may take, so that size alone makes no read slow.
     private static let pieceAllowance: Duration = .milliseconds(500)
 
-    /// What a reader reports after one piece of a read of so many bytes; nil if it was quick.
+    /// What a reader reports after one piece of a read of `bytes` bytes; nil if the piece was
+    /// quick.
     public static func ofRead(bytes: Int, pieceTime: Duration) -> DiskProgress? {
         guard pieceTime > DelayTable.margin else { return nil }
         let allowance: Duration = pieceAllowance * min(bytes, pieceBytes) / pieceBytes

@@ -1,11 +1,11 @@
 import Base
 
-/// Whether this node counts as slow in one group, from a comparison with the other voters each
-/// second, or in reading its disk. It changes far less often than the measurements do, so that
-/// leadership does not flap.
+/// Whether this node counts as slow: in one group, compared with the other voters, or in reading
+/// its disk. It gets one measurement each second, but changes far less often, so that leadership
+/// does not flap.
 package struct SlowVerdict: Sendable {
     /// A slow second adds this many points, and a fast one takes one away. So five slow seconds in
-    /// a row are enough, and so are short spells that keep coming.
+    /// a row are enough, and so are short slow periods that keep recurring.
     private static let slowPoints = 4
     private static let pointsMaximum = 20
     /// The time without a slow second after which the node has recovered. It doubles with each
@@ -21,7 +21,8 @@ package struct SlowVerdict: Sendable {
 
     package init() {}
 
-    /// More than one recent second was slow. The node keeps its groups, but asks for none.
+    /// Whether more than one recent second was slow. The node then keeps its leaderships, but asks
+    /// for no others.
     var isSuspect: Bool { isSlow || points > Self.slowPoints }
     /// No recent second was slow.
     var isClear: Bool { !isSlow && points == 0 }

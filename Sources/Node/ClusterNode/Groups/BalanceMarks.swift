@@ -8,10 +8,11 @@ import Settings
 import ZooKeeperWire
 
 /// Tells the controller what only this node knows: its free space, whether it has history, whether
-/// some of that is missing or lost, which of the groups that it leads share runs, and which moves
-/// it has seen stall. Each fact is a znode that exists while the fact holds.
+/// some of that is missing or lost, which of the groups that it leads share history files after a
+/// split, and which moves it has seen stall. Each fact is a znode (a mark) that exists while the
+/// fact holds.
 struct BalanceMarks {
-    /// What the tree lacks, or still has.
+    /// The writes that bring the marks in the tree up to date.
     private(set) var changes: [GroupDirective] = []
 
     init(of node: borrowing NodeInstance, at now: Instant) {
@@ -48,7 +49,8 @@ struct BalanceMarks {
     {
         let (id, group) = (node.plan.node, GroupNumbers.coordination)
         set(RookeryPaths.hasHistory(of: id), exists: node.history.hasFiles, for: group, in: tree)
-        // After a restart it takes a moment to ask all replicas again.
+        // Keep the mark while files are missing. After a restart, the node needs a moment to ask
+        // all replicas again and find the files lost.
         let lost = RookeryPaths.lostHistory(of: id)
         let stillLacks = !node.history.shortfalls.isEmpty && tree.has(lost)
         set(lost, exists: node.history.hasLostFiles || stillLacks, for: group, in: tree)

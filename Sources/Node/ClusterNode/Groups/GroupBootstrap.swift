@@ -25,8 +25,9 @@ enum GroupBootstrap {
 
     /// Creates the group if the tree assigns it to this node and no node has data of it.
     ///
-    /// An unfenced node has read everything that was in the tree when it registered. A successor
-    /// comes from its parent's state, so nobody creates one, or a parent again.
+    /// Only an unfenced node decides this, because it has read everything that was in the tree when
+    /// it registered. Successors are never created here, because they come from their parent's
+    /// state. Nor is a group that has been split created again.
     static func check(_ group: GroupFacts) -> [GroupDirective] {
         guard group.node.isRunning, !group.node.isFenced,
             !GroupNumbers.isSuccessor(group.id),
@@ -40,7 +41,8 @@ enum GroupBootstrap {
 }
 
 extension GroupAssignment {
-    /// The voters. The first one creates the group, so it also is its first leader.
+    /// The voters, with the preferred leader first. The first one creates the group, so it is also
+    /// its first leader.
     fileprivate var initialVoters: [NodeID] {
         [preferredLeader] + voters.filter { $0 != preferredLeader }
     }

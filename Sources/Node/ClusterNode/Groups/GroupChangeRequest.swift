@@ -29,7 +29,7 @@ package struct GroupChangeRequest: Hashable, Sendable {
         return ChangeReply(status, error.encoded(), to: connection, audit: audit)
     }
 
-    /// Whether a configuration is the wanted one.
+    /// Whether `configuration` has the requested change.
     func isDone(in configuration: RaftConfiguration) -> Bool {
         guard !configuration.isJoint else { return false }
         let votes = configuration.voters.contains { $0.node == change.node }

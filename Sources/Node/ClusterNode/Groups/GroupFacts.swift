@@ -19,7 +19,7 @@ struct GroupFacts: Sendable {
         let roster: SortedMap<NodeID, NodeRecord>
         /// Whether an operator has drained this node, or removes it.
         let isDrained: Bool
-        /// As the configuration file plans them.
+        /// The groups as the configuration file plans them.
         let filedGroups: [GroupPlan]
         let isReady: Bool
         let isStopping: Bool
@@ -30,7 +30,8 @@ struct GroupFacts: Sendable {
         let isStalled: Bool
         /// Whether its disk is slow to read history. Nil until a read has been slow.
         let readVerdict: SlowVerdict?
-        /// After this moment the oldest unfinished write has taken longer than a leader's should.
+        /// The time after which the oldest unfinished write has taken too long for this node to ask
+        /// for leaderships.
         let diskIsSlowAfter: Instant?
 
         init(
@@ -55,7 +56,7 @@ struct GroupFacts: Sendable {
 
         /// Whether it may lead groups other than `g0`. A fenced node may not: see `LostMajority`.
         var mayLead: Bool { !isFenced && isFormatServed }
-        /// Whether the node takes part and does not stop.
+        /// Whether the node has finished starting and is not stopping.
         var isRunning: Bool { isReady && !isStopping }
     }
 
@@ -78,7 +79,8 @@ struct GroupFacts: Sendable {
     let assignment: GroupAssignment?
     /// The voters that a leader of the group has written into the tables.
     let writtenVoters: [NodeID]?
-    /// False if the tree was recovered without them, although this node has read them before.
+    /// Whether the tree has `writtenVoters` now. A recovered tree may lack voters that this node
+    /// has read before.
     let hasVotersZnode: Bool
     let recovery: GroupRecovery?
     /// Whether the tree has that recovery only for the group's parent.
@@ -90,13 +92,13 @@ struct GroupFacts: Sendable {
     let isAssigned: Bool
     /// The rules in the replica's log.
     let rules: MachineRules?
-    /// Its partitions, as the replica's log has them. Nil for the coordination group.
+    /// The group's partitions, as the replica's log has them. Nil for the coordination group.
     let share: GroupShare?
-    /// Empty unless the tables say that the group shall end.
+    /// The successors of a planned split; empty if none is planned.
     let plannedSuccessors: [GroupShare]
-    /// Whether its successors no longer need it.
+    /// Whether the group was split, and its successors no longer need it.
     let isRetired: Bool
-    /// Whether a cluster begins with this group, but this one has its successors by now.
+    /// Whether this is one of the groups with which a cluster begins, and it has since been split.
     let isOutgrown: Bool
 
     init(
@@ -140,10 +142,10 @@ struct GroupFacts: Sendable {
             routedLeader: instance.router.leader(of: group))
     }
 
-    /// The voters that the group should have; nil if the cluster has no such group.
+    /// The number of voters that the group should have; nil if the cluster has no such group.
     ///
-    /// It is computed on demand, because it reads the whole roster, and a node gathers the facts of
-    /// each group without a leader many times a second.
+    /// It is computed on demand, because it reads the whole node list, and a node gathers the facts
+    /// of each group without a leader many times a second.
     var wantedVotersCount: Int? {
         wantedVoters.count(of: id)
             ?? (node.filedGroups.first { $0.id == id } ?? plan)?.voters.count

@@ -43,11 +43,13 @@ struct GroupMessage: Sendable {
             .consensus, of: raft.identity.group, body: envelope.encoded(), to: leader)
     }
 
-    /// Answers a node that asks for a new replica although this node has one.
+    /// Answers a leader that asks for a new replica although this node has one.
     ///
-    /// If this replica was a member, the requester no longer counts it: it has been removed from
-    /// the group and will learn that soon. Its id must not become a learner again. It answers only
-    /// if two replicas recovered the group: the later era wins as soon as they hear of it.
+    /// Normally the node reports that replica. But if the replica was a member before, the leader
+    /// no longer counts it: it has been removed and will learn that soon. Its id must not become a
+    /// learner again, so the node stays silent. The exception is a replica that leads or is
+    /// superseded, as when two replicas have recovered the group. It is reported, so that the later
+    /// era wins.
     static func existing(_ raft: RaftInstance, for requester: NodeID?) -> [GroupMessage] {
         guard let requester, !raft.isOrWasMember || raft.role == .leader || raft.isSuperseded
         else { return [] }
@@ -56,14 +58,15 @@ struct GroupMessage: Sendable {
 }
 
 extension RaftInstance {
-    /// After a start the replica's own log shows this, before it knows what is committed.
+    /// Whether the replica is or was in the group's configuration. After a start its own log shows
+    /// this, even before it knows what is committed.
     fileprivate var isOrWasMember: Bool {
         wasInConfiguration || configuration.contains(identity.member)
     }
 }
 
 extension RaftMessage {
-    /// Only a present or former leader sends it.
+    /// Whether only a current or former leader sends this message.
     var isFromLeader: Bool {
         switch self {
         case .append, .heartbeat: true

@@ -5,18 +5,19 @@ import HistoryStorage
 import LogStorage
 import Replication
 
-/// Gives a group that has lost every replica a first one on this node, one group at a time.
+/// Rebuilds a group that has lost every replica, by creating a first one on this node from a backup
+/// or from nothing. It handles one group at a time.
 ///
 ///     state ──▶ making ──▶ files ──▶ ready ──the tree has the recovery──▶ installing ──▶ done
 ///
 /// - Up to `ready`, only files have changed, and no replica reads them.
 /// - The tree has the new era before the log has the replica. So old replicas that return elect no
 ///   leader (see `LostMajority`), and the new one never leads in their era.
-/// - The log gets the replica in one batch, after its snapshot, runs and parts are durable. After a
-///   crash before that, the group is as lost as it was, and the operator repeats the command. The
-///   repeat takes a later era than the one in the tree.
+/// - The log gets the replica in one batch, after its snapshot, history files and attachment parts
+///   are durable. After a crash before that, the group is as lost as it was, and the operator runs
+///   the command again. That attempt takes a later era than the one in the tree.
 ///
-/// Each request is answered with what the node wants next, so a repeat does no harm.
+/// Each request of `clusterctl` is answered with what the node wants next, so a retry is harmless.
 struct GroupRebuilder: Sendable {
     enum Event: Sendable {
         case requested(RebuildStep, by: ConnectionID)
@@ -28,7 +29,7 @@ struct GroupRebuilder: Sendable {
     }
 
     enum Directive: Sendable {
-        /// For a worker.
+        /// Have a worker build the group's first state, and report `made`.
         case make(any MachineRestoration, rebuild: UInt64)
         case supply(SupplyOrder)
         /// Remove the node's replica if it has no data.
@@ -42,7 +43,8 @@ struct GroupRebuilder: Sendable {
     private enum Stage: Sendable {
         case state(bytes: Int)
         case making
-        /// With what the store wants; nil while it works.
+        /// Files are being uploaded. The payload is the piece that `HistoryStore` wants next; nil
+        /// while it is busy.
         case files((file: FileName, range: Range<Int>)?)
         case ready
         case installing(Era)
@@ -50,9 +52,9 @@ struct GroupRebuilder: Sendable {
         case failed(AdminAnswer)
     }
 
-    /// `clusterctl` waits longer for an answer.
+    /// A waiting request is answered within this time. `clusterctl` waits longer than that.
     private static let answerTimeout: Duration = .seconds(3)
-    /// A rebuild without a request for this long was given up.
+    /// A rebuild that has had no request for this long counts as abandoned.
     private static let silenceMaximum: Duration = .seconds(300)
 
     @OnHeap private var plan: RebuildPlan?
@@ -67,10 +69,11 @@ struct GroupRebuilder: Sendable {
     var hasDirectives: Bool { !directives.isEmpty }
     mutating func takeDirectives() -> [Directive] { directives.take() }
 
-    /// The group that has its order and awaits its replica.
+    /// The group whose recovery is recorded in the tree, and whose replica is being saved.
     var installing: ReplicaGroupID? { if case .installing? = stage { plan?.group } else { nil } }
 
-    /// The era of the state; nil unless this rebuild of the group waits for its order.
+    /// The era of the rebuilt state; nil unless this rebuild is ready for its recovery to be
+    /// recorded.
     func eraIfReady(_ rebuild: UInt64, of group: ReplicaGroupID) -> Era? {
         guard case .ready? = stage, plan?.rebuild == rebuild, plan?.group == group else {
             return nil
@@ -137,7 +140,8 @@ struct GroupRebuilder: Sendable {
         return .refusal(404, "not_found", message)
     }
 
-    /// Returns false if the request is of another rebuild, and has its answer.
+    /// Keeps the request waiting. If it belongs to another rebuild, this refuses it and returns
+    /// false.
     @discardableResult
     private mutating func wait(
         _ connection: ConnectionID, for rebuild: UInt64, at now: Instant
@@ -173,7 +177,7 @@ struct GroupRebuilder: Sendable {
 
     // MARK: Stages
 
-    /// Other pieces than the wanted one are repeats, and change nothing.
+    /// Takes an uploaded piece. Any piece but the wanted one is a retry, and changes nothing.
     private mutating func take(_ piece: RebuildPiece) {
         guard case .wants(piece.file, let range)? = progress, range.lowerBound == piece.offset
         else { return }
@@ -226,7 +230,7 @@ struct GroupRebuilder: Sendable {
         case (.disturbed, .installing?):
             let message = "the group has changed on this node meanwhile: run the command again"
             fail(409, "change_running", message)
-        // Any other report belongs to a supply that has ended since.
+        // Any other report is about an upload that has ended since.
         default: break
         }
     }

@@ -5,8 +5,8 @@ import Raft
 
 /// Brings groups to their wanted leaders and voters, and carries operators' changes to their end.
 ///
-/// Each part gets `GroupFacts` and returns what it wants done. `GroupBootstrap`, `LeaderSearch` and
-/// `LostMajority` decide in the same way and need no state.
+/// Each of its fields gets `GroupFacts` and returns what it wants done. `GroupBootstrap`,
+/// `LeaderSearch` and `LostMajority` decide in the same way and need no state.
 package struct GroupReconciler: Sendable {
     private static let checkInterval: Duration = .seconds(1)
 
@@ -17,9 +17,10 @@ package struct GroupReconciler: Sendable {
     var trials = SplitTrials()
     /// What the controller was last told: see `ControllerFacts.stalledNodes`.
     var stalledNodes: [NodeID] = []
-    /// The replicas of the tree that lagged at the last check.
+    /// The nodes whose replicas of the coordination tree lagged at the last check.
     var laggingNodes: [NodeID] = []
-    /// Until then an ordered recovery of the coordination group waits to hear of a leader.
+    /// An operator's recovery of the coordination group waits until this time, in case a leader
+    /// appears.
     var coordinationRecoveryAt: Instant?
     /// The last reason that the node has logged for waiting in an old format.
     var loggedUpgradeAdvice: String?

@@ -94,7 +94,7 @@ struct GroupRefusal: Hashable, Sendable {
         }
     }
 
-    /// 1200 as 1,200.
+    /// Formats 1200 as 1,200.
     private static func grouped(_ number: Int) -> String {
         var digits = String(max(0, number))
         var parts: [String] = []

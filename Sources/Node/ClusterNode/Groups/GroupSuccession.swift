@@ -9,11 +9,12 @@ import Settings
 /// Takes a split from its plan in the tables to the removal of the parent (see `GroupEnd`).
 ///
 /// 1. An operator's order or the controller writes a `SplitPlan` into the tables.
-/// 2. The parent's leader finds the plan, and proposes the end.
+/// 2. The parent's leader finds the plan, and proposes the entry that ends the group.
 /// 3. Each voter that has applied the end makes its replicas of the successors.
 /// 4. The controller publishes the new partition map when both successors have had a leader.
-/// 5. A successor's leader takes `parent` out of its assignment when all its voters have begun.
-///    If the parent has been recovered, the leader first stores that recovery for its own group.
+/// 5. A successor's leader takes `parent` out of its assignment when all its voters have their
+///    replicas. If the parent has been recovered, the leader first stores that recovery for its own
+///    group.
 /// 6. When no successor names the parent, the controller retires it: it deletes the parent's
 ///    assignment, and the nodes remove their replicas.
 ///
@@ -47,8 +48,8 @@ enum GroupSuccession {
         return [.end(share, successors: group.plannedSuccessors)]
     }
 
-    /// Lets the parent go once each voter has the successor's first entry, and so its snapshot.
-    /// Until then a voter may still need the parent's log to reach the end.
+    /// Releases the parent for retirement once each voter has the successor's first entry, and so
+    /// its snapshot. Until then a voter may still need the parent's log to reach the split.
     private static func release(
         _ assignment: GroupAssignment, of descent: Descent, _ raft: RaftInstance
     ) -> [GroupDirective] {
@@ -90,14 +91,15 @@ enum GroupSuccession {
 }
 
 extension ReplicaSet {
-    /// Whether this node may still begin the successor from its parent, as the voter `replica`.
+    /// Whether this node may still create the successor's replica from its replica of the parent,
+    /// as the voter `replica`.
     func canBegin(_ group: ReplicaGroupID, as replica: ReplicaID, tables: ClusterTables) -> Bool {
         guard let parent = tables.assignments[group]?.parent else { return false }
         return replicaID(of: parent) == replica && !wasRemoved(group)
     }
 
-    /// Whether the log has or had a replica of the group. A node begins a successor only once,
-    /// because a second beginning would forget votes and entries.
+    /// Whether the log has or had a replica of the group. A node creates a successor's replica only
+    /// once, because a second creation would forget votes and entries.
     func knows(_ group: ReplicaGroupID) -> Bool {
         if isPlanted(.successorBegunTwice) { return false }
         return hasReplica(of: group) || wasRemoved(group)

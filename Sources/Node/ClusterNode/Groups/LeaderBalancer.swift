@@ -7,15 +7,16 @@ import Replication
 
 /// Decides which node leads which group.
 ///
-/// The preferred leader asks for its groups. A node that stops transfers its own. A node that is
-/// drained or slow, whose clock is off, or whose disk is low or hangs, offers its own, and keeps
-/// those that no sound voter asks for. No node both offers and asks, so a group stays where it is
-/// if no voter can do better. A group rests after each move.
+/// Each group has a preferred leader, which asks the current leader for the leadership. A node that
+/// stops transfers its leaderships. A node that is drained or slow, whose clock is off, or whose
+/// disk is low or hangs, offers its leaderships, and keeps those that no healthy voter asks for. No
+/// node both offers and asks, so a leadership stays where it is if no voter can do better. After
+/// each transfer, the group gets a pause before the next.
 package struct LeaderBalancer: Sendable {
-    /// Between two transfers of one group.
+    /// The least time between two transfers of one group.
     private static let transferInterval: Duration = .seconds(10)
-    /// After the first election that this process has won, so that leaderships are soon where they
-    /// belong when a cluster starts.
+    /// The shorter pause after this process has first won a group's election, so that leaderships
+    /// soon reach their preferred nodes when a cluster starts.
     private static let firstTransferDelay: Duration = .seconds(1)
     /// How long the preferred leader leaves a group to the node that an operator chose.
     private static let orderedLeaderInterval: Duration = .seconds(600)
@@ -28,7 +29,8 @@ package struct LeaderBalancer: Sendable {
     /// is not worth that.
     private static let balancedDelayMaximum = RaftDelays.Delay(
         sync: .milliseconds(400), roundTrip: .milliseconds(1_100))
-    /// Nodes could be fenced during a slower transfer of the coordination group.
+    /// The limit for the coordination group is lower, because nodes could be fenced during a slow
+    /// transfer.
     private static let coordinationDelayMaximum: Duration = .milliseconds(400)
 
     /// Whether this node's clock was far from the others at the last check.
@@ -46,8 +48,8 @@ package struct LeaderBalancer: Sendable {
 
     /// Compares this node with the group's other voters. Call it once a second.
     ///
-    /// - Parameter isBackedUp: this node leads, and refuses commands because its runs wait for
-    ///   the disk. The times of the log's syncs do not show that.
+    /// - Parameter isBackedUp: this node leads, and refuses commands because its history files wait
+    ///   for the disk. The times of the log's syncs do not show that.
     mutating func compare(
         with voters: [NodeID], of group: ReplicaGroupID, isBackedUp: Bool, at now: Instant
     ) {
@@ -76,7 +78,7 @@ package struct LeaderBalancer: Sendable {
         return delay.sync <= maximum.sync && delay.roundTrip <= maximum.roundTrip
     }
 
-    // MARK: Taking a group
+    // MARK: Taking a leadership
 
     /// Tells the replica whether it may lead. The coordination group always may, because it
     /// registers the nodes.
@@ -113,7 +115,7 @@ package struct LeaderBalancer: Sendable {
         return [GroupMessage(.claim, of: group.id, to: leader)]
     }
 
-    /// Whether this node campaigns when a leader transfers its group here.
+    /// Whether this node accepts a leadership that is transferred to it.
     static func mayTakeOver(_ disk: DiskWatch) -> Bool {
         !disk.hasStall
     }
@@ -128,12 +130,13 @@ package struct LeaderBalancer: Sendable {
         pausedUntil[group].map { $0 <= now } ?? true
     }
 
-    // MARK: Giving a group away
+    // MARK: Giving a leadership away
 
-    /// Call it once a second. A node that should not lead offers the group to its voters.
+    /// Call it once a second. A node that should not lead offers the leadership to the other
+    /// voters.
     ///
-    /// A stalled, slow or drained node also campaigns last. It still may win, since it serves more
-    /// than no leader.
+    /// A stalled, slow or drained node also campaigns last. It may still win, because a slow leader
+    /// is better than none.
     func stepBack(in group: GroupFacts, at now: Instant) -> [GroupDirective] {
         var directives: [GroupDirective] = []
         let campaignsLast =

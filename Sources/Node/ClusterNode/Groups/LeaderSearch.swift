@@ -12,7 +12,8 @@ import Settings
 /// nodes. A node that has missed both asks: one without a replica, or one that is not a member any
 /// more or not yet. A former member may know only nodes that have left the group like itself.
 enum LeaderSearch {
-    /// A leader names itself to members too: Raft may not reach one that has lost its replica.
+    /// The announcements of a new leader. They go to the group's members too, because Raft may not
+    /// reach one that has lost its replica.
     static func announce(_ group: GroupFacts, to nodes: [NodeID]) -> [GroupMessage] {
         guard group.isLeader, !group.isCoordinationGroup else { return [] }
         return nodes.filter { $0 != group.node.id }
@@ -56,9 +57,9 @@ enum LeaderSearch {
         return [.leader(leader, of: group.id, to: node)]
     }
 
-    /// `sender` named the leader. If that is wrong, the named node will say so, or will not answer
-    /// the subscription. A node that names itself is believed at once, because the stream of the
-    /// previous leader counts as silent only after seconds.
+    /// Handles `sender`'s word that `leader` leads the group. If that is wrong, the named node will
+    /// say so, or will not answer the subscription. A node that names itself is believed at once,
+    /// because the stream of the previous leader counts as silent only after seconds.
     ///
     /// - Parameter delivery: a stream that has fallen silent shows that the known leader is gone.
     static func follow(
@@ -81,7 +82,8 @@ enum LeaderSearch {
 }
 
 extension ReplicaSet {
-    /// A member trusts only its own replica. Other nodes go by what they have been told.
+    /// Whether this node knows the group's leader and has a link to it. A member of the group
+    /// trusts only its own replica. Other nodes go by what they have been told.
     func reachesLeader(
         of group: ReplicaGroupID, from own: NodeID, _ router: RequestRouter<RequestPurpose>,
         _ peers: PeerLinks

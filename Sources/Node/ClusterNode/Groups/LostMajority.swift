@@ -38,9 +38,9 @@ enum LostMajority {
         return goOn(from: raft, in: recovery.era)
     }
 
-    /// The coordination group cannot be recovered through its own tree. Its other replicas learn of
-    /// the new era only from this node, so the operator must start them later. Like any recovery,
-    /// it is refused while the group has a leader.
+    /// Recovers the coordination group, which cannot record its recovery in its own tree. Its other
+    /// replicas learn of the new era only from this node, so the operator must start them later.
+    /// Like any recovery, this is refused while the group has a leader.
     static func recoverCoordination(_ group: GroupFacts) -> [GroupDirective] {
         guard let raft = group.raft else { return [] }
         if let leader = group.leader {

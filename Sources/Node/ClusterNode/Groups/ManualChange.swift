@@ -4,11 +4,12 @@ import Raft
 
 /// The first step of an operator's change of a group's voters or learners.
 ///
-/// A leader always moves the voters towards the assignment, so it would undo a change that the
-/// assignment lacks. New voters therefore go into the assignment first, and Raft begins the change
-/// when the tree has them. If the leader dies in between, the next one follows the assignment.
+/// The assignment is the list of wanted voters in the coordination tree. A leader always moves the
+/// voters towards the assignment, so it would undo a change that the assignment lacks. New voters
+/// therefore go into the assignment first, and Raft begins the change when the tree has them. If
+/// the leader dies in between, the next one follows the assignment.
 enum ManualChange: Sendable {
-    /// The assignment can stay: Raft refuses the change, or it concerns only learners, or it is a
+    /// The assignment can stay: Raft refuses the change, or it affects only learners, or it is a
     /// step towards the assigned voters.
     case propose
     case assign(GroupAssignment)
@@ -20,7 +21,8 @@ enum ManualChange: Sendable {
     ) {
         self = .propose
         guard var trial = group.raft else { return }
-        // A copy tells whether Raft would take the change, so a refused one leaves no assignment.
+        // Try the change on a copy of Raft first, so that no assignment is written for a change
+        // that Raft would refuse.
         let before = trial.configuration.voterNodes
         var unused: [RaftDirective] = []
         let outcome = trial.change(change, unableToStore: unableToStore, at: now, into: &unused)
@@ -33,7 +35,7 @@ enum ManualChange: Sendable {
         var wanted = Set(current.voters).subtracting(before.filter { !after.contains($0) })
             .union(after.filter { !before.contains($0) })
         switch change {
-        // The learner may be the target of a move.
+        // The node may be a learner that is assigned as the target of a move, so take it out.
         case .remove(let node): wanted.remove(node)
         case .setVoters: wanted = Set(after)
         case .addLearner, .promote, .demote, .swap: break

@@ -54,8 +54,8 @@ extension NodeInstance {
             at: moment)
     }
 
-    /// Whether this node has a replica of the group. Counts messages for another replica, which go
-    /// to Raft all the same: it tells the sender the id of the present one.
+    /// Whether this node has a replica of the group. A message for another replica id is counted as
+    /// dropped, but still goes to Raft, which tells the sender the current id.
     private mutating func accepts(_ replica: ReplicaID, in group: ReplicaGroupID) -> Bool {
         guard let own = replicas.replicaID(of: group) else {
             peers.drop(.unknownGroup)

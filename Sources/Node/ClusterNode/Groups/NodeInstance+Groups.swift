@@ -51,7 +51,7 @@ extension NodeInstance {
         let incoming = IncomingReplica.all(on: self) + IncomingReplica.toLaggingNodes(on: self)
         reconciler.call { $0.arrivals.record(incoming, at: now) }
         carryOutGroups(BalanceMarks(of: self, at: now).changes, at: moment)
-        // The tables of a fenced node may be from before it got its groups.
+        // A fenced node's tables may be too old to list all groups that it should have.
         if !isFenced {
             storage.removeLeftFilesIfWhole(plan: plan, tables: tables, replicas: replicas)
         }
@@ -139,7 +139,8 @@ extension NodeInstance {
         if let leader { delivery.leaderChanged(of: group, to: leader, at: now) }
     }
 
-    /// Uses the bulk channel, because a node ignores a leader to which that is not open yet.
+    /// Tells the nodes that this one leads the group. It uses the bulk channel, because a node
+    /// ignores a leader to which that channel is not open yet.
     mutating func announceLeadership(of group: ReplicaGroupID, to nodes: [NodeID]) {
         for message in LeaderSearch.announce(facts(of: group), to: nodes) {
             peers.send(message.section, to: message.node, over: .bulk)
@@ -217,7 +218,8 @@ extension NodeInstance {
         return outcome
     }
 
-    /// The recovery changes the replica's term, so a restart with the same option does nothing.
+    /// Handles `--recover-coordination`. The option names the replica's term, which the recovery
+    /// changes, so a restart with the same option does nothing.
     mutating func recoverCoordinationIfOrdered(at moment: Moment) {
         guard let term = plan.lostCoordinationTerm, let group = plan.coordinationGroup?.id,
             let (present, isPassive) = replicas.raft(of: group).map({ ($0.term, $0.isPassive) })
@@ -225,7 +227,7 @@ extension NodeInstance {
         guard present == term, !isPassive else {
             return observations.append(.recoveryIgnored(group, present))
         }
-        // Nodes that run may be a majority. They get the time to elect a leader.
+        // The other running nodes may form a majority, so give them time to elect a leader.
         let isAlone: Bool = !peers.nodes.contains { peers.isOpen($0, .consensus) }
         let delay: Duration =
             isAlone ? .zero : plan.settings.replica.raft.electionTimeoutMaximum * 2

@@ -29,7 +29,7 @@ extension NodeInstance {
             }
             guard let found else { continue }
             guard found.replica != .none else {
-                // The log has only the record that outlives a removed replica.
+                // The replica was removed, and the log has only the record of that.
                 replicas.recoveredRemoval(of: group.id, in: found.term)
                 continue
             }
@@ -63,11 +63,13 @@ extension NodeInstance {
         }
         observations.append(.replicaCreated(group, replica))
         if let requester { sendToPeers([.created(replica, of: group, to: requester)]) }
-        // Only this group: the replicas of others may be durable and not here yet.
+        // Check only this group. Another group's replica may be durable but not added yet, and
+        // would be created twice.
         reconcile([group], by: GroupBootstrap.check, at: moment)
     }
 
-    /// The log has the replica of a successor or a rebuilt group, and names its first snapshot.
+    /// Adds the replica of a successor or of a rebuilt group, once the log has recorded it and its
+    /// first snapshot.
     mutating func addSuccessor(_ image: SuccessorImage, as replica: ReplicaID, at moment: Moment) {
         let group = image.material.group
         if isPlanted(.successorBegunTwice) { _ = replicas.remove(group) }
@@ -137,7 +139,7 @@ extension NodeInstance {
         tellRules(to: [group], at: moment)
     }
 
-    /// The router tries the voters while it knows no leader.
+    /// Tells the router the group's voters, which it tries while it knows no leader.
     mutating func votersDidChange(of group: ReplicaGroupID) {
         guard let configuration = replicas.raft(of: group)?.configuration, !configuration.isEmpty
         else { return }

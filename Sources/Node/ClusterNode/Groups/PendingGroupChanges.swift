@@ -10,8 +10,8 @@ import ZooKeeperWire
 /// Operators' changes of the voters, learners and leaders of groups, from request to reply.
 ///
 /// The reply waits until the change is committed or the new leader is elected, so that operators
-/// can run one command after the other. A change that takes longer than 10 s continues without
-/// them.
+/// can run one command after the other. A change that takes longer than 10 s continues after the
+/// reply.
 package struct PendingGroupChanges: Sendable {
     /// How far a change has come.
     package enum Phase: Hashable, Sendable {
@@ -83,8 +83,8 @@ package struct PendingGroupChanges: Sendable {
             let message = "\(group.id) is being split: change its successors when it is retired"
             return GroupRefusal("change_running", message)
         }
-        // Moving a replica may leave one voter fewer for a while. One more, and the loss of a node
-        // could lose the group.
+        // Refuse to leave half of the planned voters or fewer. Moving a replica by hand may leave
+        // one voter fewer for a while, but beyond that the loss of a node could lose the group.
         guard !change.allowsFewerReplicas, change.action == .demote || change.action == .remove,
             let planned = group.wantedVotersCount, let voters = group.raft?.configuration.voters,
             voters.contains(where: { $0.node == change.node })
@@ -118,8 +118,8 @@ package struct PendingGroupChanges: Sendable {
         return .send(GroupMessage(.createReplica, of: group.id, to: node))
     }
 
-    /// A node has a replica that the group does not contain. Proposes it for the operators who
-    /// wait for it; without any, the tables decide.
+    /// A node has a replica that the group does not contain. If an operator waits for it, it is
+    /// proposed as a learner. Otherwise the tables decide.
     mutating func replicaWasCreated(_ member: RaftMember, in group: GroupFacts) -> [GroupDirective]
     {
         let waiting = take(.awaitsReplica, of: group.id) { $0.change.node == member.node }

@@ -14,7 +14,7 @@ struct ReplicaBlueprint: Sendable {
     private let initialVoters: [NodeID]
     private let recovery: ReplicaRecovery
     private let seed: UInt64
-    /// The message groups that this node stores.
+    /// The number of message groups that this node stores.
     private var messageGroupsCount = 1
 
     /// An empty replica that a running node creates.
@@ -90,7 +90,8 @@ struct ReplicaBlueprint: Sendable {
             settings.raft.commitNoticeDelay = .zero
         case .membership: break
         case .messages:
-            // The open entries of all groups of a node take no more than 16 full seals.
+            // Limit the memory of unflushed entries: all groups of a node together hold at most 16
+            // times `sealBytes`.
             settings.sealBytes = settings.sealBytes * 16 / max(messageGroupsCount, 16)
         }
         return settings
@@ -105,8 +106,9 @@ extension Recovery {
 }
 
 extension NodeStartFailure {
-    /// The snapshot's bytes are what was written, so another program can read them. Other nodes may
-    /// run this program too: if each began anew, nothing would be left.
+    /// The failure for an intact snapshot that this program cannot decode, although another version
+    /// may. The node must not start the replica empty: if all nodes run this program and did so, no
+    /// copy would be left.
     init(_ failure: DecodeFailure, restoring recovered: RecoveredGroup, of group: ReplicaGroupID) {
         guard let file = recovered.snapshot?.file else {
             unreachable("\(group): nothing to decode, and yet: \(failure)")

@@ -12,7 +12,7 @@ struct SnapshotImage: Sendable {
     var configuration: RaftConfiguration
     /// The log's time, then the state machine's bytes.
     var body: Bytes
-    /// The state in `body`.
+    /// The state machine that was decoded from `body`.
     var restored: (any Sendable)?
 }
 
@@ -27,7 +27,8 @@ extension GroupPlan {
 }
 
 extension SortedMap<ReplicaGroupID, SnapshotImage> {
-    /// The largest come first, so that threads which share the work end at about the same time.
+    /// Decodes all snapshots. The largest come first, so that threads which share the work end at
+    /// about the same time.
     mutating func restore(
         _ groups: [GroupPlan], by restoreAll: ([any MachineRestoration]) -> [any Sendable]
     ) {

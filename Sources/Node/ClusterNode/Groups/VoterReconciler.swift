@@ -5,24 +5,27 @@ import Placement
 import Raft
 import Replication
 
-/// Makes the voters of a group follow `/rookery/groups/<id>`.
+/// Moves a group's voters towards its assignment, the wanted voters in `/rookery/groups/<id>`.
 ///
-/// Only the group's leader does this. It also writes down the voters once they are committed.
+/// Only the group's leader does this. It also records the actual voters in the tree once they are
+/// committed.
 package struct VoterReconciler: Sendable {
-    /// The nodes that the table wanted as new voters of a group, as its leader has seen them. One
-    /// whose move is called off must not stay a learner, unlike those that an operator has added.
+    /// The nodes that the assignment has wanted as new voters, as this leader has seen them. If
+    /// such a move is cancelled, its target must not stay a learner. Learners that an operator has
+    /// added do stay.
     private struct Newcomers {
         let term: Term
-        /// Whether this leader has begun a write, and whether one has passed through its replica of
-        /// the tree.
+        /// Whether this leader has begun a write to the tree, and whether its own replica of the
+        /// tree has applied one.
         var (hasBegunWrite, hasWritten): (Bool, Bool) = (false, false)
         var nodes: Set<NodeID> = []
         private var avoided: [NodeID] = []
 
         init(in term: Term) { self.term = term }
 
-        /// An earlier leader may have added the target of a move that is now taken back. A target
-        /// counts once in a term, so this leader keeps it if an operator adds it as a learner.
+        /// Adds the targets of cancelled moves, which an earlier leader may have made learners.
+        /// Each is added only once in a term, so that it stays if an operator then adds it as a
+        /// learner.
         mutating func record(avoided: [NodeID]) {
             nodes.formUnion(avoided.filter { !self.avoided.contains($0) })
             self.avoided = avoided
@@ -70,10 +73,12 @@ package struct VoterReconciler: Sendable {
             newcomers[group.id]?.nodes = []
             return report
         }
-        // While the cluster waits for its upgrade, the earlier program must be able to take over.
+        // Change nothing while the cluster waits for its upgrade, because the previous release must
+        // still be able to take over.
         guard group.node.isFormatServed else { return report }
         // This node's replica of the tree may lag, and still have an assignment that was replaced.
-        // A write is answered when the replica has applied it, and so all that came before it.
+        // So the leader first makes a write of its own. That is answered only when the replica has
+        // applied it, and so everything before it.
         guard isReported, newcomers[group.id]?.hasWritten == true else {
             return [confirmation ?? Self.write(voters, of: group.id)]
         }
@@ -94,8 +99,9 @@ package struct VoterReconciler: Sendable {
         if newcomers[group]?.hasBegunWrite == true { newcomers[group]?.hasWritten = true }
     }
 
-    /// Takes the nodes that do not vote out of the former voters. Until this leader has committed
-    /// an entry of its own, a change that an earlier one began could still take effect.
+    /// The write that removes the nodes which no longer vote from the assignment's former voters.
+    /// It waits until this leader has committed an entry of its own, because until then an earlier
+    /// leader's change could still take effect.
     private static func confirmation(of voters: [NodeID], in group: GroupFacts) -> GroupDirective? {
         guard group.isCaughtUpLeader, let current = group.assignment,
             !current.formerVoters.allSatisfy(voters.contains)
@@ -105,13 +111,15 @@ package struct VoterReconciler: Sendable {
         return .confirm(next, voters: voters, of: group.id)
     }
 
-    /// A node is not gone before it has given up its history, also as a learner.
+    /// Whether a learner must be removed because its node leaves the cluster. A leaving node counts
+    /// as gone only once it has given up its history, also as a learner.
     private static func isDeparting(_ learner: NodeID, from group: GroupFacts) -> Bool {
         let state = group.node.roster[learner]?.state
         return state == .gone || state == .leaving && GroupNumbers.storesMessages(group.id)
     }
 
-    /// The controller writes a deleted assignment only if its file knows where the group is.
+    /// Writes a deleted assignment again, from the current voters. The controller could do that
+    /// only if its configuration file said where the group is.
     private static func lostAssignment(of group: GroupFacts, voters: [NodeID]) -> GroupDirective? {
         guard !group.isAssigned, !group.node.roster.isEmpty, !group.node.isFenced,
             group.plan != nil, !group.isRetired, !group.isOutgrown, group.rules?.end == nil,
@@ -122,14 +130,15 @@ package struct VoterReconciler: Sendable {
             assignment.encoded(), to: RookeryPaths.group(group.id), for: .assignment(group.id))
     }
 
-    /// Every node needs its replica of the tree, so that group promotes and demotes. It replaces a
-    /// voter in one joint change: with four voters in between, two of them could be in one zone.
+    /// The next change for the coordination group. Every node needs its replica of the tree, so
+    /// this group only promotes and demotes. It replaces a voter in one joint change: with four
+    /// voters in between, two of them could be in one zone.
     private static func shift(
         _ group: ReplicaGroupID, from configuration: RaftConfiguration, to assigned: [NodeID]
     ) -> [GroupDirective] {
         let voters = configuration.voterNodes
         let missing = assigned.filter { !voters.contains($0) }
-        // Of several changes, Raft begins the first whose learner is in step.
+        // Raft begins the first of these changes whose learner has caught up.
         guard let going = voters.first(where: { !assigned.contains($0) }) else {
             return missing.map { .change(group, .promote($0)) }
         }
@@ -145,8 +154,9 @@ package struct VoterReconciler: Sendable {
         let requests = missing.map {
             GroupDirective.send(GroupMessage(.createReplica, of: group.id, to: $0))
         }
-        // Replacing voters waits for all new ones. Only a group that lacks voters takes each at
-        // once, unless it has one voter without space: two voters would both have to store.
+        // To replace voters, wait until all new replicas exist. A group that only lacks voters
+        // takes each new one at once. The exception is a single voter with a low disk: with two
+        // voters, every commit would need that disk.
         let present = assigned.filter(members.contains)
         let voters = configuration.voters.map(\.node)
         let grows: Bool = present.count > voters.count && voters.allSatisfy(present.contains)

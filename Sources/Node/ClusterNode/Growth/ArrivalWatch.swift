@@ -11,7 +11,7 @@ struct IncomingReplica: Equatable, Sendable {
     let target: NodeID
     /// The epoch of the assignment that names the target.
     let epoch: UInt64
-    /// Counts that differ whenever something has arrived.
+    /// Counters that change whenever data has arrived for the replica.
     let progress: [UInt64]
 
     /// The replicas that are on their way to this node.
@@ -20,7 +20,8 @@ struct IncomingReplica: Equatable, Sendable {
         for (group, assignment) in node.tables.assignments
         where assignment.voters.contains(node.plan.node) {
             guard node.tables.voters[group]?.contains(node.plan.node) == false else { continue }
-            // Files and snapshots count for all groups, because each may wait for those of another.
+            // Files and snapshots of any group count as progress, because one group's transfer may
+            // be waiting behind another's.
             let progress = [
                 node.replicas.lastIndex(of: group).rawValue, node.history.counts.fetchedBytes,
                 node.reconciler.read { $0.arrivals.snapshotPiecesCount },
@@ -36,7 +37,7 @@ struct IncomingReplica: Equatable, Sendable {
     /// The replicas whose targets are behind in the coordination group, if this node leads it.
     ///
     /// A node whose log hangs stays registered, but it is fenced and cannot write into the tree
-    /// that a move has stalled. So this leader speaks for it.
+    /// that a move has stalled. So this leader reports the stall for it.
     static func toLaggingNodes(on node: borrowing NodeInstance) -> [IncomingReplica] {
         guard node.replicas.isLeader(of: GroupNumbers.coordination),
             let tree = node.replicas.raft(of: GroupNumbers.coordination)
@@ -60,14 +61,14 @@ struct IncomingReplica: Equatable, Sendable {
     }
 }
 
-/// Since when nothing has arrived for each replica on its way that this node watches.
+/// Finds stalled replica moves: it remembers when each incoming replica last made progress.
 struct ArrivalWatch: Sendable {
-    /// The pieces of snapshots that this process has taken. A leader repeats the last piece while
-    /// the snapshot cannot be saved, and these repeats do not count.
+    /// The number of snapshot pieces that this process has taken. A leader resends the last piece
+    /// while the snapshot cannot be saved, and these duplicates do not count.
     var snapshotPiecesCount: UInt64 = 0
     private var known: [(replica: IncomingReplica, since: Instant)] = []
 
-    /// Forgets all others.
+    /// Replaces the watched replicas by `incoming`. A replica without progress keeps its time.
     mutating func record(_ incoming: [IncomingReplica], at now: Instant) {
         known = incoming.map { [known] replica in
             known.first { $0.replica == replica } ?? (replica, now)

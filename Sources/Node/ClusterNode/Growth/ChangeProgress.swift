@@ -34,7 +34,7 @@ struct ChangeProgress: Sendable {
         return state == .leaving && sentences.isEmpty ? lastCopies(on: node) : sentences
     }
 
-    /// What a former voter of the group waits for.
+    /// The sentence for a node that the group still lists as a former voter.
     private func confirmation(by group: ReplicaGroupID, of node: NodeID) -> String {
         let head = "it may still vote in \(group)"
         guard facts.leader(of: group) == nil else {
@@ -44,7 +44,8 @@ struct ChangeProgress: Sendable {
             + " its replica with \"clusterctl node remove \(node.digits) --accept-loss\""
     }
 
-    /// What the node's files wait for, once its replicas have moved.
+    /// The sentences that say why a leaving node still keeps its history files after its replicas
+    /// have moved.
     private func lastCopies(on node: NodeID) -> [String] {
         guard facts.has(RookeryPaths.hasHistory(of: node)),
             !facts.has(RookeryPaths.lossAccepted(of: node))

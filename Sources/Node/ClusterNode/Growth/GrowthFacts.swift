@@ -10,13 +10,14 @@ import Replication
 import Settings
 import ZooKeeperWire
 
-/// What orders and their progress are decided from: one node's tables, and the nodes' reports.
+/// The inputs for planning operators' orders and reporting their progress: one node's tables, and
+/// the reports of all nodes.
 struct GrowthFacts: Sendable {
     /// The node that decides.
     let node: NodeID
     let isFenced: Bool
     let tables: ClusterTables
-    /// The roster of the tables, and what the node knows of it before it can read them.
+    /// The node list: that of the tables, or what the node has learned before it can read them.
     let knownRoster: SortedMap<NodeID, NodeRecord>
     /// The nodes that are registered.
     let alive: [NodeID]
@@ -52,7 +53,8 @@ struct GrowthFacts: Sendable {
             .map(\.id)
     }
 
-    /// A registration outlasts a crash for a while. A report does not.
+    /// Whether the node is running. Reports are preferred, because a registration outlasts a crash
+    /// for a while.
     func answers(_ node: NodeID) -> Bool {
         reports == nil ? alive.contains(node) : report(of: node) != nil
     }
@@ -65,8 +67,8 @@ struct GrowthFacts: Sendable {
         report(of: node)?.holdings?.isDiskLow ?? tree?.has(RookeryPaths.lowDisk(of: node)) ?? false
     }
 
-    /// Says that the node's disk is too small for a replica of the group, beside those that are on
-    /// their way there. Nil if it has the room.
+    /// A sentence if the node's disk has no room for a replica of the group, counting the replicas
+    /// that are already on their way there. Otherwise nil.
     func lackOfRoom(on node: NodeID, for group: ReplicaGroupID) -> String? {
         guard group != GroupNumbers.coordination, let room = tree?.space(of: node)?.roomBytes else {
             return nil
@@ -137,6 +139,6 @@ extension NodeHoldings {
 }
 
 extension Sequence where Element: Identifier {
-    /// For sentences: `n1, n2`.
+    /// The ids as text for a sentence: `n1, n2`.
     var names: String { map { "\($0)" }.joined(separator: ", ") }
 }

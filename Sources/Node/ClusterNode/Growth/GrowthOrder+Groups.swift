@@ -5,7 +5,7 @@ import Controller
 import Placement
 import Settings
 
-/// The orders that move a replica, take a move back, or split a group.
+/// The orders that move a replica, cancel a move, or split a group.
 extension GrowthOrder {
     private static func assignment(
         of group: ReplicaGroupID, _ facts: GrowthFacts
@@ -113,8 +113,9 @@ extension GrowthOrder {
         }
     }
 
-    /// The controller's way back, on an operator's word. It counts as the operator's choice of the
-    /// voters, so that balance does not begin the same move again.
+    /// Cancels a move by assigning the current voters again, as the controller does after a stall.
+    /// It counts as an operator's choice of voters, so that balancing does not begin the same move
+    /// again.
     static func planCancellation(
         in group: ReplicaGroupID, _ facts: GrowthFacts
     ) throws(Refusal) -> Plan {
@@ -184,7 +185,9 @@ extension GrowthOrder {
         return partitions
     }
 
-    /// The successors wait for a majority of the voters, and the parent stays until all have come.
+    /// Refuses a split unless all voters are healthy and no other change runs. The successors
+    /// cannot serve without a majority of the voters, and the parent cannot be retired without all
+    /// of them.
     private static func requireCalm(
         _ group: ReplicaGroupID, _ assignment: GroupAssignment, _ facts: GrowthFacts
     ) throws(Refusal) {

@@ -6,10 +6,10 @@ internal import NodeRoster
 import Placement
 import Settings
 
-/// The order that gives an address an id.
+/// The order that adds a node: it reserves an id for an address.
 extension GrowthOrder {
-    /// The answer for an address that has its node already. It needs no quorum, because that node
-    /// may have lost its disk and be the one that the coordination group waits for.
+    /// The answer if a node already has this address. It needs no quorum, because that node may
+    /// have lost its disk and be the one that the coordination group waits for.
     static func planRepeat(of addition: NodeAddition, _ facts: GrowthFacts) -> Plan? {
         let listed = facts.knownRoster.filter { $0.value.state != .gone }.map {
             NodeDescription($0, $1)
@@ -23,8 +23,8 @@ extension GrowthOrder {
         }
     }
 
-    /// Two orders at once choose the same id. The tree creates the record for one of them, and the
-    /// other begins anew.
+    /// Reserves the next free id. Two concurrent orders choose the same id, but the tree creates
+    /// the record for only one of them, and the other begins anew.
     static func plan(_ addition: NodeAddition, _ facts: GrowthFacts) throws(Refusal) -> Plan {
         let tables = facts.tables
         guard tables.nodes.count < Limits.nodesMaximum(in: tables.format) else {

@@ -6,12 +6,12 @@ import Placement
 import Settings
 import ZooKeeperWire
 
-/// An operator's order that changes the roster or the assignments. The controller and the groups'
-/// leaders do the work.
+/// An operator's order that changes the node list or the groups' assignments. The order only writes
+/// the tables. The controller and the groups' leaders do the work.
 ///
-/// An order is a function of the facts. It gives a refusal, or one multi that checks the versions
-/// of what it has relied on. So any node may write it, and two orders cannot both pass a guard that
-/// leaves room for one.
+/// Planning is a pure function of `GrowthFacts`. It gives a refusal, or one ZooKeeper transaction
+/// that checks the versions of all znodes that it has relied on. So any node may write it, and two
+/// concurrent orders cannot both pass a check that only one of them may pass.
 enum GrowthOrder: Hashable, Sendable {
     case add(NodeAddition)
     case node(NodeID, NodeChange)
@@ -22,7 +22,8 @@ enum GrowthOrder: Hashable, Sendable {
 
     /// An order that was not refused.
     struct Plan: Sendable {
-        /// A repeat only checks that the tables are up to date.
+        /// The transaction to write. For an order that is already in force, it only checks that the
+        /// tables were up to date.
         var operations: [MultiOperation]
         /// The body of the response, once the tree has accepted the operations.
         var answer: Bytes
@@ -122,7 +123,7 @@ enum GrowthOrder: Hashable, Sendable {
         }
         var row = RosterStatus(facts)[node] ?? RosterNode(node: node, state: .active)
         row.state = RosterNode.State(record.state)
-        // These were the duties of the drain that ends now.
+        // An undrained node waits for nothing any more.
         if action == .undrain { row.waitsFor = [] }
         let (tables, path) = (facts.tables, RookeryPaths.record(of: node))
         let acceptance = acceptance(after: change, of: node, facts)
@@ -137,7 +138,8 @@ enum GrowthOrder: Hashable, Sendable {
             answer: row.encoded(), result: action == .undrain ? .done : .begun)
     }
 
-    /// The acceptance of a loss counts for one removal, so `undrain` takes it back.
+    /// Writes or deletes the mark of `--accept-loss`. It counts for one removal, so `undrain`
+    /// deletes it.
     private static func acceptance(after change: NodeChange, of node: NodeID, _ facts: GrowthFacts)
         -> [MultiOperation]
     {
@@ -218,8 +220,8 @@ extension ClusterTables {
     /// The records of the nodes that are not gone.
     fileprivate var records: [ZnodePath] { nodes.map { RookeryPaths.record(of: $0.id) } }
 
-    /// Takes `ordered` out of the assignments, so that all groups follow a new `replicas`. The
-    /// bound keeps the multi near 50 KiB; the controller ends further orders.
+    /// The writes that end operators' manual choices of voters, so that all groups follow a new
+    /// `replicas`. The bound keeps the transaction near 50 KiB, and the controller ends the rest.
     fileprivate var endingOrders: [MultiOperation] {
         let ordered = assignments.filter {
             $0.value.orderedEpoch != nil && $0.value.successors.isEmpty
@@ -231,7 +233,8 @@ extension ClusterTables {
         }
     }
 
-    /// Fails a multi if one of these znodes has changed since it was read.
+    /// The operations that make a transaction fail if one of these znodes has changed since it was
+    /// read.
     func checking(_ paths: [ZnodePath]) -> [MultiOperation] {
         paths.compactMap { path in
             version(of: path).map { .check(CheckRequest(path: path, version: $0)) }

@@ -10,7 +10,7 @@ import Settings
 
 /// Tells the controller how large the groups are that this node leads, and which should split.
 struct SizeMarks {
-    /// What the tree lacks.
+    /// The writes that bring the sizes in the tree up to date.
     private(set) var changes: [GroupDirective] = []
 
     init(of node: borrowing NodeInstance, tree: CoordinationMachine, at now: Instant) {
@@ -28,7 +28,9 @@ struct SizeMarks {
         }
     }
 
-    /// Shared runs count for both readers, so a successor looks too large until it has trimmed.
+    /// Whether the group may split now: all voters have caught up, and it shares no history files.
+    /// After a split, shared files count for both successors, so each looks too large until it has
+    /// trimmed them.
     private static func isCalm(
         _ group: ReplicaGroupID, _ replicas: ReplicaSet, _ history: HistoryStore, at now: Instant
     ) -> Bool {
@@ -40,7 +42,7 @@ struct SizeMarks {
 }
 
 extension GroupSize {
-    /// Of this node's replica of a message group or membership group.
+    /// The size of this node's replica of a message group or membership group.
     init(of group: ReplicaGroupID, in replicas: ReplicaSet, history: HistoryStore) {
         let runBytes = history.runs(of: group).reduce(0) { $0 + $1.bytes }
         let own = replicas.sizes(of: group)
@@ -56,15 +58,15 @@ extension ClusterTables {
             && version(of: RookeryPaths.group(group)) != nil
     }
 
-    /// Whether it also has partitions to divide.
+    /// Whether the group can be split: `hasSize` holds, and it has more than one partition.
     func maySplit(_ group: ReplicaGroupID) -> Bool {
         hasSize(group) && share(of: group)?.partitions.count ?? 0 > 1
     }
 }
 
 extension Symptom {
-    /// One for each group that this node leads, and that should split but is too large to do
-    /// so by itself.
+    /// One symptom for each group that this node leads, and that should split but is too large for
+    /// an automatic split.
     static func largeGroups(on node: borrowing NodeInstance) -> [Symptom] {
         var seen: [Symptom] = []
         for group in node.ledGroups where node.tables.maySplit(group) {

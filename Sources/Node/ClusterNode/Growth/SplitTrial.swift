@@ -5,10 +5,10 @@ import Messages
 
 /// Splits a copy of a group's state on a worker, to find out what a real split would gain.
 ///
-/// A split does not divide everything. Both successors get the list of erased users, and only one
-/// gets all of a large chat, or the audit log. A group that has outgrown a limit through such data
-/// would split again and again. The trial measures with the code that makes successors, so it also
-/// covers state that is added later.
+/// A split does not divide everything. Both successors get the whole list of erased users. A large
+/// chat, or the audit log, goes whole to one of them. Without a trial, a group that has outgrown a
+/// limit through such data would split again and again. The trial measures with the code that makes
+/// successors, so it also covers state that is added later.
 ///
 /// It is a `MachineRestoration` because that is how a worker gets any computation on a state.
 struct SplitTrial: MachineRestoration {
@@ -34,7 +34,7 @@ struct SplitTrial: MachineRestoration {
             return GroupSize(stateBytes: machine.snapshot.encode().count - max(sizes[0], sizes[1]))
         case .messages(let machine, let runBytes):
             let (parent, weights) = (machine.weight(of: whole), halves.map(machine.weight(of:)))
-            // Reading the runs would take too long, so all entries count as equally large.
+            // Reading the history files would take too long, so all entries count as equally large.
             let entryBytes = Double(runBytes) / Double(max(1, parent.entriesCount))
             let history = weights.map {
                 Int(entryBytes * Double($0.entriesCount)) + $0.attachmentBytes

@@ -10,7 +10,7 @@ struct SplitTrials: Sendable {
         let format: ClusterFormat
     }
 
-    /// A result counts until a size has changed by this fraction.
+    /// A result stays valid until a size has changed by more than one part in this many.
     private static let changeDivisor = 16
 
     private var results = SortedMap<ReplicaGroupID, (subject: Subject, gain: GroupSize)>()
@@ -39,7 +39,8 @@ struct SplitTrials: Sendable {
 
     mutating func takeTrial() -> SplitTrial? { unsent.popLast() }
 
-    /// - Parameter groups: those with a replica on this node. It forgets the others.
+    /// - Parameter groups: the groups with a replica on this node. The results of all others are
+    ///   dropped.
     mutating func end(with gain: GroupSize, keeping groups: [ReplicaGroupID]) {
         if let subject = running.take() { results[subject.group] = (subject, gain) }
         for group in results.keys where !groups.contains(group) { results[group] = nil }

@@ -5,7 +5,8 @@ import LogStorage
 
 /// The damaged files that this node repairs by itself, and what operators are told of repairs.
 ///
-/// A running node has in memory all that its log, snapshots and marks say. So it writes them anew.
+/// A running node has in memory all that its log, its snapshots and the file `marks` contain. So it
+/// repairs them by writing them anew.
 struct FileRepairs: Sendable {
     /// How a damaged file is replaced.
     enum Directive: Sendable {
@@ -14,9 +15,9 @@ struct FileRepairs: Sendable {
         case leaveSegment
     }
 
-    /// Segments, snapshots and marks.
+    /// The log segments, snapshots and `marks` files that are being repaired.
     private(set) var pending: [FileName] = []
-    /// The newest last.
+    /// The recent damage and repairs, for operators. The newest is last.
     private(set) var events: [StorageStatus.Event] = []
 
     /// Returns nil if the file is no longer used, or if its repair has begun already.

@@ -4,17 +4,18 @@ import NodeReplicas
 import Placement
 import Settings
 
-/// Decides when the files of a group without a replica on this node go. Such a group is an orphan.
-/// The parent of a split stays one until its successors here have listed the files that they share.
+/// Decides when to delete the history files of a group that has no replica on this node. Such a
+/// group is called an orphan. The parent of a split stays an orphan until its successors here have
+/// listed the files that they share.
 extension HistoryStore {
     /// - Parameter isFenced: the node is not registered, and may have lost some of its log.
     mutating func discardOrphans(
         of node: NodeID, tables: ClusterTables, replicas: ReplicaSet,
         storage: NodeStorage, isFenced: Bool, at now: Instant
     ) {
-        // While the node is fenced or has set a damaged log aside, an orphan's runs may be the last
-        // copies. So the node keeps its orphans until that is over. The only exception is a group
-        // that has not split, and whose replica the node has removed itself.
+        // While the node is fenced or has set a damaged log aside, an orphan's files may be the
+        // last copies. So the node keeps its orphans until that is over. The only exception is a
+        // group that has not split, and whose replica the node has removed itself.
         let isWhole = !isFenced && !storage.hasLeftFiles
         guard tables.isServed else { return }
         for group in orphans where !storage.isRemoving(group) {
@@ -50,9 +51,10 @@ extension HistoryStore {
         }
     }
 
-    /// Offers the orphan's files to the groups that may need them.
+    /// Offers the orphan's files to the groups that may need them. The files are deleted once those
+    /// groups have released them.
     ///
-    /// - Parameter readers: nil while they are not known.
+    /// - Parameter readers: those groups; nil while they are not known.
     private mutating func letGo(
         _ orphan: ReplicaGroupID, releasedBy readers: [ReplicaGroupID]?, at now: Instant
     ) {
@@ -93,11 +95,12 @@ extension ClusterTables {
         return successors.isEmpty ? nil : successors.map(\.group)
     }
 
-    /// Whether newer groups have taken the place of this one. It may never have been on this node:
-    /// the files that a successor fetches have its ancestors' numbers.
+    /// Whether newer groups have taken the place of this one. The group may never have been on this
+    /// node, because the files that a successor fetches have its ancestors' numbers.
     ///
-    /// - Parameter share: nil if no replica on this node descends from the group. Then the order of
-    ///   the numbers must do: groups are published in that order.
+    /// - Parameter share: nil if no replica on this node descends from the group. The group then
+    ///   counts as retired if a higher number is published, since groups are published in the order
+    ///   of their numbers.
     fileprivate func hasRetired(_ group: ReplicaGroupID, with share: GroupShare?) -> Bool {
         guard areComplete, assignments[group] == nil else { return false }
         if let share { return successors(ofRetired: share) != nil }

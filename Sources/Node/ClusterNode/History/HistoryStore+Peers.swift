@@ -3,7 +3,8 @@ import HistoryStorage
 import NodeReplicas
 import Raft
 
-/// Which nodes exchange the files of a group. A node without a replica has the id `.none`.
+/// Decides with which nodes a group's history files are exchanged. A node without a replica has the
+/// replica id `.none`.
 extension HistoryStore {
     /// The group's other replicas, and the nodes that have offered files which it lacks.
     func sources(of group: ReplicaGroupID, replicas: ReplicaSet, at now: Instant) -> [RaftMember] {
@@ -15,7 +16,8 @@ extension HistoryStore {
     /// Tells the store the cluster's format, and which of these groups were never recovered.
     mutating func follow(_ groups: [ReplicaGroupID], tables: ClusterTables, replicas: ReplicaSet) {
         format = tables.format
-        // A new replica learns the era from its leader.
+        // Wait for a leader, because a new replica learns only from it whether the group was
+        // recovered.
         for group in groups where format.has(.lastCopyOffers) && replicas.leader(of: group) != nil {
             let isFirstEra = replicas.raft(of: group)?.era == .first
             record(hasOneHistory: isFirstEra && tables.recoveries[group] == nil, of: group)
@@ -24,8 +26,9 @@ extension HistoryStore {
 }
 
 extension ReplicaSet {
-    /// Only a leader knows all that its group needs. One that still counts the node as a member
-    /// may have been deposed without knowing it.
+    /// Whether this node may answer a former replica's offer of its history files. Only the leader
+    /// knows all that its group needs. A leader that still counts the offering node as a member may
+    /// have been deposed without knowing it.
     func mayAnswerOffer(of node: NodeID, in group: ReplicaGroupID) -> Bool {
         isLeader(of: group) && !runSources(of: group).contains { $0.node == node }
     }

@@ -5,10 +5,10 @@ import HistoryStorage
 import MessageWire
 import Settings
 
-/// What `BucketMaintenance` wants from the rest of the node.
+/// Connects `BucketMaintenance` to the rest of the node.
 ///
-/// An open backup may still need the objects of attachments that have ended since its capture, so
-/// nothing is deleted meanwhile.
+/// An open backup may still need the objects of attachments that were deleted after its capture, so
+/// no object is deleted meanwhile.
 extension NodeInstance {
     /// Call it about once a second.
     mutating func maintainBucket(at moment: Moment) {

@@ -11,7 +11,8 @@ import Raft
 import Replication
 import Settings
 
-/// What the runs of this node want from workers, the disk, replicas and peers.
+/// Connects `HistoryStore`, which keeps the history files, to workers, the disk, replicas and
+/// peers.
 extension NodeInstance {
     mutating func carryOutHistory(at moment: Moment, into directives: inout [NodeDirective]) {
         var taken = Drain(history.takeDirectives())
@@ -75,7 +76,8 @@ extension NodeInstance {
 
     // MARK: Readings
 
-    /// Unless this is inlined, the optimizer copies each reading, which costs a search 2 %.
+    /// Starts a read of history files. Unless this is inlined, the optimizer copies each reading,
+    /// which makes a search 2 % slower.
     @inline(__always)
     mutating func read(
         _ reading: any HistoryReading, of group: ReplicaGroupID, for purpose: PendingWork.Purpose,
@@ -88,8 +90,8 @@ extension NodeInstance {
         history.read(reading, of: group, ticket: ticket.rawValue, at: moment.monotonic)
     }
 
-    /// Parts never change, so any replica that has one can read it. Returns false if the leader
-    /// must be asked.
+    /// Reads an attachment part from this node's replica. Parts never change, so any replica that
+    /// has one may serve it. Returns false if the leader must be asked.
     mutating func readOwnPart(
         _ query: MessageQuery, of group: ReplicaGroupID, for request: RequestID, at moment: Moment
     ) -> Bool {
@@ -133,7 +135,7 @@ extension NodeInstance {
 
     // MARK: Peers
 
-    /// Also sends for a group that has no replica here.
+    /// Sends a message about history files. It also works for a group that has no replica here.
     private mutating func sendHistory(
         _ message: HistoryMessage, of group: ReplicaGroupID, to peer: RunPeer
     ) {
@@ -142,7 +144,8 @@ extension NodeInstance {
         peers.sendBulk(.history, envelope.encoded(), of: group, to: peer.node)
     }
 
-    /// Only the replica that was asked answers: another one may have another history.
+    /// Handles a peer's message about history files. Only the replica to which it is addressed
+    /// answers, because another replica of the group may have another history.
     mutating func handleHistory(
         _ section: PeerSection, from node: NodeID, at moment: Moment
     ) throws(DecodeFailure) {

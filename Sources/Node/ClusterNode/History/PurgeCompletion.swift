@@ -1,16 +1,17 @@
 import Base
 import LogStorage
 
-/// Delays the report of a purge until the old runs have left the disk, and the attachments that had
-/// ended by then have left the bucket.
+/// Delays the report that a purge is complete until the old history files have left the disk, and
+/// the attachments that were deleted by then have left the bucket.
 ///
-/// Each group must have had no deletion waiting at some moment. The moments may differ, because a
-/// busy node may never have one for all its groups.
+/// For that, each group must have had no pending deletion at some moment. The moments may differ,
+/// because on a busy node the groups may never all be without one at the same time.
 package struct PurgeCompletion: Sendable {
-    /// The groups that have had such a moment; nil unless a report waits. A successor inherits its
-    /// parent's deletions, so a new group counts as unfinished.
+    /// The groups that have been without pending deletions since the purge; nil unless a report
+    /// waits. A successor inherits its parent's deletions, so a new group counts as unfinished.
     private var finished: [ReplicaGroupID]?
-    /// Behind the removals of the old runs; nil once the disk has completed it.
+    /// The token that the disk completes after it has removed the old history files; nil after
+    /// that.
     private var removals: StorageToken?
 
     package init() {}

@@ -6,7 +6,7 @@ import Messages
 import NodeReplicas
 import Replication
 
-/// What a node reports about its disk and its runs.
+/// What a node reports about its disk and its history files.
 extension StorageStatus {
     init(
         node: NodeID, space: DiskSpace?, history: HistoryStore, replicas: ReplicaSet,
@@ -54,7 +54,7 @@ extension StorageStatus.Group {
 }
 
 extension ReplicaSet {
-    /// The size of the snapshots, runs and attachments of all replicas.
+    /// The size of the snapshots, history files and attachments of all replicas.
     func storedBytes(with history: HistoryStore) -> Int {
         groups.reduce(snapshotBytes) { sum, group in
             let attachments = sizes(of: group).attachmentBytes

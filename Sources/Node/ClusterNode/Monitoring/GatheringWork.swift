@@ -3,7 +3,8 @@ import AdminWire
 import Base
 import Monitoring
 
-/// What a worker does with a gathering: it decodes the answers, and finds the problems.
+/// Runs on a worker thread when a `Gathering` has the answers of all nodes: it decodes them, finds
+/// the cluster's problems, and makes the response.
 struct GatheringWork: MachineRestoration {
     enum Answer: Sendable {
         case response(AdminAnswer, ConnectionID)

@@ -9,7 +9,7 @@ import Settings
 
 /// What a node reports about its replicas.
 extension GroupStatus {
-    /// One for each group with a replica here, without its digest.
+    /// One status for each group with a replica here, without the digest of its state.
     static func list(
         _ replicas: ReplicaSet, plan: NodePlan, tables: ClusterTables, at now: Instant
     ) -> [GroupStatus] {
@@ -41,7 +41,7 @@ extension GroupStatus {
         }
     }
 
-    /// Slow: the digest is a hash over the replica's whole state.
+    /// Adds the digest, which is slow: it is a hash over the replica's whole state.
     func withDigest(from replicas: ReplicaSet) -> GroupStatus {
         var status = self
         status.digest = replicas.digest(of: group)

@@ -9,7 +9,8 @@ import Raft
 import Replication
 import Settings
 
-/// What the monitor wants from peers, workers and operators.
+/// Connects the monitor's gatherings, which collect an answer from every node, to peers, workers
+/// and operators.
 extension NodeInstance {
     // MARK: Gatherings
 

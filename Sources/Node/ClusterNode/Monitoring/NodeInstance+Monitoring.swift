@@ -8,13 +8,13 @@ import Settings
 /// What the monitor reads of the other components.
 extension NodeInstance {
     /// - Parameters:
-    ///   - pages: the operator's page.
+    ///   - pages: the files of the operator's web page.
     ///   - replicasCount: `replicas` of the configuration file.
     public mutating func beginMonitoring(pages: [StaticPage], replicasCount: Int) {
         monitor.call { $0.begin(pages: pages, replicasCount: replicasCount) }
     }
 
-    /// The group's leader may have proposed a batch.
+    /// Starts to time a commit, if the group's leader has just proposed a batch.
     ///
     /// Here and in `endTiming`, the monitor gets only numbers. A closure that used `replicas` would
     /// copy them for each batch.
@@ -25,7 +25,7 @@ extension NodeInstance {
         monitor.call { $0.commits.begin(group, through: last, at: now) }
     }
 
-    /// The replica may have applied entries.
+    /// Records the commit time, if the replica has applied the timed batch by now.
     mutating func endTiming(_ group: ReplicaGroupID, at now: Instant) {
         guard monitor.read({ $0.commits.isTiming(group) }) else { return }
         let applied = replicas.isLeader(of: group) ? replicas.applied(of: group) : nil

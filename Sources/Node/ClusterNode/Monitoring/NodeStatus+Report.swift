@@ -61,7 +61,8 @@ extension NodeStatus {
 }
 
 extension NodeStatus.State {
-    /// Nobody can log in without a membership group. Any one group costs only what it stores.
+    /// A node is ready only if it reaches a membership group, because nobody can log in without
+    /// one. Any other unreachable group affects only the data that it stores.
     init(of node: borrowing NodeInstance) {
         guard node.stopping == nil else {
             self = .stopping
@@ -88,8 +89,9 @@ extension NodeStatus.Disk {
 }
 
 extension ReplicaSet {
-    /// Whether some membership group has a leader within reach, or the cluster has no accounts. An
-    /// ended parent counts, or all nodes would leave their load balancer until a successor leads.
+    /// Whether some membership group has a leader within reach, or the cluster has no accounts. A
+    /// group that has just been split counts too, or all nodes would leave their load balancer
+    /// until a successor leads.
     func reachesAccounts(
         in tables: ClusterTables, from plan: NodePlan, _ router: RequestRouter<RequestPurpose>,
         _ peers: PeerLinks

@@ -5,12 +5,14 @@ import Placement
 import Raft
 import Settings
 
-/// Finds the groups that need a single node, host or zone, and says what would help.
+/// Finds the groups that would lose their majority if a single node, host or zone failed, and says
+/// what would help.
 ///
-/// It judges only where the voters are. Other problems say that a voter is away or behind.
+/// It judges only where the voters are placed. Other problem codes report a voter that is down or
+/// behind.
 struct PlacementReview {
-    /// For the groups that this node leads: at most one of each code for a group. The leader of the
-    /// coordination group also speaks for the clients.
+    /// The symptoms of the groups that this node leads, at most one of each code for a group. The
+    /// leader of the coordination group also reports if all gateways are in one place.
     private(set) var symptoms: [Symptom] = []
 
     init(on node: borrowing NodeInstance) {
@@ -27,13 +29,14 @@ struct PlacementReview {
             let voterNodes = configuration.voterNodes
             let voters = tables.nodes.filter { voterNodes.contains($0.id) }
             let spread = VoterSpread(voters.map(PlacementNode.init))
-            // The only node, host or zone is no news: `clusterctl status` names it.
+            // Skip a kind of which the cluster has only one, such as a single zone. `clusterctl
+            // status` already says that.
             let exposed = FailureDomain.Kind.allCases.filter {
                 !spread.survivesAny($0) && Self.domainsCount($0, of: tables.nodes) > 1
             }
             guard !exposed.isEmpty else { continue }
             let wanted = tables.wantedVotersCount(of: group) ?? voters.count
-            // `voters_missing` speaks for a group that has too few.
+            // A group with too few voters is reported as `voters_missing` instead.
             guard voters.count >= wanted else { continue }
             review(group, voters.map(PlacementNode.init), wanted: wanted, exposed, on: node)
         }
@@ -69,7 +72,7 @@ struct PlacementReview {
         }
     }
 
-    /// Whether the voters would be less crowded with this node in place of one of them.
+    /// Whether fewer voters would share a zone or a host with this node in place of one of them.
     private static func helps(_ node: PlacementNode, among voters: [PlacementNode]) -> Bool {
         voters.contains { going in
             VoterSpread(voters.filter { $0 != going } + [node]).colocatedPairs
@@ -77,7 +80,8 @@ struct PlacementReview {
         }
     }
 
-    /// The smallest domain that has all nodes for clients, if the cluster has others of its kind.
+    /// A symptom if all nodes that serve clients are on one node, host or zone, although the
+    /// cluster has others. It names the smallest such domain.
     private static func gatewaySymptom(among nodes: [NodeDescription]) -> Symptom? {
         let places = nodes.filter { $0.roles.contains(.gateway) }.map { PlacementNode($0).domains }
         let shared = places.first?.first { domain in
@@ -119,7 +123,8 @@ struct PlacementReview {
         return ChangeProgress(GrowthFacts(of: node)).obstacle(in: group, takers)
     }
 
-    /// Three voters in three domains survive the loss of any one.
+    /// What the operator should do so that a group has three voters in three nodes, hosts or zones,
+    /// and survives the loss of any one.
     private static func advice(_ kind: FailureDomain.Kind, _ count: Int, replicas: Int) -> String {
         let more =
             kind == .node

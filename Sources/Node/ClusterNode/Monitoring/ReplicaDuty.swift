@@ -9,11 +9,12 @@ import Settings
 
 extension ReplicaReadiness {
     mutating func judge(_ reports: [StatusReport], on node: borrowing NodeInstance) {
-        // A node with an empty disk learns its groups from the tables. Its file may name others.
+        // Wait for the tables: a node with an empty disk learns its groups there, and its
+        // configuration file may name others.
         guard !isWhole, node.isCurrent, node.tables.publishedPartitions != nil else { return }
         let facts = GrowthFacts(of: node, reports: reports)
         let roles = facts.tables.nodes.first { $0.id == facts.node }?.roles ?? []
-        // The successors of a group that splits have its voters, and will have its data.
+        // Skip a group that is being split. Its successors have its voters, and will have its data.
         for group in facts.tables.groups
         where facts.tables.assignments[group.id]?.successors.isEmpty != false {
             var duty = ReplicaDuty(of: group, facts, on: node, beganEmpty: beganEmpty)
@@ -24,7 +25,8 @@ extension ReplicaReadiness {
     }
 }
 
-/// What one group needs of a node before another machine may go.
+/// Decides whether a restarted or replaced node has caught up in one group, so that the operator
+/// may take the next machine down.
 package struct ReplicaDuty: Sendable {
     package let node: NodeID
     /// The voters that the group shall have.
@@ -33,7 +35,8 @@ package struct ReplicaDuty: Sendable {
     package var written: [NodeID]
     /// The configuration as the leader reports it; nil if no leader has answered.
     package var members: [GroupMember]?
-    /// The node's replica, if it knows that its vote is committed and lacks no run or part.
+    /// The id of the node's replica, if the node knows that it is a committed voter and lacks no
+    /// history file or attachment part.
     package var wholeReplica: ReplicaID?
     /// Whether the controller may still give the group to this node, in place of a lost voter.
     package var mayBeSubstitute = false
@@ -52,7 +55,8 @@ package struct ReplicaDuty: Sendable {
                 }
         }
         guard assigned.contains(node) || mayBeSubstitute else { return true }
-        // A move for balance may take hours, and the group is complete meanwhile.
+        // A node that is only about to vote is not waited for if the group has enough healthy
+        // voters without it. A move for balance may take hours.
         return voters.count >= assigned.count && voters.allSatisfy { $0.isInStep == true }
     }
 }
@@ -67,8 +71,9 @@ extension ReplicaDuty {
             raft.configuration.isVoter(raft.identity.member),
             raft.configurationIndex <= raft.commitIndex
         else { return }
-        // A restart takes no copy away, so it need not wait for a voter that is down. A new disk
-        // must, or the next machine to be replaced could be the one with the last copy.
+        // The voters that must lack a file before it counts as lost. A restart takes no copy away,
+        // so it need not wait for a voter that is down. A node with a new disk must wait, or the
+        // next machine to be replaced could be the one with the last copy.
         var asked = raft.configuration.voterNodes.filter { beganEmpty || facts.answers($0) }
         if isPlanted(.probeAwaitsAbsentVoter) { asked = raft.configuration.voterNodes }
         if let shortfall = node.history.shortfall(of: group.id),

@@ -6,7 +6,7 @@ import NodeReplicas
 import Placement
 
 extension RunningChange {
-    /// Empty, and cheap, while nothing changes.
+    /// The moves, node removals and splits in progress. This is cheap while there are none.
     static func all(on node: borrowing NodeInstance) -> [RunningChange] {
         let tables = node.tables
         let leaving = tables.roster.filter { $0.value.state == .leaving }.map(\.key)
@@ -15,13 +15,13 @@ extension RunningChange {
             assignment.successors.isEmpty
                 && tables.voters[id] ?? assignment.voters != assignment.voters
         }.map(\.key)
-        // The tables of a fenced node stand still by themselves.
+        // A fenced node reports none: its tables are not updated, so every change would look stuck.
         guard !leaving.isEmpty || !parents.isEmpty || !moving.isEmpty, !node.isFenced else {
             return []
         }
         let facts = GrowthFacts(of: node)
         let (sentences, incoming) = (ChangeProgress(facts), IncomingReplica.all(on: node))
-        // A removal or a split may wait for its turn, so each move counts as its progress.
+        // A removal or a split may be queued behind moves, so each move counts as its progress.
         let moves = moving.map { UInt64($0.rawValue) } + incoming.flatMap(\.progress)
         let verifiedBytes = node.history.counts.verifiedBytes
         var changes = leaving.map { id in

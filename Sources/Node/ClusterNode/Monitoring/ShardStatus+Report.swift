@@ -9,7 +9,7 @@ import Settings
 
 /// What a node reports about its message groups.
 extension ShardStatus {
-    /// One for each message group with a replica here.
+    /// One status for each message group with a replica here.
     static func list(
         _ replicas: ReplicaSet, plan: NodePlan, tables: ClusterTables,
         router: RequestRouter<RequestPurpose>

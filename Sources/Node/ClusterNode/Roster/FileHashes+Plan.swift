@@ -3,7 +3,8 @@ import Placement
 import Settings
 
 extension FileHashes {
-    /// The order in a file does not count, nor which key of tokens signs.
+    /// Hashes the parts of the configuration that must be equal on all nodes. The order of items in
+    /// the file does not count, nor which of the token keys signs.
     init(of plan: NodePlan) {
         let secrets = plan.secrets
         let hooks = plan.settings.hooks.map { (hook: HookSettings) -> [Bytes] in
@@ -32,7 +33,8 @@ extension FileHashes {
             tokens: Self.hash(tokens.map { [$0] }, keyedWith: secrets.cluster))
     }
 
-    /// A URL may hold a password, so nobody without the key can try guesses.
+    /// The hash is keyed, because a URL may hold a password that could otherwise be guessed from
+    /// it.
     private static func hash(_ items: [[Bytes]], keyedWith key: Bytes) -> UInt64 {
         let hmac = HMAC(key: key)
         return items.reduce(0) { (sum: UInt64, fields: [Bytes]) -> UInt64 in

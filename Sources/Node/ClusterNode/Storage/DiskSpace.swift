@@ -1,9 +1,9 @@
 /// The space of the disk with the data directory, as the shell measured it.
 public struct DiskSpace: Hashable, Sendable {
-    /// What this process can use.
+    /// The free bytes that this process can use.
     public var freeBytes: Int
     public var totalBytes: Int
-    /// Each file takes one. Nil if the file system has no such limit.
+    /// Each file takes one inode. Nil if the file system has no such limit.
     public let freeInodes: Int?
     private let totalInodes: Int
 
@@ -17,7 +17,8 @@ public struct DiskSpace: Hashable, Sendable {
 
     var usedBytes: Int { max(0, totalBytes - freeBytes) }
 
-    /// With fewer inodes the disk counts as full: others may be gone before the next measurement.
+    /// With fewer inodes the disk counts as full, because they may be gone before the next
+    /// measurement.
     private static var inodesMinimum: Int { 32 }
 
     /// What new files can take.
@@ -38,13 +39,14 @@ public struct DiskSpace: Hashable, Sendable {
         max(min(totalBytes / 20, 1 << 30), 4 * segmentBytes)
     }
 
-    /// The same for inodes: below a twentieth of them, at most 10,000, and at least 64.
+    /// Whether inodes are scarce: below a twentieth of them, at most 10,000, and at least 64.
     func lacksInodes(after level: SpaceLevel) -> Bool {
         let limit = max(min(totalInodes / 20, 10_000), 2 * Self.inodesMinimum)
         return Self.isBelow(freeInodes ?? .max, limit, after: level)
     }
 
-    /// It must become better by a quarter, so that the node does not go back and forth.
+    /// A low disk counts as ample again only a quarter above the limit, so that the level does not
+    /// flap.
     private static func isBelow(_ free: Int, _ limit: Int, after level: SpaceLevel) -> Bool {
         free < (level == .ample ? limit : limit + limit / 4)
     }
@@ -55,8 +57,8 @@ public enum SpaceLevel: String, Hashable, Comparable, Sendable {
     case ample
     /// The node gives its leaderships away and takes no new replicas.
     case low
-    /// The node refuses commands for lack of space: the log's reserve is in use, or the seals of a
-    /// group cannot be written.
+    /// The node refuses commands for lack of space: the log's reserve is in use, or the history
+    /// files of a group cannot be written.
     case full
 
     private var order: Int {

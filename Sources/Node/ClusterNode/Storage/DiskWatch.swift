@@ -1,13 +1,14 @@
 import Base
 import LogStorage
 
-/// Knows what work waits for the disk, and since when it has made no progress.
+/// Detects a hanging disk. It knows which jobs (pieces) wait for the disk, and since when they have
+/// made no progress.
 ///
-/// - Only the oldest piece of each kind is judged. No other piece stands before it, so a thread is
-///   at work on it. A long queue is therefore no stall, and one reader that hangs among several is.
-/// - Large pieces report progress, so their size does not matter.
-/// - It counts checks, one a second, instead of comparing times. A process that was paused has
-///   missed only one, and does not blame its disk.
+/// - Only the oldest job of each kind is judged. No other job stands before it, so a thread is at
+///   work on it. A long queue is therefore no stall, but one reader that hangs among several is.
+/// - Large jobs report progress, so their size does not matter.
+/// - The watch counts its checks, one a second, instead of comparing times. A process that was
+///   paused has missed only one check, and does not blame its disk.
 package struct DiskWatch: Sendable {
     private enum Piece: Hashable, Sendable {
         case steps(StorageToken)
@@ -18,14 +19,14 @@ package struct DiskWatch: Sendable {
     private struct Queue: Sendable {
         /// The oldest first.
         var pieces: [Piece] = []
-        /// The checks that have found the oldest piece since its last progress.
+        /// The number of checks since the oldest job last made progress.
         var checksCount = 0
-        /// The first of them.
+        /// The time of the first of those checks.
         var since = Instant(nanoseconds: 0)
         var isStalled = false
     }
 
-    /// By `DiskWork`.
+    /// One queue for each `DiskWork`.
     private var queues = [Queue](repeating: Queue(), count: DiskWork.allCases.count)
     package private(set) var nextCheck = Instant(nanoseconds: 0)
     /// Nil until a read has been slow.
@@ -48,7 +49,8 @@ package struct DiskWatch: Sendable {
         isStalled(.reading) || slowReads?.verdict.isSuspect == true
     }
 
-    /// Idle readers get a read to time, to see if a disk that has been slow still is.
+    /// Whether the idle readers should get a probe read, to see if a disk that has been slow still
+    /// is.
     package var wantsReadProbe: Bool {
         slowReads?.verdict.isClear == false && queues[DiskWork.reading.rawValue].pieces.isEmpty
     }

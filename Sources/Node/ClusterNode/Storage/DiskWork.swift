@@ -4,7 +4,7 @@ public import HistoryStorage
 /// A kind of work that can hang on a disk. Each has threads of its own, so each can hang alone.
 public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvertible {
     case log
-    /// The bulk lane: snapshots, runs, parts and spare segments.
+    /// The bulk lane: snapshots, history files, attachment parts and spare segments.
     case writing
     case reading
     case flushingHistory
@@ -27,9 +27,9 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
         }
     }
 
-    /// The work is stalled after this long without progress. Requests wait 10 s, so those that
-    /// wait for the log or a reading still reach the next leader. Upkeep yields the processor to
-    /// everything else.
+    /// The work counts as stalled after this long without progress. Requests time out after 10 s,
+    /// so those that wait for the log or a read can still reach the next leader. Maintenance gets
+    /// longer, because it yields the processor to everything else.
     public var timeoutSeconds: Int {
         switch self {
         case .log, .reading: 4
@@ -63,7 +63,7 @@ public enum DiskProgress: Hashable, Sendable {
 /// Work that has made no progress for longer than its timeout.
 public struct DiskStall: Hashable, Sendable {
     public let work: DiskWork
-    /// At most a second after its last progress.
+    /// When the work last made progress, to within a second.
     public let since: Instant
 }
 

@@ -39,14 +39,14 @@ struct DurabilityQueue: Sendable {
         waiting.removeAll { $0.group == group }
     }
 
-    /// Takes the next of what the batches up to `token` made durable.
+    /// Takes the next wait whose records the batches up to `token` have made durable.
     mutating func take(
         through token: StorageToken
     ) -> (group: ReplicaGroupID, awaited: AwaitedRecords)? {
         guard head < waiting.count, waiting[head].token <= token else { return nil }
         let taken = (waiting[head].group, waiting[head].awaited)
         head += 1
-        // Under steady load the queue is never empty.
+        // Compact here, because under steady load the queue never becomes empty.
         if head * 2 >= waiting.count {
             waiting.removeFirst(head)
             head = 0

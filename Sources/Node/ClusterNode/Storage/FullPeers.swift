@@ -4,7 +4,8 @@ import Replication
 /// The followers that have said that they have no space for commands, in the groups that this node
 /// leads.
 struct FullPeers: Sendable {
-    /// A follower says so again each time that it is sent the commands.
+    /// How long a follower's report counts. The follower renews it each time that it is sent
+    /// commands.
     private static let validity: Duration = .milliseconds(1_500)
 
     private var fullUntil = SortedMap<ReplicaGroupID, SortedMap<NodeID, Instant>>()
@@ -13,7 +14,7 @@ struct FullPeers: Sendable {
         fullUntil[group, default: SortedMap()][node] = now + Self.validity
     }
 
-    /// Whether the other voters are too few for a majority.
+    /// Whether the voters that still have space are too few for a majority.
     func block(
         _ group: ReplicaGroupID, router: RequestRouter<RequestPurpose>, at now: Instant
     ) -> Bool {

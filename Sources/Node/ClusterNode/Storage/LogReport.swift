@@ -2,13 +2,14 @@ import Base
 import LogStorage
 import Settings
 
-/// What a node tells a peer about logs, when they connect and from then on.
+/// What a node tells a peer about both their write-ahead logs, so that `RollbackGuard` can detect a
+/// rolled-back disk. It is sent when they connect, and then once a second.
 package struct LogReport: Equatable, Sendable {
     /// How far the sender's log is durable.
     package var mark: LogMark
-    /// How far it reached when the sender's process began.
+    /// How far the sender's log reached when its process began.
     package var began: LogMark
-    /// Whether this process has written votes or entries. Then it cannot take them back.
+    /// Whether the sender's process has written votes or entries, which it cannot take back.
     package var hasActed: Bool
     /// What the sender remembers of the receiver's log.
     package var ofReceiver: ReportedMark?
@@ -36,8 +37,8 @@ extension LogReport {
         of node: borrowing NodeInstance, to peer: NodeID, running: SortedMap<NodeID, Incarnation>,
         at moment: Moment
     ) {
-        // A process in `running` takes part, and no longer reads the list. In a large cluster the
-        // lists would be most of an idle node's traffic.
+        // Only a starting peer reads the list of running processes, so leave it out for the others.
+        // In a large cluster these lists would be most of an idle node's traffic.
         let process = node.peers.process(of: peer)
         let isSmall = running.count < node.plan.settings.peering.smallClusterNodesMaximum
         let isNeeded = isSmall || running[peer] != process

@@ -78,7 +78,8 @@ extension NodeInstance {
 
     // MARK: Rolled-back disks
 
-    /// A connection to the peer opened: the first section on it tells what this node remembers.
+    /// A connection to the peer has opened. The first message on it tells what this node remembers
+    /// of the peer's log.
     mutating func peerConnected(_ node: NodeID, at moment: Moment) {
         guard peers.isOpen(node, .consensus) else { return rollback.peerIsSilent(node) }
         reportLog(to: node, running: peers.runningProcesses(at: moment), at: moment)
@@ -161,8 +162,8 @@ extension NodeInstance {
         }
     }
 
-    /// Why a leader here takes no commands; nil if it does. Seals that wait for the disk hold
-    /// memory, so they stop their group.
+    /// Why this node takes no commands for the group; nil if it does. Flushes that wait for the
+    /// disk hold memory, so they stop their group.
     func refusalOfCommands(in group: ReplicaGroupID) -> RequestResult? {
         guard storage.takesCommands(in: group) else { return .diskFull }
         if isPlanted(.bucketFailureStopsUploads), history.bucketFailure != nil { return .diskFull }
@@ -170,8 +171,8 @@ extension NodeInstance {
         return history.isOutOfSpace ? .diskFull : .overloaded
     }
 
-    /// A command that no majority can store is refused, or its client would wait in vain. Uploads
-    /// are refused earlier.
+    /// Refuses a command that no majority has space for, because its client would wait in vain.
+    /// Uploads are refused sooner: see `refusesUploads`.
     func refusalOfVoters(for request: RoutedRequest, at moment: Moment) -> RequestResult? {
         let isBlocked =
             storage.fullPeers.block(request.group, router: router, at: moment.monotonic)
@@ -179,7 +180,7 @@ extension NodeInstance {
         return isBlocked ? .diskFull : nil
     }
 
-    /// Deleting files or moving them into a bucket takes commands, a seal and a snapshot, so full
+    /// Deleting files or moving them into a bucket takes commands, a flush and a snapshot, so full
     /// disks could never free themselves. Uploads therefore stop when no majority has ample space.
     private func refusesUploads(in group: ReplicaGroupID) -> Bool {
         let keepsSpace =
@@ -213,7 +214,7 @@ extension NodeInstance {
         if replicas.isLeader(of: group) { storage.fullPeers.record(node, in: group, at: now) }
     }
 
-    /// As much of a message to a replica here as may be handled; nil if that is nothing.
+    /// Cuts a Raft message down to what this node's disk can take; nil if nothing is left.
     mutating func fitting(
         _ message: RaftMessage, from leader: NodeID, in group: ReplicaGroupID
     ) -> RaftMessage? {

@@ -18,9 +18,10 @@ extension NodeStorage {
         watch.isStalled(.log) || watch.isStalled(.writing) && segmentsCount / 2 >= segmentsAllowed
     }
 
-    /// All groups share the log, and it writes one batch with each sync. Long commands must not put
-    /// many batches in front of the other groups' votes and entries. The routers' windows usually
-    /// prevent that, but each of them lets one command pass, however long it is.
+    /// Refuses a long command while the log is behind. All groups share the log, which writes one
+    /// batch with each sync. Long commands must not put many batches in front of the other groups'
+    /// votes and entries. The routers' flow control usually prevents that, but each router lets one
+    /// command pass, however long it is.
     @inline(__always) package func refusalOfLongCommand(bytes: Int, at now: Instant)
         -> RequestResult?
     {
@@ -48,11 +49,11 @@ extension NodeStorage {
         }
     }
 
-    /// The request up to the first command that must wait; nil if it has none. Commands that are
-    /// left out look lost to the leader, which sends them again.
+    /// The append request, cut before the first command that the disk cannot take; nil if it has no
+    /// such command. Commands that are left out look lost to the leader, which sends them again.
     ///
-    /// A new leader serves no reads before the commands that it has inherited are committed. So the
-    /// reserve takes those.
+    /// A new leader serves no reads before the commands that it has inherited are committed. So
+    /// those may use the log's reserve.
     func withoutCommands(_ request: RaftMessage.AppendRequest) -> RaftMessage.AppendRequest? {
         let takesInherited = !isReserveSpent
         let entries = request.entries.prefix { entry in

@@ -5,8 +5,8 @@ import Settings
 
 /// A disk that fills up. The log has a reserve; everything else waits until there is space.
 extension NodeStorage {
-    /// After a refusal the disk counts as full for this long, whatever it reports: quotas are not
-    /// always part of that.
+    /// After the disk has refused a write, it counts as full for this long, whatever free space it
+    /// reports. That figure does not always include quotas.
     private static var refusalDelay: Duration { .seconds(10) }
 
     /// Snapshots that had no space, each with its replica and bytes.
@@ -52,7 +52,8 @@ extension NodeStorage {
         return .spaceChanged(level, freeBytes: space?.freeBytes ?? 0, scarceInodes: scarceInodes)
     }
 
-    /// Nothing may be written any more that can be refused, not even for the coordination group.
+    /// Whether the log's reserve is used up, so that even the coordination group's commands are
+    /// refused.
     package var isReserveSpent: Bool { log.isReserveSpent }
 
     var freeBytes: Int { log.freeBytes }
@@ -60,8 +61,8 @@ extension NodeStorage {
     /// Whether a new file of this size fits, as far as is known.
     package func hasRoom(for bytes: Int) -> Bool { bytes < log.freeBytes }
 
-    /// The disk had no space for the directives before `token`, which is not the log's. What they
-    /// took is given back.
+    /// The disk had no space for the directives before `token`, which is not a token of the log.
+    /// The files that they have begun are removed.
     package mutating func ranOutOfSpace(_ token: StorageToken, at now: Instant) {
         watch.ended(token)
         fullUntil = now + Self.refusalDelay
@@ -83,8 +84,8 @@ extension NodeStorage {
         perform(steps, on: .bulk)
     }
 
-    /// The replica makes its own snapshot again when there is space. A received one is dropped: the
-    /// leader sends a newer one.
+    /// Gives up a snapshot for lack of space. The replica makes its own snapshot again when there
+    /// is space. A received one is dropped, and the leader sends a newer one.
     mutating func postpone(_ material: SnapshotMaterial, of replica: ReplicaID) {
         switch material.origin {
         case .own: postponed[material.group] = (replica, material.body.count)

@@ -9,7 +9,8 @@ import Settings
 /// The node's disk: the write-ahead log of all groups, the snapshot files that the log names, and
 /// everything that waits until a record is durable.
 ///
-/// - One write and one sync for each turn: `flush`.
+/// - Each iteration of the event loop has at most one write and one sync of the log, in `flush`.
+///   That method has nothing to do with a flush of history.
 /// - A replica's vote or acknowledgement leaves only after `durable`.
 /// - A snapshot file is removed only when a durable log no longer names it. Until then a power cut
 ///   could bring back a log that needs it.
@@ -29,11 +30,12 @@ package struct NodeStorage: Sendable {
         indirect case snapshotSaved(SnapshotMaterial, ReplicaID, as: FileName)
         /// The log is too long because of entries that only this group needs.
         case snapshotWanted(ReplicaGroupID)
-        /// The newest `LogMarks` are durable.
+        /// The newest `LogMarks`, which record how far this node's and its peers' logs reach, are
+        /// durable.
         case marksSaved
-        /// The disk has no space for them.
+        /// The disk has no space for the `LogMarks`.
         case marksPostponed
-        /// All files of the log have other names: the next start finds an empty disk.
+        /// The log has been set aside by renaming its files, so the next start finds an empty disk.
         case logLeft
         /// The disk has no space for a snapshot.
         case snapshotPostponed(ReplicaGroupID, bytes: Int)
@@ -41,7 +43,7 @@ package struct NodeStorage: Sendable {
         case snapshotPossible(ReplicaGroupID, ReplicaID)
         /// A received snapshot had no space.
         case arrivalDropped(ReplicaGroupID, ReplicaID, SnapshotPosition)
-        /// A worker frees the body of a snapshot, which takes longer than a turn may.
+        /// Have a worker free the body of a snapshot, which would take too long on the event loop.
         case release(Bytes)
     }
 
@@ -49,17 +51,18 @@ package struct NodeStorage: Sendable {
     private enum Continuation: Sendable {
         case create(ReplicaGroupID, ReplicaID, requester: NodeID?)
         case begin(ReplicaGroupID)
-        /// With the files of its snapshots.
+        /// Removes the files of the replica's snapshots.
         case remove(ReplicaGroupID, [FileName])
     }
 
     private enum Leaving: Sendable {
-        /// Until nothing writes to the files any more.
+        /// The log is about to be set aside, and waits until nothing writes to its files any more.
         case waits(number: UInt64)
         case renames(StorageToken)
     }
 
-    /// A renewal makes all groups write snapshots, so a series of erasures shares one. Each purge
+    /// The least time between two renewals of the log after erasures. A renewal replaces the log's
+    /// files and makes all groups write snapshots, so a series of erasures shares one. Each purge
     /// renews the log too, so a shorter `purgeDelay` also shortens this interval.
     private static let renewalInterval = Duration.seconds(60)
 
@@ -69,7 +72,7 @@ package struct NodeStorage: Sendable {
     private var nextRenewal: Instant?
     /// The time that an ordinary purge gets to end, even if `purgeDelay` is very short.
     private static let purgeGrace: Duration = .seconds(15)
-    /// When the log stops waiting for the running purges; nil while none runs.
+    /// When the log is renewed even though purges are still running; nil while none runs.
     private var purgeDeadline: Instant?
     private let cluster: UInt64
     let segmentBytes: Int
@@ -100,12 +103,14 @@ package struct NodeStorage: Sendable {
     private var unnamedFiles: [FileName] = []
     /// Snapshot files that the recovered log does not name.
     private var leftovers: [FileName] = []
-    /// Files of an earlier log, kept until this node has replicas of everything again.
+    /// The files of an earlier log that was set aside. They are kept until this node has all its
+    /// replicas again.
     private var leftFiles: [FileName] = []
     var savingMarks: StorageToken?
-    /// Newer ones, which wait here while the disk hangs, so that they do not pile up before it.
+    /// Newer marks, which wait here while the disk hangs, so that writes do not pile up in its
+    /// queue.
     var waitingMarks: LogMarks?
-    /// Whether their file was written, also by an earlier process.
+    /// Whether the file `marks` has been written, by this process or an earlier one.
     var hasMarks = false
     private var leaving: Leaving?
     var directives = DirectiveQueue<Directive>()
@@ -114,7 +119,7 @@ package struct NodeStorage: Sendable {
     /// The free inodes, while they are too few; otherwise nil.
     package internal(set) var scarceInodes: Int?
     var isLow = false
-    /// Whether a group takes no commands because its seals find no space.
+    /// Whether a group takes no commands because the disk has no space for its history files.
     var areHistoryFlushesRefused = false
     var reportedLevel = SpaceLevel.ample
     /// Until then the disk counts as full, because it refused to write.
@@ -175,7 +180,7 @@ package struct NodeStorage: Sendable {
     /// The cluster writes `format` from now on.
     package mutating func raiseFormat(to format: ClusterFormat) { log.raiseFormat(to: format) }
 
-    /// The node knows more of its cluster's id, which is durable before any later record.
+    /// Records a newly learned part of the cluster id. It becomes durable before any later record.
     mutating func identify(as id: ClusterID) { log.identify(as: id) }
 
     package mutating func append(_ record: WriteAheadLogRecord) { lastRecord = log.append(record) }
@@ -204,7 +209,8 @@ package struct NodeStorage: Sendable {
         save(image.material, of: replica)
     }
 
-    /// One batch has all three records: a crash leaves a whole replica, or none.
+    /// Records a successor's replica. One batch has all three records, so a crash leaves a whole
+    /// replica or none.
     private mutating func record(
         _ first: SnapshotMaterial, as replica: ReplicaID, in file: FileName
     ) {
@@ -235,13 +241,15 @@ package struct NodeStorage: Sendable {
         // This record outlives the replica. It shows that the group exists, so that this node does
         // not bootstrap it again.
         append(.hardState(group, term: max(term, Term(1)), vote: nil))
-        // `snapshotNamed` no longer follows for a file that was just saved, so it goes now too.
+        // A snapshot file that was just saved will never be named by the log now, so it is removed
+        // too.
         let named: FileName? = snapshotFiles.removeValue(forKey: group)
         let unnamed: [FileName] = unnamedFiles.filter { SnapshotFile.identify($0)?.group == group }
         unnamedFiles.removeAll(where: unnamed.contains)
         let files: [FileName] = (named.map { [$0] } ?? []) + unnamed.filter { $0 != named }
         continuations.append((lastRecord, .remove(group, files)))
-        // The group's later purges do not reach this node, and its log has the group's texts.
+        // Replace the log's files. They have the group's texts, and the group's later purges will
+        // not reach this node.
         if group != GroupNumbers.coordination { log.renewFiles() }
     }
 
@@ -258,8 +266,9 @@ package struct NodeStorage: Sendable {
         log.renewFiles()
     }
 
-    /// Replaces the log's files if purges have run for too long without a pause. That usually
-    /// happens at the end of all purges, which never comes while new ones overtake the old.
+    /// Replaces the log's files if purges have run for too long without a pause. Normally the files
+    /// are replaced when all purges have ended, but that never happens while new purges keep
+    /// beginning.
     ///
     /// Call it about once a second.
     mutating func renewLog(
@@ -288,7 +297,7 @@ package struct NodeStorage: Sendable {
         return token != nil
     }
 
-    /// Writes an empty batch if a slow disk has had nothing else to show its speed with.
+    /// Writes an empty batch to a slow disk that is idle, to measure whether it is still slow.
     mutating func probeIfIdle(at now: Instant) {
         if syncs.value.wantsProbe(at: now), leaving == nil, level == .ample { log.requestBatch() }
     }
@@ -373,7 +382,8 @@ package struct NodeStorage: Sendable {
         if snapshotFiles[group] != file { remove([file]) }
     }
 
-    /// The log names the snapshot at `position`, so only the newer of the group's two files stays.
+    /// The log now names the snapshot at `position`. Of that file and the previous one, the older
+    /// is removed.
     package mutating func snapshotNamed(_ position: SnapshotPosition, of group: ReplicaGroupID) {
         let saved = SnapshotFile.name(group: group, index: position.index)
         unnamedFiles.removeAll { $0 == saved }
@@ -405,7 +415,8 @@ package struct NodeStorage: Sendable {
 
     // MARK: Scrubs
 
-    /// Nil while the log is being left.
+    /// What a scrub should read of the log, the snapshots and the marks. Nil while the log is being
+    /// set aside.
     var check: LogCheck? {
         leaving == nil
             ? log.check(with: snapshotFiles.values + (hasMarks ? [LogMarks.file] : [])) : nil
@@ -421,7 +432,7 @@ package struct NodeStorage: Sendable {
 
     // MARK: Rolled-back disks
 
-    /// `marksSaved` follows, unless newer marks are saved meanwhile.
+    /// Saves the file `marks`. `marksSaved` follows, unless newer marks are saved meanwhile.
     package mutating func save(_ marks: LogMarks) {
         waitingMarks = savingMarks != nil && watch.isStalled(.writing) ? marks : nil
         guard waitingMarks == nil else { return }
@@ -432,7 +443,8 @@ package struct NodeStorage: Sendable {
         perform(steps, on: .bulk)
     }
 
-    /// `logLeft` follows. Nothing else is written from now on.
+    /// Sets the log aside by renaming its files. `logLeft` follows. Nothing else is written from
+    /// now on.
     ///
     /// - Parameter number: becomes part of the names of the files.
     package mutating func leaveLog(as number: UInt64) {
@@ -453,7 +465,8 @@ package struct NodeStorage: Sendable {
 
     package var hasLeftFiles: Bool { !leftFiles.isEmpty }
 
-    /// Removes the log that this node left, once it is a voter again wherever it may be one.
+    /// Removes the log that this node has set aside, once the node is a voter again in every group
+    /// in which it may vote.
     mutating func removeLeftFilesIfWhole(
         plan: NodePlan, tables: ClusterTables, replicas: ReplicaSet
     ) {
@@ -469,7 +482,8 @@ package struct NodeStorage: Sendable {
         removeLeftFiles()
     }
 
-    /// This node has replicas of everything again, so nobody needs the log that it left.
+    /// Removes the log that was set aside. This node has all its replicas again, so nobody needs
+    /// it.
     package mutating func removeLeftFiles() {
         guard !leftFiles.isEmpty else { return }
         remove(leftFiles)
@@ -527,8 +541,8 @@ package struct NodeStorage: Sendable {
             directives.append(.durable(group, awaited))
         }
         if token == startToken { directives.append(.recovered) }
-        // Not earlier: what a process reads at its start may be in the kernel's memory only, and a
-        // power cut would bring back the log that names these files.
+        // Remove unnamed snapshots only now. The log that a process reads at its start may be only
+        // in the page cache, and a power cut would bring back an older log that names these files.
         if isRecovered { removeLeftovers() }
     }
 

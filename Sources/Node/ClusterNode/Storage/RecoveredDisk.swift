@@ -7,19 +7,19 @@ import Settings
 
 /// A data directory as a start has read it, and the components that begin with it.
 struct RecoveredDisk {
-    /// With what the disk says about the node's cluster.
+    /// The plan, completed with what the disk says about the node's cluster.
     private(set) var plan: NodePlan
-    /// As they are once `directives` have been carried out.
+    /// The files as they will be once `directives` have been carried out.
     private(set) var files: StoredFiles
     private(set) var recovery: Recovery
     let point: StartingPoint
     var images: SortedMap<ReplicaGroupID, SnapshotImage>
-    /// They put back the log that an operator has named.
+    /// The steps that restore the log which an operator has named with `--keep-log`.
     private let renames: [StorageDirective]
-    /// They record that this start has found damage.
+    /// The steps that record that this start has found damage.
     private let marking: [StorageDirective]
 
-    /// - Parameter reports: gets what cannot be read, also if the node must not start.
+    /// - Parameter reports: gets an observation for each unreadable file, even if the start fails.
     init(
         _ stored: StoredFiles, under given: NodePlan, incarnation: Incarnation, seed: UInt64,
         into reports: inout [NodeDirective]

@@ -9,7 +9,7 @@ struct StartingPoint {
     let clusterID: ClusterID
 
     /// Reads the file `marks`. A damaged file is as good as none: peers still remember, and the
-    /// tree has the roster.
+    /// tree has the node list.
     init(_ recovery: Recovery, in stored: StoredFiles, into directives: inout [NodeDirective]) {
         var found: (marks: LogMarks?, roster: Roster) = (nil, Roster())
         do throws(DecodeFailure) {
@@ -32,7 +32,8 @@ extension RollbackGuard {
         _ recovery: Recovery, _ point: StartingPoint, _ roster: RosterKeeper, plan: NodePlan,
         at now: Instant
     ) {
-        // A verdict beside a log without votes or entries is about the log that was left before.
+        // If the marks have a verdict and the log has no votes or entries, they describe the
+        // previous log, which was set aside.
         let isNumbered = point.marks != nil && point.marks?.verdict == nil && !recovery.isNew
         let isUsed = recovery.hasActed || isNumbered
         var start = Circumstances()
@@ -53,8 +54,8 @@ extension RecoveredGroup {
 }
 
 extension Recovery {
-    /// Whether the log holds votes or entries. One without them may have ended before it had its
-    /// number, and is as good as new.
+    /// Whether the log holds votes or entries. A log without them counts as new, because its
+    /// process may have ended before the log got its number.
     var hasActed: Bool {
         groups.values.contains { $0.term > .zero || $0.hasData }
     }

@@ -7,21 +7,22 @@ import Settings
 /// disk returned after a new one.
 ///
 /// Such a node has forgotten votes and entries that it acknowledged, so it must not vote. Its peers
-/// remember how far its log reached, because every frame between nodes says so. They also save it,
-/// so most of it survives their own restarts.
+/// remember how far its log reached, because every frame between nodes says so. They also save that
+/// in their file `marks`, so most of it survives their own restarts. For example, n2 starts from
+/// yesterday's disk image, whose log ends at frame 500. n1 remembers frame 900, and tells n2 so.
 ///
 /// - A node takes part only when its running peers have told what they remember, or after
 ///   `answerTimeout`.
-/// - If one of them remembers more than the log has, the node leaves its log and starts again with
-///   an empty one. Its groups then give it new replicas.
+/// - If one of them remembers more than the log has, the node sets its log aside ("leaves" it) and
+///   starts again with an empty one. Its groups then give it new replicas.
 /// - That peer may be wrong, or most nodes may have been rolled back together. So from format 4 on
 ///   the node keeps its log, without taking part, until each of its groups has a majority without
 ///   it (see `RolledBackPeers`), or until an operator tells it to use the log.
 /// - An empty log gets a number that no earlier log of this node had, so that an old disk is
-///   recognized. A log without a number that has replicas is left if a peer remembers any
+///   recognized. A log that has replicas but no number is set aside if a peer remembers any
 ///   numbered one: it may be a copy from before these replicas voted.
-/// - A node that finds the opposite, peers that have gone on with an older disk, leaves its log
-///   alone and takes no part: it may be the only one with what they forgot.
+/// - A node that finds the opposite, peers that have gone on with an older disk, keeps its log and
+///   takes no part: it may be the only one with what they forgot.
 package struct RollbackGuard: Sendable {
     package enum Phase: Hashable, Sendable {
         case asking(until: Instant)
@@ -42,14 +43,15 @@ package struct RollbackGuard: Sendable {
         case takePart
         /// A peer remembers more of this node's log than it has.
         case leaveLog(RollbackVerdict)
-        /// The same, but the log stays for now.
+        /// A peer remembers more of the log than it has, but the node keeps the log for now.
         case wait(RollbackVerdict)
         /// The operator's order to use the log takes effect. The replicas of these groups must go
         /// all the same: their leaders know that they had more.
         case keepLog(except: [ReplicaGroupID])
-        /// The node stands aside, and has saved that.
+        /// The node has saved that it takes no part, and must restart.
         case restart
-        /// The peer, a process that has written already, has less than this node remembers of it.
+        /// A peer that has already voted or stored entries has a shorter log than this node
+        /// remembers.
         case foundRolledBack(NodeID, LogMark)
     }
 
@@ -67,11 +69,12 @@ package struct RollbackGuard: Sendable {
         package init() {}
     }
 
-    /// A peer that neither answers nor refuses connections is waited for this long. An empty
-    /// node founds a cluster only afterwards.
+    /// How long a peer that neither answers nor refuses connections is waited for. An empty node
+    /// founds a cluster only afterwards.
     package static let answerTimeout: Duration = RosterKeeper.foundingDelay
-    /// What peers tell is saved this long after the first change, and after a peer's last start.
-    /// So folders that are copied one node after the other, within seconds, still fit together.
+    /// The delay before the peers' log positions are saved, counted from the first change or from a
+    /// peer's last start. So data directories that are copied one node after the other, within
+    /// seconds, do not look rolled back.
     private static let saveDelay: Duration = .seconds(10)
     static let reportInterval: Duration = .seconds(1)
     /// Before a node uses a rolled-back log, the leaders get the time to release their groups.
@@ -88,12 +91,13 @@ package struct RollbackGuard: Sendable {
     /// Whether the log has ids of replicas from an earlier process.
     private let hasReplicas: Bool
     private var heard: SortedMap<NodeID, ReportedMark>
-    /// What was known of peers before a process reported that had not acted yet. That one may be a
-    /// second process with the peer's id, whose words do not count against the first.
+    /// What was known of a peer before a new process of it reported, as long as that process has
+    /// not voted or stored anything. It may be a second process with the same id, whose reports
+    /// must not count against the first.
     private var beforeNewProcess: SortedMap<NodeID, ReportedMark?> = SortedMap()
     /// Peers that have not told yet what they remember.
     private var awaited: Set<NodeID>
-    /// A joining node cannot ask its peers before it has the roster.
+    /// Whether the node is joining. It cannot ask its peers before it has the node list.
     private var isJoining: Bool
     private var wouldFound: Bool
     /// The groups that may still need this log if it was rolled back, and those that do not.
@@ -109,14 +113,15 @@ package struct RollbackGuard: Sendable {
 
     /// - Parameters:
     ///   - saved: the file `marks`; nil if there is none.
-    ///   - frame: the last one of the recovered log; nil if the log is new.
+    ///   - frame: the last frame of the recovered log; nil if the log is new.
     package init(
         saved: LogMarks?, frame: UInt64?, hasReplicas: Bool, peers: [NodeID],
         isJoining: Bool = false, _ start: Circumstances = Circumstances(), at now: Instant
     ) {
         self.isJoining = isJoining
         (wouldFound, groups) = (start.wouldFound, (start.groups, []))
-        // A log without the file is that of a program that did not count them.
+        // A log without the file `marks` comes from a program that did not number logs, and counts
+        // as the first.
         self.saved = saved ?? LogMarks(log: frame == nil ? 0 : 1)
         isNew = frame == nil
         self.hasReplicas = hasReplicas
@@ -158,7 +163,7 @@ package struct RollbackGuard: Sendable {
     /// - Parameter hasRecorded: whether it has added anything to its log.
     func hasActed(hasRecorded: Bool) -> Bool { takesPart && hasRecorded }
 
-    /// The roster has changed. Its copy is saved with the marks.
+    /// The node list has changed. A copy is saved in the file `marks`.
     package mutating func follow(_ roster: Bytes, peers: [NodeID], at now: Instant) {
         if saved.roster != roster { (saved.roster, saveAt) = (roster, now) }
         if isJoining, isAsking {
@@ -170,7 +175,8 @@ package struct RollbackGuard: Sendable {
         decideIfAllAnswered()
     }
 
-    /// The node knows more of its cluster's id. A cluster with a life has been founded already.
+    /// The node has learned more of its cluster's id. An id with a nonce shows that the cluster has
+    /// been founded already.
     package mutating func follow(_ id: ClusterID, at now: Instant) {
         saved.clusterID = id
         if id.mustBeStored, phase != .leaving { saveAt = now }
@@ -178,12 +184,13 @@ package struct RollbackGuard: Sendable {
         decideIfAllAnswered()
     }
 
-    /// A member of the cluster has called this empty node, which now asks it for the roster.
+    /// A member of the cluster has called this empty node, which now asks it for the node list.
     package mutating func awaitRoster() { if isAsking { isJoining = true } }
 
     /// The node has founded a cluster although it belongs to another one.
     ///
-    /// The verdict's number is the life of the new cluster, so one `--keep-log` fits all its nodes.
+    /// The verdict's number is the nonce of the new cluster's id, so one `--keep-log` fits all its
+    /// nodes.
     package mutating func standAside(nonce: UInt64, caller: NodeID) {
         guard phase != .standingAside else { return }
         saved.verdict = RollbackVerdict(number: nonce, witness: caller, remembered: began)
@@ -310,7 +317,7 @@ package struct RollbackGuard: Sendable {
     private mutating func decide() {
         if isNew {
             phase = .numbering
-            // It may have been true of the log before.
+            // The flag may be left over from the previous log.
             saved.isLeft = false
             number(after: saved.log)
         } else {
@@ -319,7 +326,7 @@ package struct RollbackGuard: Sendable {
         }
     }
 
-    /// A new log has a higher number than any that peers know, also if they tell it late.
+    /// Gives a new log a higher number than any that peers remember, even if they tell it late.
     private mutating func number(after known: UInt32) {
         guard known >= began.log else { return }
         saved.log = max(saved.log, known)
@@ -333,7 +340,7 @@ package struct RollbackGuard: Sendable {
 
     private mutating func judge(_ verdict: RollbackVerdict) {
         if isPlanted(.oneWordLeavesLog) { return leave(after: verdict) }
-        // Leaders of an earlier program release no log.
+        // Set the log aside at once in an old format, whose leaders would never release it.
         guard !isNew, saved.clusterID.nonce != nil else { return leave(after: verdict) }
         saved.verdict = verdict
         save()
@@ -349,7 +356,8 @@ package struct RollbackGuard: Sendable {
     private mutating func release(_ released: [ReplicaGroupID]) {
         groups.released += groups.needing.filter(released.contains)
         groups.needing.removeAll(where: released.contains)
-        // Leaving restarts the process with the same `--keep-log`, which would put the log back.
+        // Do not set the log aside during `--keep-log`. That restarts the process with the same
+        // option, which would put the log back.
         guard keepAt == nil else { return }
         if groups.needing.isEmpty, let verdict = saved.verdict { leave(after: verdict) }
     }
@@ -359,7 +367,8 @@ package struct RollbackGuard: Sendable {
         directives.append(.leaveLog(verdict))
     }
 
-    /// With a higher number than all that peers remember, the log counts as the newest.
+    /// Uses the rolled-back log, as the operator has ordered. It gets a higher number than all that
+    /// peers remember, so that it counts as the newest.
     private mutating func keep() {
         directives.append(.keepLog(except: groups.released))
         saved.log = max(saved.log, highestLog, saved.verdict?.remembered.log ?? 0) + 1
@@ -393,7 +402,7 @@ package struct RollbackGuard: Sendable {
         directives.append(.save(saved))
     }
 
-    /// The file is damaged.
+    /// Saves the file `marks` again, because it is damaged.
     mutating func saveAgain(at now: Instant) { saveAt = now }
 
     /// The newest marks are durable.
@@ -404,6 +413,7 @@ package struct RollbackGuard: Sendable {
         directives.append(.takePart)
     }
 
-    /// The disk had no space. A new log waits for its number.
+    /// The disk had no space for the marks, so they are saved later. A node with a new log takes no
+    /// part until then.
     package mutating func couldNotSave(at now: Instant) { saveAt = now + Self.saveDelay }
 }

@@ -4,12 +4,13 @@ import Placement
 import Raft
 import Settings
 
-/// The peers that keep a rolled-back log, and the groups that no longer need it.
+/// Tells peers that keep a rolled-back log when they may set it aside: see `RollbackGuard`.
 ///
-/// A group's leader releases the log once a majority without that peer has answered it after the
-/// peer's first report. A node that keeps its log answers no leader. So a majority of a group never
-/// sets its logs aside, and an only copy stays. Registrations would prove nothing: they outlive
-/// their process, and for ever while the coordination group has no leader.
+/// A group's leader releases such a log once a majority without that peer has answered the leader
+/// after the peer's first report. A node that keeps its log answers no leader. So a majority of a
+/// group never sets its logs aside, and an only copy is kept. Registrations could not show that a
+/// majority is there: they outlive their process, and do so for ever while the coordination group
+/// has no leader.
 struct RolledBackPeers: Sendable {
     private struct Peer: Sendable {
         let process: Incarnation
@@ -50,8 +51,9 @@ struct RolledBackPeers: Sendable {
 }
 
 extension ClusterTables {
-    /// A recovered tree may also lack a group that it has never heard of. But successors have
-    /// higher numbers than their parent, so that group is newer than all of its kind.
+    /// Whether the cluster had the group and has retired it. A recovered tree may also lack a group
+    /// that it has never heard of. But successors have higher numbers than their parent, so such a
+    /// group would be newer than all of its kind.
     fileprivate func hasRetired(_ group: ReplicaGroupID) -> Bool {
         publishedPartitions != nil && plan(of: group) == nil
             && groups.contains { $0.kind == GroupPlan.Kind(of: group) && $0.id > group }

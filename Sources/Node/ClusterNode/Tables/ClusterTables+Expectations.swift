@@ -15,7 +15,8 @@ struct WantedVoters: Sendable {
         coordinators = tables.assignments[GroupNumbers.coordination]?.voters ?? []
     }
 
-    /// The count is limited by the nodes that may vote. Nil until the tables have a roster.
+    /// The number of voters that the group should have, limited by the nodes that may vote. Nil
+    /// until the tables have a node list.
     func count(of group: ReplicaGroupID) -> Int? {
         guard let replicas, !roster.isEmpty else { return nil }
         let nodes = roster.staying(with: NodeRole(votingIn: group))
@@ -26,7 +27,7 @@ struct WantedVoters: Sendable {
     }
 }
 
-/// What the roster and the settings expect of nodes and groups.
+/// What the node list and the settings expect of nodes and groups.
 extension ClusterTables {
     /// Whether an operator has drained the node, or removes it.
     func isDrained(_ node: NodeID) -> Bool { roster[node]?.state ?? .active != .active }
@@ -34,7 +35,7 @@ extension ClusterTables {
     func wantedVotersCount(of group: ReplicaGroupID) -> Int? { WantedVoters(self).count(of: group) }
 
     /// The groups that should serve: no successor that has no partitions yet, and no parent that
-    /// has given its own away. Nil until the tables have a roster.
+    /// has given its own away. Nil until the tables have a node list.
     var plannedGroups: [PlannedGroup]? {
         guard let stored = wantedVotersCount(of: GroupNumbers.membership),
             let coordinating = wantedVotersCount(of: GroupNumbers.coordination)
@@ -48,7 +49,8 @@ extension ClusterTables {
                 planned.possibleVoters =
                     Set(possibleVoters(of: group.id)).subtracting(planned.lastVoters).sorted()
             }
-            // A parent's voters never move.
+            // A group that is being split keeps its voters, so the wanted count does not apply to
+            // it.
             if assignments[group.id]?.successors.isEmpty != false {
                 planned.votersCount = UInt16(group.kind == .coordination ? coordinating : stored)
             }

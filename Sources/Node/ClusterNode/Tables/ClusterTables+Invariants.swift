@@ -3,10 +3,10 @@ import Coordination
 import Placement
 import Settings
 
-// Rules that hold between two turns:
+// Rules that hold between two iterations of the event loop:
 //
 // - The groups are in order, because they are found by binary search. No node is listed twice.
-// - The nodes include all of the roster that are not gone, and none that is.
+// - The nodes include all of the node list that are not gone, and none that is.
 // - Each map routes to groups of its own kind.
 // - Once the map is published, each assigned group has a plan with the assigned voters.
 // - Reading the whole tree again changes nothing, so no `TableScope` was too narrow.

@@ -23,27 +23,27 @@ struct ClusterTables: Sendable {
     /// The identity with which a node reads the tree.
     static let reader = [ClusterSession.identity]
 
-    /// The first as long as the table is missing. Never goes back.
+    /// The cluster format. It is `.first` while its table is missing, and never decreases.
     private(set) var format = ClusterFormat.first
     /// Nil in a format without `Feature.clusterID`.
     private(set) var clusterID: ClusterID?
     /// Nil as long as each node follows its configuration file.
     @OnHeap private(set) var settings: SettingsTable?
-    /// Whether the tree has all tables. Before, nobody can say which rules the groups follow.
+    /// Whether the tree has all tables. Until then, it is unknown which rules the groups follow.
     private(set) var areComplete = false
     private(set) var ring: Ring
-    /// The map by which this node sends requests. A successor appears in it when the router has
-    /// handed over, which may be before or after the controller publishes it.
+    /// The map by which this node sends requests about chats. A successor appears in it when the
+    /// router has switched to it, which may be before or after the controller publishes it.
     private(set) var partitions: PartitionMap
-    /// Nil until this node has read it.
+    /// The map that the controller has published; nil until this node has read it.
     @OnHeap private(set) var publishedPartitions: PartitionMap?
-    /// The same two maps for the membership groups.
+    /// The routing map and the published map of the membership groups.
     private(set) var accounts = PartitionMap.firstAccounts
     @OnHeap private(set) var publishedAccounts: PartitionMap?
-    /// All groups, also ended parents and planned successors, ascending. They are those of the
+    /// All groups, including split parents and planned successors, ascending. They are those of the
     /// configuration file until this node has read the partition map.
     private(set) var groups: [GroupPlan]
-    /// Empty in a format without `Feature.roster`.
+    /// The node list. Empty in a format without `Feature.roster`.
     private(set) var roster = SortedMap<NodeID, NodeRecord>()
     /// The nodes that are not gone, ascending. A node that only the configuration file names is
     /// among them, because it needs a replica of the tree before it can get a record.
@@ -57,7 +57,7 @@ struct ClusterTables: Sendable {
     private(set) var inheritedRecoveries: Set<ReplicaGroupID> = []
     /// When the last backup was completed; nil if none was.
     private(set) var lastBackup: WallTime?
-    /// When the first controller created the ring's znode.
+    /// When the cluster began: the time at which the first controller created the ring's znode.
     private(set) var began: WallTime?
     /// Paths whose newest bytes do not decode, ascending. Their last good tables are in force.
     private(set) var undecodable: [String] = []
@@ -120,8 +120,9 @@ struct ClusterTables: Sendable {
     /// The assigned groups whose voters no leader has written down, ascending.
     var unfoundedGroups: [ReplicaGroupID] { assignments.keys.filter { voters[$0] == nil } }
 
-    /// Whether the published map has left out a group with which clusters begin. Files may still
-    /// name it, and so may a tree that was recovered.
+    /// Whether the group is one with which clusters begin, and the published map no longer has it
+    /// because it was split. Configuration files may still name it, and so may a tree that was
+    /// recovered.
     func hasOutgrown(_ group: ReplicaGroupID) -> Bool {
         guard group != GroupNumbers.coordination, !GroupNumbers.isSuccessor(group) else {
             return false
@@ -146,8 +147,8 @@ struct ClusterTables: Sendable {
 
     /// The groups that have the partitions of a retired group; nil unless it is retired.
     ///
-    /// A new replica of the tree lacks the group's assignment too. So the tree must have those of
-    /// the successors, which are younger.
+    /// A new replica of the tree lacks the group's assignment too. So a missing assignment counts
+    /// only if the tree has the successors' assignments, which were written later.
     func successors(ofRetired share: GroupShare) -> [GroupShare]? {
         guard let successors = publishedMap(like: share.group)?.successors(of: share),
             version(of: RookeryPaths.group(share.group)) == nil,
@@ -156,7 +157,7 @@ struct ClusterTables: Sendable {
         return successors
     }
 
-    /// The router has handed the requests of an ended group over to these.
+    /// The router has switched the requests of a split group to these successors.
     mutating func route(to successors: [GroupShare]) {
         if successors.contains(where: { GroupNumbers.storesAccounts($0.group) }) {
             accounts = accounts.succeeded(by: successors)
@@ -178,7 +179,8 @@ struct ClusterTables: Sendable {
             return nil
         }
         let version = MachineRules.newestVersion(in: format)
-        // The number with which the cluster began. No group splits before that is in this log.
+        // The number of message groups with which the cluster began. No group splits before the
+        // coordination group's log has that number.
         let shardsCount =
             replicas.loggedRules(of: GroupNumbers.coordination)?.shardsCount
             ?? UInt16(partitions.shardsCount)
@@ -238,7 +240,8 @@ struct ClusterTables: Sendable {
         }
         readPartitions(machine, &changes)
         readRoster(in: scope, machine, &changes)
-        // After all others: rules consist of several tables.
+        // Report the settings last, because the rules that follow from them depend on the other
+        // tables too.
         if self.settings != settings { changes.append(.settings) }
         areComplete =
             version(of: RookeryPaths.ring) != nil
@@ -404,7 +407,8 @@ struct ClusterTables: Sendable {
 }
 
 extension PartitionMap {
-    /// Only a split changes a map, and none is undone, also in a tree that was recovered.
+    /// Merges a map from the tree into this one. Only a split changes a map, and none is ever
+    /// undone, even in a tree that was recovered.
     fileprivate func following(_ stored: PartitionMap) -> PartitionMap {
         let newer = stored.shares.filter { GroupNumbers.isSuccessor($0.group) }
         return PartitionMap(epoch: max(epoch, stored.epoch), shares: succeeded(by: newer).shares)

@@ -41,7 +41,7 @@ extension ReplicaSet {
 extension ControllerFacts {
     /// What the controller plans from: this node's replica of the tree.
     ///
-    /// - Parameter id: as far as this node knows it.
+    /// - Parameter id: the cluster id, as far as this node knows it.
     init(replicas: ReplicaSet, tables: ClusterTables, of id: ClusterID, newClusterNonce: UInt64) {
         self.init()
         clusterID = id.completed(by: ClusterID(origin: 0, nonce: newClusterNonce))
@@ -97,7 +97,8 @@ extension CoordinationMachine {
 
     func has(_ path: ZnodePath) -> Bool { table(at: path) { $0 } != nil }
 
-    /// Fails a multi if the znode has changed or is deleted by then; nil if it is missing now.
+    /// An operation that makes a transaction fail if the znode has changed or is deleted by then;
+    /// nil if it is missing now.
     func checking(_ path: ZnodePath) -> MultiOperation? {
         table(at: path) { $0 }.map { .check(CheckRequest(path: path, version: $0.version)) }
     }

@@ -1,11 +1,10 @@
 import Base
 import Settings
 
-/// A node that cannot confirm its registration rejects clients.
+/// Makes a node reject clients while it cannot confirm its registration. The fence is then "up".
 ///
-/// It fences itself by its own clock, before its session expires at the leader of the coordination
-/// group and the controller gives its arcs to others. Without a coordination group no node gives
-/// arcs away, so no node is fenced.
+/// The node fences itself by its own clock. That happens before its session expires at the leader
+/// of the coordination group, and so before the controller gives its users to other nodes.
 enum Fence {
     /// Whether the node has to be fenced now.
     static func isUp(wasUp: Bool, confirmedUntil: Instant?, at now: Instant) -> Bool {

@@ -34,12 +34,14 @@ extension NodeInstance {
 
     // MARK: Following
 
-    /// Something at or below `/rookery` has changed in the replica of the tree, or that is new.
+    /// Reads the tables after something at or below `/rookery` has changed, or the replica of the
+    /// tree is new.
     mutating func tablesDidChange(in scope: TableScope = .all, at moment: Moment) {
         guard let machine = replicas.tree else { return }
         let wasServed: Bool = tables.isServed
         for change in tables.read(machine, in: scope) { follow(change, at: moment) }
-        // A node with tables is no longer empty, also if they have no id.
+        // A node with tables belongs to a cluster, even if the tables are too old to have a cluster
+        // id.
         if tables.areComplete { peers.adopt(tables.clusterID ?? .legacy, at: moment) }
         readRoster()
         router.follow(tables, replicas: replicas, at: moment.monotonic)
@@ -103,7 +105,8 @@ extension NodeInstance {
         }
     }
 
-    /// Checks the clock before anything else happens: the process may have been stopped for long.
+    /// Raises or lowers the fence by the clock. It runs before any event is handled, because the
+    /// process may have been paused for a long time.
     mutating func keepFence(at moment: Moment) {
         let until = coordination?.session.confirmedUntil
         let isUp = Fence.isUp(wasUp: isFenced, confirmedUntil: until, at: moment.monotonic)
@@ -121,7 +124,8 @@ extension NodeInstance {
 
     // MARK: Writing
 
-    /// Without a session the change finishes at once, as lost. This returns false then.
+    /// Writes a change of the tables. Without a session the change fails at once with
+    /// `connectionLoss`, and this returns false.
     @discardableResult mutating func writeTables(
         _ operations: [MultiOperation], for change: TableChange, at moment: Moment
     ) -> Bool {
@@ -187,8 +191,8 @@ extension NodeInstance {
         if !leads { updateControllerWatch(at: moment) }
     }
 
-    /// Only a voter can become the controller. A node is fenced while no leader confirms its
-    /// registration, and its replica of the tree may then be outdated.
+    /// Lets the controller watch the tree on a node that may become the leader. Only a voter can. A
+    /// fenced node does not watch, because its replica of the tree may be outdated.
     @inline(never) private mutating func updateControllerWatch(at moment: Moment) {
         let watches: Bool =
             !isFenced && tables.voters[GroupNumbers.coordination]?.contains(plan.node) == true

@@ -23,7 +23,8 @@ extension NodeInstance {
         let problem: String =
             "the cluster writes format \(format.digits), and this program serves only from"
             + " format \(served) on. The cluster upgrades when all its nodes run this program"
-        // Only the leaders of its groups could release that log, and none is elected meanwhile.
+        // Only the leaders of this node's groups could release its rolled-back log, and none is
+        // elected before the upgrade.
         guard rollback.waiting == nil else {
             return "\(problem). This node holds its log back and cannot register, so run"
                 + " \"clusterctl upgrade finish --without \(plan.node.digits)\""

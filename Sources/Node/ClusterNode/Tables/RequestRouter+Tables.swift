@@ -5,7 +5,8 @@ import Replication
 import Settings
 
 extension RequestRouter {
-    /// Learns the groups of the tables, and the ends that no replica has told this node.
+    /// Tells the router the groups of the tables, and the splits that it has not learned from a
+    /// replica.
     mutating func follow(_ tables: ClusterTables, replicas: ReplicaSet, at now: Instant) {
         for group in tables.groups
         where !replicas.hasReplica(of: group.id) || voters(of: group.id).isEmpty {

@@ -44,8 +44,9 @@ enum TableOrder: Sendable {
     /// with an empty disk takes a table without one for that of an older cluster. If there is none
     /// yet, the controller adds it.
     ///
-    /// This node's replica of the tree may lag, so the write checks the registrations. That of a
-    /// restarted node has the same version as the last one, but its record follows its formats.
+    /// This node's replica of the tree may lag, so the write checks that no node's registration has
+    /// changed. A restarted node's new registration has the same znode version as its old one. So
+    /// the write also checks the node's record, which changes with its formats.
     static func raising(
         _ status: UpgradeStatus, _ tables: ClusterTables, tree: CoordinationMachine?
     ) -> [MultiOperation] {

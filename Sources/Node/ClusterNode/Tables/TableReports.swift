@@ -92,7 +92,8 @@ extension GroupPlacement {
             } else {
                 tables.voters[group.id] ?? router.voters(of: group.id)
             }
-        // Programs add these up to all partitions of chats.
+        // Only message groups report partitions here, because clients of this route expect the
+        // counts to add up to the partitions of chats.
         let share = group.kind == .messages ? tables.share(of: group.id) : nil
         self.init(
             group: group.id, kind: GroupStatus.Kind(group.kind), shard: group.shard,

@@ -3,8 +3,8 @@ import Controller
 import Coordination
 import ZooKeeperWire
 
-/// The groups and records of the roster that a change of the tree may concern. A node reads only
-/// those, so a node that registers, or a leader that writes its voters, costs no read of them all.
+/// The groups and node records that a change of the tree may affect. A node reads only those again,
+/// so that a registration, or a leader's write of its voters, does not make it read all tables.
 enum TableScope: Hashable, Sendable {
     case all
     /// Both lists are ascending, and may be empty.
@@ -31,7 +31,7 @@ enum TableScope: Hashable, Sendable {
                     records.insert(node)
                 }
             } else if path == RookeryPaths.root || path.parent == RookeryPaths.root {
-                // The maps, the format and the settings are among these.
+                // The direct children of `/rookery` include the maps, the format and the settings.
                 concernsAll = true
             }
         }
