@@ -1,6 +1,6 @@
 import Settings
 
-/// Reads those keys of the section `accounts` that are no numbers.
+/// Reads the keys of the section `accounts` whose values are not numbers.
 enum AppSettingsReader {
     private static let keysMaximum = 8
 

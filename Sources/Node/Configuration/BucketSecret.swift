@@ -3,7 +3,8 @@
 public enum BucketSecret {
     public static func path(in directory: String) -> String { Path.join(directory, "bucket") }
 
-    /// The values by their names; nil if the file does not exist. Failures quote nothing of it.
+    /// The variables' values by name; nil if the file does not exist. Failures quote nothing from
+    /// the file.
     public static func variables(in directory: String) throws(SecretsFailure) -> [String: String]? {
         let file = SecretFile(path: path(in: directory))
         guard !file.isMissing else { return nil }

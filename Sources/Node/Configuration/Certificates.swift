@@ -1,12 +1,14 @@
 import Base
 public import SystemIO
 
-/// What a node shows and trusts in TLS. Open connections keep what they began with.
+/// The certificate that a node presents in TLS, and the authorities that it trusts. After a reload,
+/// open connections keep what they began with.
 public struct Certificates: Sendable {
     public let identity: TLSIdentity
     private let files: TLSConfiguration
     private let library: OpenSSL
-    /// The node starts without it, unless it dials other nodes with TLS.
+    /// The trusted authorities, or why they cannot be read. The node starts without them, unless it
+    /// dials other nodes with TLS.
     private let authority: Result<TLSTrust, TLSFailure>
 
     public init(_ files: TLSConfiguration) throws(TLSFailure) {
@@ -39,7 +41,8 @@ public struct Certificates: Sendable {
         return "\(condition)\(checker) \(files.certificate) for \(node.host): \(failure)"
     }
 
-    /// Why these must not replace `old`: somebody who accepts `old` now would refuse them.
+    /// Why these certificates must not replace `old`: a peer or a client that accepts `old` now
+    /// would refuse them. Nil if there is no such reason.
     public func objection(
         toReplacing old: Certificates, on node: NodeConfiguration, nodesCount: Int
     ) -> String? {
@@ -60,7 +63,7 @@ public struct Certificates: Sendable {
         return nil
     }
 
-    /// The node cannot know whom its clients trust, so it tries both kinds.
+    /// The kinds of TLS client. The node cannot know which its clients are, so it tests both.
     private enum Client: CaseIterable {
         /// Has the certificate itself, and so checks only its names, dates and purpose.
         case pinning
@@ -105,7 +108,7 @@ public struct Certificates: Sendable {
                 all.filter { one in one.hasSigned(last) && !path.contains { $0.isSame(as: one) } }
                     .max { $0.end < $1.end }
             }
-            // Clients look in the same order.
+            // Prefer a trusted signer to one in the node's own file, as clients do.
             guard let next = signer(among: trusted) ?? signer(among: shown) else { break }
             path.append(next)
         }

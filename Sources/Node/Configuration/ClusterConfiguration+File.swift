@@ -11,7 +11,8 @@ extension ClusterConfiguration {
     public static func load(_ path: String) throws(ConfigurationFailure) -> ClusterConfiguration {
         let paths = PathResolver.current
         let named = paths.resolve(path)
-        // The kernel decides where `..` leads behind a link to a directory.
+        // Let the kernel resolve the path, because `..` after a symbolic link cannot be resolved as
+        // text.
         let target = FileAccess.target(of: paths.expandingHome(path)) ?? named
         let bytes: [UInt8]
         do throws(FileAccess.Failure) {

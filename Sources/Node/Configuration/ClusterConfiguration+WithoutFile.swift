@@ -25,6 +25,6 @@ extension ClusterConfiguration {
 }
 
 extension TLSConfiguration {
-    /// For a tool, which has no certificate of its own.
+    /// A configuration without a certificate, for a tool.
     fileprivate init() { (certificate, key) = ("", "") }
 }

@@ -23,10 +23,10 @@ public struct ClusterConfiguration: Sendable {
     public var replicas: Int
     public var settings: ClusterSettings
     public var tls: TLSConfiguration?
-    /// Without its password, which `loadProxy` adds.
+    /// The outgoing proxy, without its password, which `loadProxy` adds.
     var proxy: HTTPProxy?
 
-    /// The cluster has at least so many nodes, as far as the file tells.
+    /// The least number of nodes that the cluster can have, as far as the file tells.
     public var nodesCountMinimum: Int { nodes.count + min(1, seeds.count) }
 
     /// The outgoing proxy with its password; nil if the file names none.
@@ -52,13 +52,14 @@ public struct ClusterConfiguration: Sendable {
         let rate = gateway.goawayPerSecondMaximum
         let drain: Duration = rate > 0 ? .seconds(gateway.connectionsMaximum) / rate : .zero
         let transfer = node.replica.raft.electionTimeoutMinimum * 2
-        // The rest is for the last snapshots and the last sync.
+        // The extra 30 s are for the last snapshots and the last sync.
         return Int(max(drain, node.drainTimeout, transfer).components.seconds) + 30
     }
 
     public func node(_ id: NodeID) -> NodeConfiguration? { nodes.first { $0.id == id } }
 
-    /// A node with seeds plans with itself in each role, until it has read the cluster's tables.
+    /// The nodes with this role. A node with seeds knows only itself, so it counts for every role
+    /// until it has read the cluster's tables.
     private func nodes(with role: NodeRole) -> [NodeConfiguration] {
         nodes.filter { $0.has(role) || !seeds.isEmpty }
     }

@@ -96,10 +96,11 @@ public enum FileAccess {
 
     static func exists(_ path: String) -> Bool { access(path, F_OK) == 0 }
 
-    /// False also for a file that is out of this user's reach, and so may well exist.
+    /// Whether the file is known not to exist. False for a file that this user cannot reach,
+    /// because it may well exist.
     static func isMissing(_ path: String) -> Bool { !exists(path) && errno == ENOENT }
 
-    /// Puts `path` in the place of `other`, at once.
+    /// Renames `path` to `other`, and replaces that file atomically.
     static func move(_ path: String, to other: String) throws(Failure) {
         guard rename(path, other) == 0 else { throw .last("cannot be moved to \(other)") }
     }

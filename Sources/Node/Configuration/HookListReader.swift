@@ -25,7 +25,8 @@ enum HookListReader {
                 reader.report(element.line, "two hooks have the name \"\(name)\"")
             }
             let check = events == [HookSettings.check] ? check(&reader) : nil
-            // A check does not read the key, and so reports it as unknown.
+            // A hook that checks messages does not read `badges`, so `finish` reports that key as
+            // unknown.
             let hasBadges = check != nil || reader.flagIfAny("badges") ?? true
             if check != nil, hooks.contains(where: { $0.check != nil }) {
                 reader.report(element.line, "only one of \"hooks\" may have the event \"check\"")
@@ -79,7 +80,8 @@ enum HookListReader {
                 "\"events\" in \"hooks\" must list some of \(HookSettings.kinds), or only \"check\""
             )
         }
-        // A message that follows at once is notified in place of the addition.
+        // `added` needs `notify`: if a message follows at once when a user is added to a chat, the
+        // user is notified of that message instead of the addition.
         if events.contains(HookSettings.added), !events.contains(HookSettings.notify) {
             reader.report(
                 list.line, "\"events\" in \"hooks\" must list \"notify\" beside \"added\"")

@@ -8,7 +8,8 @@ enum HostName {
         if inet_pton(host.contains(":") ? AF_INET6 : AF_INET, host, &address) == 1 { return true }
         let labels = host.dropLast(host.hasSuffix(".") ? 1 : 0).split(
             separator: ".", omittingEmptySubsequences: false)
-        // A number at the end is a mistyped address, which resolvers would complete somehow.
+        // A name whose last label is a number is a mistyped IP address, such as `10.0.1`. Resolvers
+        // would complete it in a surprising way.
         return labels.last?.allSatisfy(\.isNumber) == false
             && labels.allSatisfy { label in
                 (1...63).contains(label.count)

@@ -23,7 +23,8 @@ public struct IssuerKeySource: Sendable {
     /// Nil if clients exchange their codes themselves.
     public private(set) var client: Client?
 
-    /// A file must have a key now. An address is not asked, since a node starts without it.
+    /// A key file must contain a key now. A key URL is not fetched here, because a node must be
+    /// able to start while the issuer is down.
     public init(_ issuer: IssuerSettings, secrets: NodeSecrets) throws(StartFiles.Failure) {
         var subject = "the keys of the issuer \(issuer.name)"
         var (lack, isMissing): (String?, Bool) = (nil, false)

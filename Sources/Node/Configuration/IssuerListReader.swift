@@ -112,7 +112,8 @@ enum IssuerListReader {
         if !scope.split(separator: " ").contains("openid") {
             reader.refuse("scope", expected: "words with \"openid\" among them")
         }
-        // It becomes a source in the page's security policy.
+        // The URL goes into the web page's Content-Security-Policy, where these characters have a
+        // meaning.
         if token?.contains(where: { ";,*'[".contains($0) }) == true {
             reader.refuse("tokenEndpoint", expected: "without ; , * ' and IPv6 addresses")
         }
@@ -125,7 +126,8 @@ enum IssuerListReader {
         return web
     }
 
-    /// Without TLS, anybody on the way could replace the keys and log in as any user.
+    /// Reads an issuer's URL, which must use TLS. Otherwise anybody on the way could replace the
+    /// keys and log in as any user.
     private static func address(_ key: String, _ reader: inout ObjectReader) -> String? {
         guard let url = reader.text(key) else { return nil }
         if let address = HookAddress(url),

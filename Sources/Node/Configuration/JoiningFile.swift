@@ -2,15 +2,16 @@ import Base
 
 /// The configuration file of a node that joins a running cluster.
 ///
-/// The cluster refuses a node with other hooks or keys, so the file is that of a running node with
-/// other `nodes`, and `seeds` in place of `shards`. Comments are lost.
+/// The cluster refuses a node with other hooks or keys, so the file is a copy of a running node's
+/// file, with other `nodes`, and with `seeds` in place of `shards`. Comments are lost.
 public struct JoiningFile: Sendable {
     private static let columnsMaximum = 100
 
     /// Nil if there is no file to begin with.
     private let members: [LocatedMember]?
 
-    /// - Parameter path: a valid configuration file. Without one, the text has only the two keys.
+    /// - Parameter path: a valid configuration file to copy. Without one, the text has only `nodes`
+    ///   and `seeds`.
     public init(like path: String?) throws(ConfigurationFailure) {
         members = try path.map(Self.read)
     }
@@ -51,7 +52,8 @@ public struct JoiningFile: Sendable {
         return (["{"] + lines + others + ["}\n"]).joined(separator: "\n")
     }
 
-    /// A node that the file names already keeps all its keys, such as its data directory.
+    /// The node's entry, if the file already has one. It is kept with all its keys, such as the
+    /// data directory.
     private func filedEntry(of node: NodeConfiguration) -> LocatedValue? {
         guard case .list(let entries)? = members?.first(where: { $0.key == "nodes" })?.value.content
         else { return nil }

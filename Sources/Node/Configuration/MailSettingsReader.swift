@@ -34,19 +34,21 @@ enum MailSettingsReader {
         let host = address.host.lowercased()
         let hasPort = address.authority.contains(":") && !address.authority.hasSuffix("]")
         let port = hasPort ? address.port : scheme == "smtp" ? 25 : 465
-        // Either would wait until its time is over, since each side expects the other to begin.
+        // Refuse the wrong scheme for a well-known port. The connection would hang until its
+        // timeout, since each side expects the other to begin.
         if scheme == "smtp" && port == 465 || scheme == "smtps" && [25, 587].contains(port) {
             let other = scheme == "smtp" ? "smtps" : "smtp"
             section.refuse("url", expected: "an address with \"\(other)://\" for port \(port)")
         }
-        // A name such as 127.example.org may lead anywhere.
+        // Only an address or `localhost` counts as loopback. A name such as 127.example.org may
+        // lead anywhere.
         let isName = host != "localhost" && host.contains(where: \.isLetter)
         return ("\(scheme)://\(HostName.join(host, port))", !isName && HostName.isLoopback(host))
     }
 
     private static func sender(_ section: inout ObjectReader) -> String? {
         guard let text = section.text("from") else { return nil }
-        // Otherwise every mail would need SMTPUTF8 on its whole way.
+        // The sender must be ASCII, or every mail would need SMTPUTF8 on its whole way.
         guard EmailAddress(text) != nil, text.allSatisfy(\.isASCII) else {
             section.refuse(
                 "from",

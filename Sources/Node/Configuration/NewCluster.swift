@@ -8,7 +8,8 @@ public struct NewCluster: Sendable {
     public static let installedFolder = "/etc/rookery"
     /// Where the packages, the image and the chart keep the nodes' data.
     public static let installedStateDirectory = "/var/lib/rookery"
-    /// Client connections of a node. The unit's limits of time and descriptors allow so many.
+    /// The limit of a node's client connections. The systemd unit's limits on stopping time and
+    /// file descriptors allow this many.
     public static let connectionsMaximum = 100_000
 
     public let file: String
@@ -17,7 +18,8 @@ public struct NewCluster: Sendable {
 
     /// - Parameters:
     ///   - hosts: as `HOST` or `HOST@ZONE`. Nodes of the same host get consecutive ports.
-    ///   - nodesPerHost: at least 1. The ids go round the hosts, so n1 to n3 are on different ones.
+    ///   - nodesPerHost: at least 1. Ids are given to the hosts in rotation, so that n1 to n3 are
+    ///     on different hosts.
     public init(
         name: String, hosts: [String], nodesPerHost: Int = 1, shardsCount: Int, folder: String
     ) throws(ConfigurationFailure) {
@@ -69,8 +71,9 @@ public struct NewCluster: Sendable {
         }
     }
 
-    /// The rate stands in the file, so that an operator whose nodes have a disk each can remove it.
-    /// It stays at a quarter or more, because it also paces purges.
+    /// The lines that divide the rate of history merges among the nodes of a machine. The rate is
+    /// written into the file, so that an operator whose nodes have a disk each can remove it. It
+    /// stays at a quarter of the default or more, because it also paces purges.
     private static func mergeRate(sharedBy nodesCount: Int) -> String {
         guard nodesCount > 1 else { return "" }
         let rate = HistorySettings().mergeBytesPerSecondMaximum / min(nodesCount, 4)
@@ -81,7 +84,8 @@ public struct NewCluster: Sendable {
             """
     }
 
-    /// Refuses what would make `status` promise more than the machines can keep.
+    /// Parses the hosts. It refuses missing or contradictory zones, with which `clusterctl status`
+    /// would promise more fault tolerance than the machines have.
     private static func places(
         _ hosts: [String], file: String
     ) throws(ConfigurationFailure) -> [(host: String, zone: String?)] {

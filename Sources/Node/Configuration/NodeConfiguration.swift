@@ -39,7 +39,7 @@ public struct NodeConfiguration: Hashable, Sendable {
         publicURL ?? (hasTLS ? "https://" : "http://") + HostName.join(host, clientPort)
     }
 
-    /// Where apps are sent; empty for a node whose host stands for all its addresses.
+    /// The URL to which apps are redirected; empty if the node's host is a wildcard address.
     var announcedURL: String {
         publicURL == nil && ["0.0.0.0", "::"].contains(host) ? "" : clientURL
     }

@@ -9,7 +9,7 @@ public struct NodeFile: Sendable {
     private static let ending = ".json5"
 
     public let path: String
-    /// It lacks the node if neither file names it.
+    /// The configuration that was read. It lacks the node if neither file names it.
     public let configuration: ClusterConfiguration
 
     /// Reads `commonPath`, and then the node's own file if the common one does not name the node.
@@ -60,12 +60,14 @@ public struct NodeFile: Sendable {
             let other = try ClusterConfiguration.load(path)
             return other.cluster == configuration.cluster ? other.nodes : []
         } catch {
-            // No node can start with this file. Its own node reports why.
+            // Skip an invalid file. No node can start with it, and the node that it belongs to
+            // reports why.
             return []
         }
     }
 
-    /// Behind a symbolic link, where the relative paths of the common file start too.
+    /// The folder of the file, after following a symbolic link. The relative paths in the common
+    /// file start there too.
     private static func folder(of path: String) -> String {
         let paths = PathResolver.current
         return Path.folder(
@@ -83,7 +85,8 @@ public struct NodeFile: Sendable {
                 .compactMap { NodeID(digits: String($0.dropFirst().dropLast(ending.count))) }
             return nodes.sorted().suffix(Limits.nodesMaximum).map { ownPath(of: $0, in: folder) }
         } catch {
-            // A node needs no right to list the folder. It then counts only the files that it has.
+            // A node may lack the right to list the folder. It then counts only the files that it
+            // knows.
             return []
         }
     }

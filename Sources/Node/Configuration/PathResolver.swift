@@ -8,7 +8,8 @@ public struct PathResolver: Sendable {
     /// For paths on the command line.
     public static var current: PathResolver { .starting(at: FileAccess.currentFolder()) }
 
-    /// A directory named `~` keeps its meaning: earlier versions stored data in it.
+    /// A resolver for paths that start at `folder`. If that folder has a directory named `~`, the
+    /// name is not expanded, because earlier versions stored data there.
     static func starting(at folder: String) -> PathResolver {
         let isName = FileAccess.exists(Path.join(folder, "~"))
         return PathResolver(folder: folder, home: isName ? nil : FileAccess.homeFolder())

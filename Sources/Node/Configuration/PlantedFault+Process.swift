@@ -5,7 +5,8 @@ public import Settings
     import SystemIO
 #endif
 
-/// Faults in real processes, by which `chaos --plant` shows that its checkers work.
+/// Switches on a deliberate bug (a planted fault) in a real process. `chaos --plant` uses these to
+/// show that its checkers find bugs.
 extension PlantedFault {
     /// Ends the line of `--version` in a build that can plant faults.
     public static let versionMark: String = ", can plant faults"
@@ -19,7 +20,8 @@ extension PlantedFault {
         #if PLANTED_FAULTS
             guard let name = getenv("ROOKERY_PLANT").map({ String(cString: $0) }) else { return }
             ofProcess = PlantedFault(rawValue: name)
-            // The library that `chaos` preloads has this fault.
+            // `syncsDoNothing` is implemented by the library that `chaos` preloads, not by this
+            // program.
             guard ofProcess == nil, name != "syncsDoNothing" else { return }
             StandardError.write("ROOKERY_PLANT: there is no planted fault \"\(name)\"\n")
             exit(2)

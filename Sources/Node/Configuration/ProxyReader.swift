@@ -54,7 +54,8 @@ enum ProxyReader {
                 list.line, "\"direct\" in \"proxy\" may have up to \(directMaximum) elements")
         }
         return list.elements.compactMap { element in
-            // An ending is valid if it makes a name, which the end of an address does not.
+            // A domain suffix such as `.svc` is valid if it completes a host name. The end of an IP
+            // address does not.
             if case .text(let text) = element.content,
                 HostName.isValid(text.hasPrefix(".") ? "host" + text : text), text != "."
             {

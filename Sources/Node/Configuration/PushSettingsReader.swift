@@ -9,7 +9,7 @@ enum PushSettingsReader {
 
     /// The contact is part of a header of each request.
     private static let contactBytesMaximum = 256
-    /// Of Apple's ids of keys and teams.
+    /// The length of Apple's ids of keys and teams.
     private static let appleIDBytes = 10
 
     private enum Environment: String, CaseIterable {
@@ -107,7 +107,7 @@ enum PushSettingsReader {
 
     // MARK: Rules
 
-    // Each returns what a wrong value must be, and nil for a right one.
+    // Each rule returns nil for a valid value, and otherwise what the value must be.
 
     /// Source: RFC 8292 §2.1 — the contact is a `mailto:` or an `https:` URI.
     private static func contactRule(_ contact: String) -> String? {

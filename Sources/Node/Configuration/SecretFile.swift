@@ -1,7 +1,8 @@
 import Base
 import Settings
 
-/// One file of the secret directory, however an editor or a shell has saved it.
+/// One file of the secret directory. It accepts the encodings and line endings with which editors
+/// and shells save files.
 struct SecretFile {
     private static let bytesMaximum = 65_536
     private static let byteOrderMark: Unicode.Scalar = "\u{FEFF}"
@@ -31,7 +32,7 @@ struct SecretFile {
         }
     }
 
-    /// Says where to get the file, if it is missing and the provider issues it.
+    /// If the file is missing and the push service issues it, a failure that says where to get it.
     func absence(for provider: PushProvider) -> SecretsFailure? {
         let source: String? =
             switch provider {
@@ -42,7 +43,8 @@ struct SecretFile {
         return source.flatMap(absence(of:))
     }
 
-    /// The secret with a password is named after the section that has its user.
+    /// A failure if this password file is missing. Such a file is named after the section of the
+    /// configuration that has its `user`.
     var absenceOfPassword: SecretsFailure? {
         absence(of: "the password of \"user\" in \"\(name)\"")
     }
@@ -71,7 +73,7 @@ struct SecretFile {
         return String(Self.decode(bytes).unicodeScalars.drop { $0 == Self.byteOrderMark })
     }
 
-    /// The lines that show anything, without the blanks around them.
+    /// The lines that are not blank, without the blanks around them.
     func trimmedLines() throws(SecretsFailure) -> [String] {
         try lines().map(Self.trimmed).filter { !$0.isEmpty }
     }
@@ -100,7 +102,8 @@ struct SecretFile {
         return key
     }
 
-    /// Also drops what has no width, and the Ctrl-Z with which `copy` on Windows ends a file.
+    /// Removes the blanks around a line. It also drops zero-width characters, and the Ctrl-Z with
+    /// which `copy` on Windows ends a file.
     static func trimmed(_ line: Substring) -> String {
         func isBlank(_ scalar: Unicode.Scalar) -> Bool {
             scalar.properties.isWhitespace
@@ -111,7 +114,8 @@ struct SecretFile {
         return String(rest)
     }
 
-    /// UTF-16 and UTF-32 show by their byte-order mark, or by the zeros of the first character.
+    /// Decodes UTF-8, UTF-16 or UTF-32. The last two are recognised by their byte-order mark, or by
+    /// the zero bytes of the first character.
     private static func decode(_ bytes: [UInt8]) -> String {
         func units<Unit: FixedWidthInteger>(_: Unit.Type) -> [Unit] {
             let size = Unit.bitWidth / 8
@@ -131,7 +135,7 @@ struct SecretFile {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    /// Shows no digit of the secret.
+    /// Describes what is wrong with the lines, without showing any digit of the secret.
     private static func flaw(of lines: [String]) -> String {
         guard let line = lines.first else { return "it is empty" }
         guard lines.count == 1 else { return "it has \(lines.count) lines" }
@@ -164,7 +168,7 @@ struct SecretFile {
         }
     }
 
-    /// No reader and no crash finds half of the file.
+    /// Replaces the file atomically, so that no reader and no crash finds half of it.
     func replace(lines: [String]) throws(SecretsFailure) {
         let draft = SecretFile(path: path + ".new")
         try draft.removeIfAny()

@@ -38,7 +38,7 @@ public enum Secrets {
     public static let tokensFile = "tokens"
     /// Authenticates operators.
     public static let adminFile = "admin"
-    /// Optional: reads `/metrics`, and nothing else.
+    /// Optional: a token that may read `/metrics`, and nothing else.
     public static let metricsFile = "metrics"
 
     /// Optional: the superuser of the coordination tree, as `user:digest`.
@@ -57,7 +57,8 @@ public enum Secrets {
 
     public static func file(ofHook name: String) -> String { "hook-" + name }
 
-    /// Optional: the secret that will replace a hook's. No hook's name has a dot.
+    /// Optional: the secret that will replace a hook's. The name cannot clash, because no hook's
+    /// name has a dot.
     static func nextFile(ofHook name: String) -> String { file(ofHook: name) + ".next" }
 
     public static func file(ofApp name: String) -> String { "app-" + name }
@@ -143,8 +144,8 @@ public enum Secrets {
         case finished
     }
 
-    /// Takes the next step in replacing the key that signs tokens. Before each, all nodes must have
-    /// started with the directory as the last one left it: then nobody is logged out.
+    /// Takes the next step in replacing the key that signs tokens. Nobody is logged out, provided
+    /// that all nodes are restarted with the new files between two steps.
     ///
     /// - Parameter lifetime: how many seconds a refresh token is valid.
     public static func rotateTokens(

@@ -12,7 +12,7 @@ struct SecretsReading {
     private(set) var sandboxKey: Bytes?
     private(set) var failures: [SecretsFailure] = []
     private(set) var warnings: [String] = []
-    /// Of all that was read or looked for.
+    /// The paths of all files that were read or looked for.
     private(set) var paths: [String]
     private let directory: String
 
@@ -78,7 +78,8 @@ struct SecretsReading {
 
     private mutating func readPassword(_ name: String) -> String? {
         let password = read(name, with: Self.password)
-        // `echo` on Windows writes them into the file. They may also belong to the password.
+        // Warn of quotation marks, which `echo` on Windows writes into the file. They are not
+        // removed, because they may belong to the password.
         if let first = password?.first, "\"'".contains(first), password?.last == first {
             warnings.append(
                 "\(Path.join(directory, name)) has quotation marks that count as part of the"
@@ -120,12 +121,13 @@ struct SecretsReading {
 
     private static func key(_ file: SecretFile) throws(SecretsFailure) -> Bytes { try file.key() }
 
-    /// For secrets that other programs hold as text.
+    /// Reads a key as hexadecimal text, for secrets that other programs hold as text.
     private static func digits(_ file: SecretFile) throws(SecretsFailure) -> Bytes {
         Bytes(HexDigits.encode(try file.key()))
     }
 
-    /// The files of services become UTF-8 with line feeds, however they were saved.
+    /// Reads a push service's secret. A file that the service has issued becomes UTF-8 with line
+    /// feeds, however it was saved.
     private static func pushSecret(_ file: SecretFile, of provider: PushProvider)
         throws(SecretsFailure) -> Bytes
     {
@@ -172,11 +174,11 @@ struct SecretsReading {
         guard lines.count == 1, lines[0].split(separator: ":").count == 2 else {
             throw file.failure("must contain one line user:digest, as setAcl takes it")
         }
-        // A name may begin with a blank, but a digest ends with none.
+        // Keep leading blanks, which may belong to the name. A digest never ends with one.
         return Bytes(String(lines[0].prefix { $0 == " " }) + SecretFile.trimmed(lines[0]))
     }
 
-    /// A blank can be part of a password, so it stays, with a warning.
+    /// Reads the SASL users. A blank can be part of a password, so it is kept, with a warning.
     private static func users(_ file: SecretFile) throws(SecretsFailure) -> (
         users: [CoordinationUser], warnings: [String]
     ) {

@@ -12,7 +12,7 @@ public struct SettingKey: Sendable {
         case bytes(CountPath)
         /// A number of the named things.
         case count(CountPath, of: String)
-        /// A limit that the cluster's settings replace.
+        /// A limit of all groups. The file's value counts only for a new cluster.
         case limit(MachineLimit)
     }
 

@@ -173,7 +173,8 @@ extension SettingTable {
         SettingKey(
             "controller", "firstSightGraceMilliseconds",
             .milliseconds(\.node.controller.firstSightGrace), 0...3_600_000,
-            "The same for a node that has not registered yet, such as at the start of a cluster."),
+            "Like crashGraceMilliseconds, for a node that has not registered yet, such as at the"
+                + " start of a cluster."),
         SettingKey(
             "controller", "arcsPerStepMaximum",
             .count(\.node.controller.arcsPerStepMaximum, of: "arcs"), 1...16_384,
@@ -182,7 +183,7 @@ extension SettingTable {
         SettingKey(
             "controller", "stepMilliseconds",
             .milliseconds(\.node.controller.stepInterval), 1...3_600_000,
-            "Interval between two such steps."),
+            "Interval between two steps that move arcs."),
         SettingKey(
             "controller", "flapDelayMilliseconds",
             .milliseconds(\.node.controller.flapDelay), 0...3_600_000,
@@ -206,8 +207,8 @@ extension SettingTable {
         SettingKey(
             "controller", "splitHistoryBytes", .bytes(\.node.controller.splitHistoryBytes),
             0...1_125_899_906_842_624,
-            "A group whose runs and attachments are larger is split. 0: never. Lower: more groups,"
-                + " quicker moves."),
+            "A group whose history files and attachments are larger is split. 0: never. Lower:"
+                + " more groups, quicker moves."),
     ]
 
     private static let requests: [SettingKey] = [

@@ -92,7 +92,9 @@ public enum SettingTable {
         SettingKey(
             "raft", "applyEntriesMaximum",
             .count(\.node.replica.raft.applyEntriesMaximum, of: "entries"),
-            1...1_000_000, "Entries that a replica applies in one turn. Higher: longer turns."),
+            1...1_000_000,
+            "Entries that a replica applies in one iteration of the event loop. Higher: other work"
+                + " waits longer."),
         SettingKey(
             "raft", "applyBytesMaximum", .bytes(\.node.replica.raft.applyBytesMaximum),
             1...268_435_456, "Bytes applied in one step. A larger entry is applied alone."),
@@ -102,13 +104,13 @@ public enum SettingTable {
             1...10_000_000, "Reads that wait for a quorum; further ones are rejected."),
         SettingKey(
             "history", "sealBytes", .bytes(\.node.replica.sealBytes), 1_024...1_073_741_824,
-            "Entries of a group that stay in memory until they are written as a run. Lower: less"
-                + " memory, faster starts, more merging."),
+            "Entries of a group that stay in memory until they are flushed to a history file."
+                + " Lower: less memory, faster starts, more merging."),
         SettingKey(
             "history", "runBytesMaximum", .bytes(\.node.history.runBytesMaximum),
             1_024...1_099_511_627_776,
-            "Runs that would become larger are not merged. A merge needs twice this much free"
-                + " space. Lower: more reads for a page."),
+            "History files are not merged if the result would be larger. A merge needs twice this"
+                + " much free space. Lower: more reads for a page."),
         SettingKey(
             "history", "mergeBytesPerSecondMaximum",
             .bytes(\.node.history.mergeBytesPerSecondMaximum),
@@ -123,7 +125,8 @@ public enum SettingTable {
             1...31_536_000, "The interval at which all files are read and checked."),
         SettingKey(
             "history", "purgeDelaySeconds", .seconds(\.node.history.purgeDelay), 1...31_536_000,
-            "How long deleted texts may stay on the disk. A purge rewrites all runs of a group."),
+            "How long deleted texts may stay on the disk. A purge rewrites all history files of a"
+                + " group."),
         SettingKey(
             "history", "unusedAttachmentSeconds", .seconds(\.node.history.unusedAttachmentLifetime),
             60...31_536_000,
@@ -131,7 +134,7 @@ public enum SettingTable {
         SettingKey(
             "history", "directoryBytesMaximum", .bytes(\.node.history.directoryBytesMaximum),
             0...1_099_511_627_776,
-            "Memory for the directories of runs. Lower: more reads for a page."),
+            "Memory for the directories of history files. Lower: more reads for a page."),
         SettingKey(
             "backup", "ageSecondsMaximum", .seconds(\.node.backupAgeMaximum), 0...31_536_000,
             "When the last backup is too old; 0 for never. For nightly backups, 129600 fits."),
@@ -229,7 +232,7 @@ public enum SettingTable {
         SettingKey(
             "peering", "greetingTimeoutMilliseconds",
             .milliseconds(\.node.peering.greetingTimeout), 10...60_000,
-            "Time limit from the start of a connection to its first section; then it is closed."),
+            "Time limit for a connection's handshake and first message; then it is closed."),
         SettingKey(
             "peering", "frameBytesMaximum", .bytes(\.node.frameBytesMaximum),
             65_536...16_777_216,
@@ -277,6 +280,6 @@ public enum SettingTable {
             "delivery", "markIntervalMilliseconds", .milliseconds(\.node.markInterval), 1...60_000,
             "Longest time for which a busy node collects the read and received positions of its"
                 + " users; others take a tenth at most."
-                + " Higher: fewer log entries, later receipts."),
+                + " Higher: fewer log entries, later delivery and read receipts."),
     ]
 }

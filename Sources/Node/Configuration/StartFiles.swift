@@ -5,7 +5,8 @@ public import SystemIO
 
 /// The secrets and certificates that a node reads at its start, and all that is wrong with them.
 ///
-/// A start, `clusterctl config check` and a running node's look at its files all use this.
+/// It is used at a node's start, by `clusterctl config check`, and by a running node that checks
+/// whether it could start again.
 public struct StartFiles: Sendable {
     /// One reason why a node does not start.
     public struct Failure: Error, Hashable, Sendable {
@@ -17,9 +18,9 @@ public struct StartFiles: Sendable {
     /// Complete only if there is no failure.
     public private(set) var secrets: NodeSecrets
     public private(set) var certificates: Certificates?
-    /// Nil unless a hook needs it.
+    /// OpenSSL; nil unless a hook has an `https` address.
     public private(set) var hookLibrary: OpenSSL?
-    /// Nil unless a hook has the event `check`.
+    /// libcurl; nil unless a hook has the event `check`.
     public private(set) var checkLibrary: Curl?
     /// One for each push service that is on.
     public private(set) var push: [PushCredentials] = []
@@ -29,9 +30,9 @@ public struct StartFiles: Sendable {
     public private(set) var proxy: HTTPProxy?
     public private(set) var issuers: [IssuerKeySource] = []
     public private(set) var failures: [Failure]
-    /// What is probably not meant, but allows a start.
+    /// Warnings about probable mistakes that do not prevent a start.
     public let warnings: [String]
-    /// Of all that was read or looked for.
+    /// The paths of all files that were read or looked for.
     public let paths: [String]
 
     public init(of configuration: ClusterConfiguration) {

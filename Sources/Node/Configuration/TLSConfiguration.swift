@@ -12,7 +12,7 @@ public struct TLSConfiguration: Hashable, Sendable {
 
     public var paths: [String] { [certificate, key] + (authority.map { [$0] } ?? []) }
 
-    /// They change when one of the files does.
+    /// The versions of the files, by which a node notices that one has changed.
     public var versions: [FileVersion?] { paths.map(FileVersion.init) }
 
     /// Nil if the file has no valid section `tls`.

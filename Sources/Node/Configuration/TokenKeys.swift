@@ -1,10 +1,11 @@
 import Base
 
-/// The key that signs tokens, and the keys that a rotation accepts beside it.
+/// The key that signs tokens, and the keys that are also accepted during a rotation.
 ///
-/// Another key counts only beside the `tokens` that it was rotated with, so replacing that file
-/// voids all tokens. `tokens-rotation` has a hash of each such pair. Earlier versions neither
-/// write nor read it. Without it, a key counts unless `tokens` was written later.
+/// If the key leaks, replacing the file `tokens` must void all tokens, even in the middle of a
+/// rotation. So another key is accepted only together with the `tokens` that it was rotated with.
+/// The file `tokens-rotation` has a hash of each such pair. Earlier versions neither write nor read
+/// that file. Without it, another key is accepted unless `tokens` was written later.
 struct TokenKeys {
     /// The key that will sign tokens.
     static let nextFile = "tokens-next"
@@ -17,7 +18,7 @@ struct TokenKeys {
     let signing: Bytes
     private(set) var next: Bytes?
     private(set) var previous: Bytes?
-    /// A sentence for each key that does not count.
+    /// A sentence for each key that is ignored.
     private(set) var warnings: [String] = []
     private let directory: String
 
@@ -33,7 +34,7 @@ struct TokenKeys {
     private mutating func acceptedKey(in other: SecretFile) throws(SecretsFailure) -> Bytes? {
         guard !other.isMissing else { return nil }
         let key = try other.key()
-        // An interrupted step leaves this, and so does a copy that removes no files.
+        // The two keys are equal after an interrupted step, or after a copy that removed no files.
         guard key != signing else { return nil }
         let pairs = file(Self.pairsFile)
         let cause: String
@@ -49,12 +50,13 @@ struct TokenKeys {
         return nil
     }
 
-    /// The same whichever of the two keys signs.
+    /// The hash of the pair. It is the same whichever of the two keys signs.
     private func pair(with key: Bytes) -> String {
         HexDigits.encode(HMAC(key: min(signing, key)).code(for: max(signing, key)))
     }
 
-    /// Takes the next step. After an interruption, the same keys count as before it or after it.
+    /// Takes the next step of a rotation. If it is interrupted, the accepted keys are those from
+    /// before the step or those from after it.
     func rotate(lifetime: Int) throws(SecretsFailure) -> Secrets.Rotation {
         let (nextFile, previousFile) = (file(Self.nextFile), file(Self.previousFile))
         let hasPairs = !file(Self.pairsFile).isMissing
@@ -64,7 +66,8 @@ struct TokenKeys {
             try nextFile.move(to: file(Secrets.tokensFile))
             return .switched
         }
-        // An earlier version's rotation gets its last step even if its old key is ignored.
+        // Begin a new rotation, unless one from an earlier version still lacks its last step. That
+        // step is taken even if its old key is ignored.
         if previous == nil, hasPairs || previousFile.isMissing {
             try previousFile.removeIfAny()
             let key = try nextFile.newKey()
