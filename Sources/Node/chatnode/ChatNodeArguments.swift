@@ -12,9 +12,9 @@ struct ChatNodeArguments {
     var config: String
     var node: NodeID
     var log: ObservationPrinter.Format
-    /// The coordination group lost its majority for good, and its replica here has this term.
+    /// The term of `--recover-coordination`: see `NodePlan.lostCoordinationTerm`.
     var lostCoordinationTerm: Term?
-    /// The node shall use the log that it holds back, or has left, under this number.
+    /// The number of `--keep-log`: see `NodePlan.keptLog`.
     var keptLog: UInt64?
     var servesEcho = false
     var threadsCount: Int?

@@ -121,7 +121,8 @@ enum ChatNodeCommand {
             try shell.run()
         } catch {
             shell.printer.print(ShellObservation.halted(reason: "\(error)"))
-            // Not 78: another start may well succeed, so a supervisor should try it.
+            // Exit with 70 and not 78: another start may well succeed, so a supervisor should try
+            // it.
             exit(70)
         }
     }
@@ -153,7 +154,8 @@ enum ChatNodeCommand {
     ) -> ShellSettings {
         let addresses: [(NodePort, SocketAddress)]
         do throws(MissingAddress) {
-            // Before the recovery, which a supervisor would otherwise repeat with each attempt.
+            // Check the addresses before the log is recovered. Otherwise each of a supervisor's
+            // attempts would repeat that slow recovery.
             addresses = try node.listeningAddresses()
         } catch {
             refuse("\(error)", arguments, as: .temporary)
@@ -167,7 +169,8 @@ enum ChatNodeCommand {
             threads: threads, share: share)
     }
 
-    /// Without enough descriptors the node rejects clients later: warn at once.
+    /// Raises the limit of file descriptors and divides it. If it is too low for
+    /// `connectionsMaximum`, this warns at the start, before the node has to reject clients.
     private static func descriptorBudget(
         _ configuration: ClusterConfiguration, _ threads: ConnectionThreads.Options,
         _ arguments: ChatNodeArguments

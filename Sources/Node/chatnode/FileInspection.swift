@@ -5,23 +5,26 @@ import Monitoring
 import Settings
 public import SystemIO
 
-/// Compares the files of a running node with those that it started with. It waits for disks and
-/// resolvers, so only the thread of the `FileWatch` uses it.
+/// Checks the configuration, secrets and certificates of a running node: it reloads changed
+/// certificates, and finds what would prevent a restart. It waits for disks and resolvers, so only
+/// the thread of the `FileWatch` uses it.
 public struct FileInspection: Sendable {
     public struct Report: Sendable {
-        /// What the node uses from now on.
+        /// The certificates that the node uses from now on.
         var certificates: Certificates?
         public var certificatesInUse: [CertificateInUse]
         public var restartObstacles: [String]
         var observations: [ShellObservation]
     }
 
-    /// Certificates begin and end while their files stay the same.
+    /// The time between checks of unchanged files. Certificates become valid and expire while their
+    /// files stay the same.
     private static let interval: Duration = .seconds(60)
-    /// A new certificate may begin in a moment, by the clock of its authority.
+    /// The shorter time after a new certificate was refused. It may become valid in a moment, if
+    /// its authority's clock is ahead.
     private static let intervalAfterRefusal: Duration = .seconds(5)
 
-    /// A broken configuration can have an error in every line.
+    /// The most obstacles to report. A broken configuration can have an error in every line.
     private static let obstaclesMaximum = 16
 
     private let configurationFile: String
@@ -30,7 +33,7 @@ public struct FileInspection: Sendable {
     private let clusterSecret: Bytes
     private var certificates: Certificates?
 
-    /// Of the files of `certificates`.
+    /// The versions of the files from which `certificates` were read.
     private var certificateVersions: [FileVersion?]
     /// Why the certificates on the disk are not in use.
     private var refusal: String?
@@ -131,7 +134,7 @@ public struct FileInspection: Sendable {
         return found + missingAddress(of: nextNode)
     }
 
-    /// What the data directory or the running nodes refuse.
+    /// The changes in `next` that the data directory or the other running nodes would refuse.
     private func conflicts(with next: ClusterConfiguration) -> [String] {
         var found: [String] = []
         if next.cluster != running.cluster {
@@ -146,7 +149,8 @@ public struct FileInspection: Sendable {
         return found
     }
 
-    /// The node listens on the old addresses, so only a change needs the resolver.
+    /// Checks that the machine has the addresses of `next`. Unchanged addresses are skipped,
+    /// because the node already listens on them.
     private func missingAddress(of next: NodeConfiguration) -> [String] {
         let isSame = NodePort.allCases.allSatisfy {
             next.binding(of: $0)?.host == node.binding(of: $0)?.host

@@ -1,14 +1,17 @@
 import Base
 import SystemIO
 
-/// Has a thread look at the node's configuration, secrets and certificates, one look at a time.
+/// Runs the `FileInspection` of the node's configuration, secrets and certificates on a thread, one
+/// inspection at a time.
 struct FileWatch {
-    /// A start would hang on the same files.
+    /// An inspection that takes longer is itself an obstacle, because a restart would hang on the
+    /// same files.
     private static let lookSecondsMaximum = 10
 
     let worker: FileWorker
     private var isLooking = false
-    /// Counted, not timed, so that a pause of the whole process does not blame the files.
+    /// How long the current inspection has taken. It counts calls of `ask` instead of reading the
+    /// clock, so that a pause of the whole process does not blame the files.
     private var secondsWaited = 0
     private var reported: [String] = []
 
@@ -37,7 +40,7 @@ struct FileWatch {
     }
 }
 
-/// The thread that waits for these files.
+/// The thread that runs the inspections.
 final class FileWorker: ThreadBody {
     let tasks: Mailbox<Instant>
     private let first: FileInspection

@@ -2,10 +2,10 @@ public import Base
 
 /// Something in the process has stood still.
 public enum HangObservation: Loggable {
-    /// Of the node's own thread.
+    /// The node's own thread has hung for this long.
     case began(seconds: Int)
     case ended(seconds: Int)
-    /// Standard error took nothing for so long that lines found no room.
+    /// Standard error was blocked for so long that log lines had to be dropped.
     case linesDropped(count: Int)
 
     public var logLine: LogLine {

@@ -3,10 +3,11 @@ public import SystemIO
 
 /// One node's share of a machine that runs several.
 ///
-/// The whole machine is divided, and the limits of the process then apply to that share. Dividing
-/// those limits would divide twice where each node has a control group or processors of its own.
+/// The share is computed from the whole machine, and then capped by the limits of the process.
+/// Dividing those limits instead would be wrong if each node already has its own control group or
+/// processors.
 public struct MachineShare: Sendable {
-    /// Including this node.
+    /// The number of nodes on the machine, including this one.
     let nodesCount: Int
 
     public init(nodesCount: Int) { self.nodesCount = max(1, nodesCount) }
@@ -20,8 +21,9 @@ public struct MachineShare: Sendable {
         max(1, min(allowed, machine / nodesCount))
     }
 
-    /// The memory that the node has, and its share of what the machine has left. An equal share of
-    /// all memory would raise a false alarm for a node with larger groups than its neighbours.
+    /// The memory that the node may use: what it has now, plus its share of what the machine has
+    /// left. An equal share of all memory would raise a false alarm for a node with larger groups
+    /// than its neighbours.
     ///
     /// - Parameter root: the folder that has `proc` and `sys`.
     public func memoryBytesMaximum(

@@ -1,7 +1,8 @@
 import Configuration
 import SystemIO
 
-/// The machine lacks an address of its node. A network or a resolver can come later.
+/// The machine does not have an address on which its node should listen. That may be temporary,
+/// because the network or the resolver may not be up yet.
 struct MissingAddress: Error, CustomStringConvertible {
     let description: String
 }

@@ -5,13 +5,15 @@ import Monitoring
 public import Settings
 
 extension NodeSecrets {
-    /// What other nodes may learn about these secrets, ascending by name.
+    /// The fingerprints of these secrets, ascending by name. Nodes compare them to find secrets
+    /// that differ.
     public var fingerprints: [SecretInUse] {
         var keys = [(Secrets.clusterFile, cluster), (Secrets.adminFile, admin)]
         if let metrics { keys.append((Secrets.metricsFile, metrics)) }
         for (name, key) in hooks { keys.append((Secrets.file(ofHook: name), key)) }
         for (name, key) in appKeys { keys.append((Secrets.file(ofApp: name), key)) }
-        // Only this one must be the same everywhere: FCM and APNs may accept several keys.
+        // Of the push secrets, only the Web Push key must be the same on all nodes. FCM and APNs
+        // may accept several keys.
         if let key = push[PushProvider.webPush.rawValue] {
             keys.append((Secrets.file(of: .webPush), key))
         }
@@ -20,7 +22,8 @@ extension NodeSecrets {
             SecretInUse(
                 name: Secrets.tokensFile, signing: Self.fingerprint(keyedWith: tokens),
                 alsoAccepted: otherTokens.map { Self.fingerprint(keyedWith: $0) }))
-        // Passwords can be guessed, so the cluster's secret is the key for them.
+        // A plain hash of a password could be cracked, so these fingerprints are keyed with the
+        // cluster's secret.
         for (name, lines) in passwordLines where !lines.isEmpty {
             let text = lines.sorted().flatMap { $0.array + [UInt8(ascii: "\n")] }
             all.append(

@@ -18,7 +18,7 @@ struct ObservationPrinter {
     private var repeats = RepeatedLogLines()
     private var lines: [LogLine] = []
     private var printed: [(time: WallTime, line: LogLine)] = []
-    /// Dropped lines that no line has counted yet, and when to try that again.
+    /// The number of dropped lines that has not been reported yet, and when to try that again.
     private var gap: (count: Int, retryAt: Instant)?
 
     init(node: NodeID, format: Format) {
@@ -34,8 +34,8 @@ struct ObservationPrinter {
         write(at: now)
     }
 
-    /// When the number of repeats or of dropped lines is due. Mutating, so that a turn does not
-    /// copy the printer.
+    /// When a count of repeated or dropped lines is due to be printed. Mutating, so that the event
+    /// loop does not copy the printer.
     var nextDeadline: Instant? {
         mutating get { Instant.earliest(repeats.nextDeadline, gap?.retryAt) }
     }

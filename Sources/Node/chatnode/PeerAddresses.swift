@@ -5,8 +5,9 @@ package import SystemIO
 
 /// Where the other nodes are. Their names are looked up again whenever they are dialled.
 ///
-/// An address in this node's file wins over the roster's, so that tunnels and relays work. A name
-/// stands for all its addresses: dials try them in turn, and stay with the one that works.
+/// An address in this node's configuration file wins over that in the cluster's node list, so that
+/// tunnels and relays work. A host name may have several addresses: dials try them one after the
+/// other, and stay with the one that works.
 package struct PeerAddresses {
     /// One attempt to reach an endpoint.
     package struct Dial {
@@ -18,15 +19,16 @@ package struct PeerAddresses {
         var addresses: [SocketAddress]
         /// The place of the address that the next dial takes.
         var current = 0
-        /// The address that took the last connection, unless its greeting has failed.
+        /// The address that accepted the last connection, unless its handshake has failed.
         var answering: SocketAddress?
-        /// Nil for a number, and during a look-up.
+        /// When the name may be looked up again. Nil for an IP address, and during a look-up.
         var nextLookUp: Instant?
     }
 
     /// The names that wait for `takeLookUps`.
     private var lookUps: [PeerEndpoint] = []
-    /// A node without seeds gets one when a member of its cluster calls it.
+    /// The nodes through which this one joins. A node without seeds gets one when a member of its
+    /// cluster calls it.
     private var seeds: [PeerEndpoint]
     private var inFile = SortedMap<NodeID, PeerEndpoint>()
     private var inRoster = SortedMap<NodeID, PeerEndpoint>()
@@ -40,7 +42,8 @@ package struct PeerAddresses {
         update(nodes)
     }
 
-    /// Of the file and the roster, with this node.
+    /// The number of nodes in the configuration file and the node list together, including this
+    /// one.
     var nodesCount: Int { Set(inFile.keys + inRoster.keys).count }
 
     mutating func update(_ nodes: [NodeConfiguration]) {
@@ -49,7 +52,8 @@ package struct PeerAddresses {
         lookUpNewNames()
     }
 
-    /// A node whose address is none cannot be dialled, which the node then reports.
+    /// Takes the addresses of the node list. A node with an invalid address cannot be dialled, and
+    /// the dial is reported as failed.
     package mutating func follow(_ roster: SortedMap<NodeID, String>) {
         inRoster = SortedMap()
         for (node, text) in roster { inRoster[node] = PeerEndpoint(text) }
@@ -90,7 +94,8 @@ package struct PeerAddresses {
         guard var name = names["\(endpoint)"] else { return false }
         defer { names["\(endpoint)"] = name }
         name.nextLookUp = now + .seconds(1)
-        // Many resolvers rotate their answers. The order here stays, so that each gets its turn.
+        // Many resolvers rotate their answers. Keep the order if the set is the same, so that dials
+        // try each address.
         guard let addresses, Set(addresses) != Set(name.addresses) else { return false }
         name.addresses = addresses
         name.current = name.answering.flatMap(addresses.firstIndex) ?? 0
@@ -129,7 +134,7 @@ package struct PeerAddresses {
         names["\(dial.endpoint)"]?.answering = dial.address
     }
 
-    /// The next dial takes the next address, unless another failure has moved on already.
+    /// Moves on to the name's next address, unless another failure has already done so.
     package mutating func failed(_ dial: Dial) {
         guard let name = names["\(dial.endpoint)"],
             name.addresses.firstIndex(of: dial.address) == name.current
@@ -137,8 +142,10 @@ package struct PeerAddresses {
         names["\(dial.endpoint)"]?.current = (name.current + 1) % name.addresses.count
     }
 
-    /// Another program may listen at that address, so its end would say nothing of the peer. If it
-    /// was the peer, and it died during the greeting, only election timeouts replace it.
+    /// A connection was accepted, but its handshake failed. Another program may listen at that
+    /// address, so a later refusal there no longer proves that the peer is gone. If it was the
+    /// peer, and it died during the handshake, its leaderships move only after the election
+    /// timeouts.
     package mutating func failedGreeting(_ dial: Dial) {
         failed(dial)
         guard names["\(dial.endpoint)"]?.answering == dial.address else { return }

@@ -1,9 +1,10 @@
 public import Base
 
-/// When a node closes the connections that it refuses.
+/// Decides when a node closes the connections that it refuses.
 ///
 /// A client that is refused at once can come back at once, and each new connection costs the node
-/// and the kernel more than a request. So many refused connections are closed one after the other.
+/// and the kernel more than a request. So if there are many, the node keeps them open and closes
+/// them one after the other.
 public struct RefusalPace {
     private static let interval: Duration = .milliseconds(25)
     private static let delayMaximum: Duration = .seconds(30)
@@ -13,7 +14,8 @@ public struct RefusalPace {
 
     public init() {}
 
-    /// When to close the next one; nil for now, also if too many wait already.
+    /// When to close the next refused connection. Nil means at once, which is also the answer if
+    /// too many wait already.
     public mutating func next(at now: Instant) -> Instant? {
         var spent = budget
         let end = spent.spend(Self.interval, percent: 100, at: now)

@@ -18,7 +18,7 @@ enum ServedPages {
         pages(WebFiles.forClients()) + pages(ManualPages().files) + [openAPI]
     static let forOperators: [StaticPage] = pages(WebFiles.forOperators())
 
-    // Without the optimiser, gzip would be the largest part of a node's start.
+    // Debug builds do not compress, because unoptimised gzip would take most of a node's start.
     #if DEBUG
         private static let isCompressed = false
     #else

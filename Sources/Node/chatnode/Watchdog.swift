@@ -2,11 +2,11 @@ import Base
 import Glibc
 import SystemIO
 
-/// A thread that notices when the node's own thread stands still: in an inline sync, over a file
-/// that it reads again, or with the message of a crash before a full pipe.
+/// A thread that notices when the node's own thread hangs: in a sync of the log, while it reloads a
+/// file, or while it writes a crash message into a full pipe.
 ///
-/// Other nodes take over by themselves, because the heartbeats end. So it only tells the operator,
-/// and ends a process that should end but cannot.
+/// Other nodes take over by themselves, because the heartbeats end. So the watchdog only tells the
+/// operator, and ends a process that should end but cannot.
 final class Watchdog: ThreadBody {
     enum Sign: Sendable {
         /// Comes about once a second.
@@ -30,7 +30,8 @@ final class Watchdog: ThreadBody {
     func run() {
         var received = ContiguousArray<Sign>()
         var isStopping = false
-        // Waits are counted, so a pause of the whole process adds only one.
+        // Count the waits instead of reading the clock, so that a pause of the whole process adds
+        // only one second.
         var seconds = 0
         while true {
             if signs.wakeUp.wait(timeout: .seconds(1)) {
@@ -47,7 +48,8 @@ final class Watchdog: ThreadBody {
         }
     }
 
-    /// Only the node's thread takes these signals.
+    /// Whether a stop signal is waiting. Only the node's thread takes these signals, so they stay
+    /// pending while it hangs.
     private static var isStopPending: Bool {
         var pending = sigset_t()
         return sigpending(&pending) == 0

@@ -4,21 +4,22 @@ public import SystemIO
 
 /// Decides what becomes of the bulk lane's directives when the disk has no space for them.
 ///
-/// The writing of a file can be given up, because its owner hears of that and begins again. A
-/// removal cannot: the node has forgotten the file, which may have deleted texts. Yet a file system
-/// that copies on write can refuse even a removal. So the backlog keeps all other directives until
-/// they succeed: removals, renames of old files, syncs of the directory, and later tokens.
+/// The writing of a file can be given up, because the component that wrote it is told and begins
+/// again. A removal cannot: the node has already forgotten the file, which may contain deleted
+/// texts. Yet a file system that copies on write can refuse even a removal. So the backlog keeps
+/// all other directives until they succeed: removals, renames of old files, syncs of the directory,
+/// and later tokens.
 ///
 /// - A token is completed only when all kept directives before it are done.
 /// - No file is written while a directive is kept. So a late removal never hits a newer file of the
-///   same name, and no snapshot becomes durable beside a run that had to go first.
+///   same name, and no snapshot becomes durable beside a history file that had to be removed first.
 /// - Removals overtake what is kept, since they may free the space that it needs.
 public struct DiskBacklog {
     /// Carries out one directive.
     public typealias Attempt = (StorageDirective) throws(SystemCallFailure) -> Void
 
     private var kept: [StorageDirective] = []
-    /// The new names in the kept renames. Their removal must come afterwards.
+    /// The target names of the kept renames. A removal of such a name must not overtake its rename.
     private var newNames = Set<FileName>()
 
     public init() {}

@@ -1,7 +1,7 @@
 import ClusterNode
 import SystemIO
 
-/// A thread that measures the disk, since even that can hang.
+/// A thread that measures the disk's free space, since even that call can hang.
 final class DiskMeter: ThreadBody {
     let requests: Mailbox<Folder>
     private let results: Mailbox<ShellMessage>

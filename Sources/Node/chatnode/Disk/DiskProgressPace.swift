@@ -1,7 +1,8 @@
 import Base
 import SystemIO
 
-/// Limits a worker's reports of progress. The node checks once a second, so more would only cost.
+/// Limits how often a worker reports progress. The node checks only once a second, so more reports
+/// would be wasted.
 struct DiskProgressPace {
     private var next = Instant(nanoseconds: 0)
 

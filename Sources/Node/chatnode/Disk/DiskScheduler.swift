@@ -6,10 +6,10 @@ import SystemIO
 /// Carries out storage directives on two lanes, each in its own order: the write-ahead log does not
 /// wait for snapshots.
 ///
-/// While the disk is fast, the node's thread writes and syncs the log itself, after everything else
-/// that a turn does: passing a batch to a thread and getting its report costs as much as the sync.
-/// When the disk becomes slow, the log gets a thread until the disk has been fast for a while. So a
-/// slow disk delays only what waits for it.
+/// While the disk is fast, the node's thread writes and syncs the log itself, at the end of each
+/// iteration of the event loop: passing a batch to a thread and getting its report costs as much as
+/// the sync. When the disk becomes slow, the log gets a thread until the disk has been fast for a
+/// while. So a slow disk delays only what waits for it.
 struct DiskScheduler: ~Copyable {
     private let log: DiskWorker<ShellMessage>
     private let bulk: DiskWorker<ShellMessage>
@@ -17,12 +17,12 @@ struct DiskScheduler: ~Copyable {
     private let folder: Folder
     private var inlineLane: DiskLane
     private var policy = InlineSyncPolicy()
-    /// What this thread writes at the end of the turn.
+    /// The directives that the node's thread writes itself at the end of this loop iteration.
     private var waiting: [StorageDirective] = []
-    /// Results of what this thread wrote, for the next turn.
+    /// The results of what the node's thread has written, for the next loop iteration.
     private(set) var reports: [DiskReport] = []
     private var isMeasuring = false
-    /// Nil until the bulk lane is told.
+    /// The layout of attachment files that the bulk lane was last told; nil before the first time.
     private var layout: DataFolder.Layout?
     /// While any work hangs on the disk, this thread does not risk a sync of its own.
     var isStalled = false
@@ -47,7 +47,7 @@ struct DiskScheduler: ~Copyable {
 
     func start() throws(SystemCallFailure) {
         _ = try WorkerThread.start(name: "log", log)
-        // It mostly waits for the disk, and a split waits for it.
+        // This thread has normal priority: it mostly waits for the disk, and a split waits for it.
         _ = try WorkerThread.start(name: "bulk", bulk)
         _ = try WorkerThread.start(name: "measuring", meter)
     }
@@ -62,7 +62,8 @@ struct DiskScheduler: ~Copyable {
 
     mutating func measurementEnded() { isMeasuring = false }
 
-    /// Call it before directives for the bulk lane, which writes all parts.
+    /// Tells the bulk lane, which writes all attachment parts, in which folders they belong. Call
+    /// it before scheduling directives there.
     mutating func keepParts(in layout: DataFolder.Layout) {
         guard layout != self.layout else { return }
         self.layout = layout

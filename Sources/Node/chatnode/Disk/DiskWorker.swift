@@ -24,16 +24,16 @@ public protocol DiskReportCarrying: Sendable {
 /// never delays the log. They never use the same file at the same time: the bulk lane gets segments
 /// that the log lane no longer writes, and creates spare ones for it.
 ///
-/// A failure ends the lane: nothing after it is tried, and a file's failed sync is never repeated.
+/// A failure ends the lane: nothing after it is tried, and a file's failed sync is never retried.
 /// Only a full disk may be survived, see `FullDisk`. A directory's sync that lacked space is then
-/// repeated, because the kernel keeps its entries, unlike the pages of a file.
+/// retried, because the kernel keeps its entries, unlike the pages of a file.
 public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
     /// What a lane does when the disk is full.
     public enum FullDisk: Sendable {
-        /// As after any other failure: for the log, which has a reserve.
+        /// Stops the lane, as after any other failure. The log uses this, because it has a reserve.
         case fail
-        /// Gives up the file that is being written, and reports its token. All other directives
-        /// are repeated, with the next work and once a second; see `DiskBacklog`.
+        /// Gives up the file that is being written, and reports its token. All other directives are
+        /// retried, with the next work and once a second; see `DiskBacklog`.
         case skip
     }
 
@@ -68,7 +68,8 @@ public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
         inbox.post(.perform(directives))
     }
 
-    /// See `DiskLane.keepParts(in:)`. It applies to the directives that are queued afterwards.
+    /// Sets the folders of attachment parts for the directives that are queued afterwards: see
+    /// `DiskLane.keepParts(in:)`.
     func keepParts(in layout: DataFolder.Layout) { inbox.post(.keepParts(layout)) }
 
     /// Ends the thread after everything that is queued.
@@ -116,7 +117,8 @@ public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
     }
 }
 
-/// The open file of one lane. A node's start uses it as well, before there are threads.
+/// Carries out the storage directives of one lane, and keeps its last file open. A node's start
+/// uses it as well, before there are threads.
 public struct DiskLane: ~Copyable {
     /// Larger writes are snapshots: they are synced piece by piece, so that the log's syncs stay
     /// fast.
@@ -134,8 +136,8 @@ public struct DiskLane: ~Copyable {
         file = nil
     }
 
-    /// Makes this the lane that writes parts. Its next sync of the directory also covers what an
-    /// earlier process has left unsynced in the subfolders.
+    /// Makes this the lane that writes attachment parts. Its next sync of the directory also covers
+    /// what an earlier process has left unsynced in the subfolders.
     public mutating func keepParts(in layout: DataFolder.Layout) {
         folder.layout = layout
         unsynced.formUnion(folder.subfolders)

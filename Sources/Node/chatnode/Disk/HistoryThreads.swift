@@ -5,19 +5,20 @@ import LogStorage
 import Settings
 import SystemIO
 
-/// The threads that read, seal, merge and check runs. A slow kind of work delays no other.
+/// The threads that read, flush, merge and check history files. Each kind of work has its own, so
+/// that a slow kind delays no other.
 struct HistoryThreads {
     /// Readers wait for the disk, so there are more of them than processors.
     static let readersCount = 4
-    /// To wake a reader costs as much as a page. So up to this many readings share one, if they
-    /// begin within this time.
+    /// Waking a reader thread costs as much as reading a page of a chat. So up to this many reads
+    /// share one thread, if they begin within `sharingTime`.
     private static let sharersMaximum = 8
     private static let sharingTime: Duration = .microseconds(300)
 
     private let readers: [HistoryThread]
     private let flushing: HistoryThread
     private let maintenance: HistoryThread
-    /// The reader of each unfinished reading, and how many each has.
+    /// The reader of each unfinished read. `loads` counts these reads for each reader.
     private var assigned = HashTable<WorkID, Int>()
     private var loads = [Int](repeating: 0, count: readersCount)
     /// The reader that was woken last, and until when it takes further readings.
@@ -98,11 +99,13 @@ private final class HistoryThread: ThreadBody {
     }
 }
 
-/// Keeps one file open until the end of a step. So no descriptor keeps a removed run on the disk.
+/// Reads files for a history thread. It keeps a file open only until the end of a step, so that no
+/// descriptor keeps a removed history file on the disk.
 private final class FolderFiles: ListedRunFiles {
-    /// What the reads are for. They are its progress.
+    /// The job that the reads belong to. Each read is reported as that job's progress.
     var work: WorkID?
-    /// Only readers do: the threads for upkeep may wait long for a processor.
+    /// Whether slow reads are reported. Only the reader threads do that, because the maintenance
+    /// thread may wait long for a processor.
     var timesReads: Bool = false
     private let folder: DataFolder
     private let results: Mailbox<ShellMessage>

@@ -2,16 +2,18 @@ public import Base
 
 /// Whether the disk is fast enough for the node's thread to write and sync the log itself.
 ///
-/// One slow batch gives the log a thread of its own, until enough batches in a row were fast. So
-/// does a disk on which most batches take longer than `usualBatchMaximum`, as network disks do. The
-/// times of the log's thread cannot show that, because they include both hand-overs. So the node's
-/// thread still writes one batch now and then, and only its batches count.
+/// One slow batch gives the log a thread of its own, until enough batches in a row were fast. The
+/// log also gets its thread if most batches take longer than `usualBatchMaximum`, as on network
+/// disks. The times of the log's thread cannot show when that changes, because they include passing
+/// the batch there and back. So the node's thread still writes one batch now and then, and only
+/// these batches count.
 public struct InlineSyncPolicy: Sendable {
     /// When each batch that the log's thread still has was handed to it, oldest first.
     private var startTimes: [Instant] = []
-    /// Fast batches that are missing until this thread writes again.
+    /// How many more fast batches are needed before the node's thread writes the log again.
     private var fastBatchesNeeded = 0
-    /// A bit for each of this thread's last 16 batches: whether it was longer than usual.
+    /// A bit for each of the last 16 inline batches: whether it took longer than
+    /// `usualBatchMaximum`.
     private var longBatches: UInt16 = 0
     private var batchesSinceInline = 0
     /// How long all batches took.

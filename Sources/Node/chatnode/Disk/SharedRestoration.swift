@@ -2,7 +2,8 @@ import Base
 import Synchronization
 import SystemIO
 
-/// Restores the snapshots of a start on several processors. Each thread takes the next one.
+/// Decodes the snapshots at a node's start on several processors. Each thread takes the next
+/// snapshot that no other has taken.
 final class SharedRestoration: ThreadBody {
     private static let threadsMaximum = 8
 
@@ -30,7 +31,7 @@ final class SharedRestoration: ThreadBody {
             run(threadsCount: threadsCount - 1)
             thread.join()
         } catch {
-            // Fewer threads only take longer.
+            // If a thread cannot start, go on with fewer. That only takes longer.
             run()
         }
     }

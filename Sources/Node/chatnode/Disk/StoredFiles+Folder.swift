@@ -7,8 +7,10 @@ public import SystemIO
 extension StoredFiles {
     /// The files in `folder`. It opens only those that have one of the node's own names.
     ///
-    /// - Parameter keptLog: the number of a left log that the node puts back, and therefore reads.
-    /// - Throws: if the folder cannot be read, or a file for another reason than its disk.
+    /// - Parameter keptLog: the number of `--keep-log`. The node restores the log that it has set
+    ///   aside under this number, so those files are read too.
+    /// - Throws: if the folder cannot be read, or if a file cannot be read for another reason than
+    ///   a fault of the disk.
     public init(in folder: Folder, keptLog: UInt64? = nil) throws(SystemCallFailure) {
         self.init(freeBytes: try DiskSpace(of: folder).usableBytes)
         let ignored = Set(["lock"] + InodeReserve.names)
@@ -22,7 +24,7 @@ extension StoredFiles {
             {
                 try read(name, in: folder)
             } else if AttachmentPart.isPart(name) {
-                // The name of a part has its size.
+                // An attachment part's name contains its size, so the file need not be opened.
                 contents[name] = ""
             } else if !Folder(folder.path(of: text)).exists {
                 contents[name] = ""

@@ -4,7 +4,8 @@ public import Settings
 /// Divides the descriptors that the process may open, so that connections never take those that its
 /// files and the other nodes need.
 public struct DescriptorBudget: Hashable, Sendable {
-    /// Files of the log, snapshots and runs, listeners, mailboxes, and what is opened for a moment.
+    /// The descriptors reserved for the log, snapshots, history files, listeners, mailboxes, and
+    /// files that are opened for a moment.
     private static let processMaximum = 64
 
     /// What the system permits.
@@ -14,10 +15,11 @@ public struct DescriptorBudget: Hashable, Sendable {
     public let adminsMaximum: Int
     /// For chat and coordination clients together. Each leaves some for the other.
     public let clientsMaximum: Int
-    /// For each push provider.
+    /// The most connections to each push provider.
     public let pushConnectionsMaximum: Int
 
-    /// - Parameter mailboxesCount: of the connection threads, whose number depends on the machine.
+    /// - Parameter mailboxesCount: the mailboxes of the connection threads, whose number depends on
+    ///   the machine.
     public init(
         limit: Int, otherNodes: Int, hooks: [HookSettings] = [], providersCount: Int = 0,
         issuersCount: Int = 0, mailServersCount: Int = 0, mailboxesCount: Int = 0,
@@ -25,8 +27,8 @@ public struct DescriptorBudget: Hashable, Sendable {
     ) {
         self.limit = limit
         pushConnectionsMaximum = min(256, max(4, limit / 64))
-        // A connection takes two while it looks for an address, or tries IPv6 beside IPv4. The
-        // mailbox and libcurl's own wake-up take three.
+        // A connection takes two descriptors while it looks for an address, or tries IPv6 beside
+        // IPv4. The mailbox and libcurl's own wake-up take three.
         let pushing = providersCount * (2 * pushConnectionsMaximum + 3)
         let mailing = mailServersCount * MailWorker.descriptorsMaximum
         let posting = hooks.reduce(mailing) {
@@ -42,8 +44,9 @@ public struct DescriptorBudget: Hashable, Sendable {
     }
 }
 
-/// The open connections of each port, and of each host on the ports with few descriptors. The
-/// services behind the other ports count addresses themselves.
+/// Counts the open connections of each port. On the peer and admin ports, which have few
+/// descriptors, it also counts them by host. The services behind the other ports do that
+/// themselves.
 public struct ConnectionCounts {
     private struct Source: Hashable {
         let port: NodePort
@@ -52,7 +55,8 @@ public struct ConnectionCounts {
 
     private var counts: [NodePort: Int] = [:]
     private var hostCounts: [Source: Int] = [:]
-    /// Refused, but not closed yet. They borrow descriptors of clients.
+    /// The connections that are refused but not closed yet. They use descriptors of the clients'
+    /// share.
     public var refused = 0
 
     public init() {}

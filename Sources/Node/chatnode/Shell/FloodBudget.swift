@@ -1,13 +1,15 @@
 public import Base
 
-/// The small share of the node's thread that all flooding clients have together, while they are
-/// many and could delay ordinary ones.
+/// Limits all flooding clients together to a small share of the node's thread, while they are many
+/// and could delay ordinary clients. A client floods if it sends faster than it is read.
 public struct FloodBudget {
-    /// The connections that wait or rest.
+    /// The budget applies only while at least this many connections wait to be read or are
+    /// throttled.
     private static let crowdCount = 128
     private static let percent: Int64 = 3
-    /// The budget also holds between the requests of ordinary clients. They wait for processors as
-    /// well as for this thread, so the node must leave some free before they come.
+    /// How long the budget stays in force after the last read of an ordinary client. Such clients
+    /// wait for a processor as well as for this thread, so the node must leave some processors free
+    /// before their next request comes.
     private static let protectionTime: Duration = .seconds(5)
 
     private var budget = TimeBudget(burst: .milliseconds(20))
@@ -15,10 +17,10 @@ public struct FloodBudget {
 
     public init() {}
 
-    /// Call it after each read. Returns whether this budget pays for it, instead of the
+    /// Call it after each read. Returns whether the read is charged to this budget, instead of the
     /// connection's own.
     ///
-    /// - Parameter waitingCount: the connections that wait or rest.
+    /// - Parameter waitingCount: the connections that wait to be read or are throttled.
     public mutating func pays(for reads: ReadPattern, waitingCount: Int, at now: Instant) -> Bool {
         if reads.isOrdinary {
             protectsUntil = now + Self.protectionTime

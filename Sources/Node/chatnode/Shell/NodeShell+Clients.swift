@@ -4,22 +4,23 @@ import Configuration
 import Settings
 import SystemIO
 
-/// Dividing the time of a turn between clients.
+/// Divides the time of a turn, which is one iteration of the event loop, between the clients.
 extension NodeShell {
-    /// For reading from all clients together. The read that exceeds it is the last one.
+    /// The time that an iteration spends on reading from all clients together. The read that
+    /// exceeds it is the last one.
     private static var turnNanoseconds: Int64 { 2_000_000 }
-    /// The same while clients wait. Short turns keep replication fast for the quiet ones.
-    /// Also used while `OverloadControl.hasReadTooMuch`.
+    /// The reading time while clients wait in the queue. Short iterations keep replication fast for
+    /// the quiet clients. It also applies while `OverloadControl.hasReadTooMuch`.
     private static var crowdedTurnNanoseconds: Int64 { 300_000 }
-    /// The same during an overload. Clients then wait far longer than a turn anyway, and each turn
-    /// costs as much as a dozen messages.
+    /// The reading time during an overload. Clients then wait far longer than an iteration anyway,
+    /// and each iteration costs as much as a dozen messages.
     private static var overloadedTurnNanoseconds: Int64 { 6_000_000 }
-    /// The additional time of a turn for overdue clients.
+    /// The additional time of an iteration for overdue clients, which have waited too long.
     private static var overdueNanoseconds: Int64 { 8_000_000 }
-    /// With so many connections that are ready, wait or rest, the node is crowded.
+    /// The node counts as crowded with this many connections that are ready, queued or throttled.
     private static var crowdCount: Int { 32 }
 
-    /// False for benchmarks.
+    /// Whether clients are rate-limited. Benchmarks turn that off.
     var hasLimits: Bool { configuration.settings.node.gateway.messagesPerSecond > 0 }
 
     var fullTurnNanoseconds: Int64 {
@@ -86,10 +87,11 @@ extension NodeShell {
             waiting.remove(id)
             guard let connection = endWait(of: id) else { continue }
             let earlierShedCount = Self.shedCount(of: &node)
-            // The client regains its full credit, so that refusals do not keep hitting it.
+            // Give the client its full credit in the `FairQueue` again, so that refusals do not
+            // keep hitting it.
             if connection.reads.isOrdinary { connection.tag = .min }
-            // A new connection and the rest of a long message are last in the queue. If they were
-            // refused for that, no repeat could succeed.
+            // Do not refuse a new connection or the rest of a long message. These are always last
+            // in the queue, so no retry of theirs could succeed.
             connection.isOverdue = connection.reads.isQuiet || connection.reads.isFlooding
             let cost = serve(connection, isCrowded: true, from: &now)
             connection.isOverdue = false
@@ -129,7 +131,8 @@ extension NodeShell {
             bytes: count, cost: cost,
             requestsCount: Self.requestsCount(of: &node) - earlierRequestsCount)
         guard hasLimits else { return cost }
-        // Programs on the other ports often do all their work over one connection.
+        // A connection on the other ports gets a larger share, because programs there often do all
+        // their work over one connection.
         let percent: Int64 = connection.port == .client ? 10 : 50
         let waitingCount = waiting.count + resting.count
         let until =

@@ -83,8 +83,8 @@ extension NodeShell {
         }
     }
 
-    /// Reads the process's use of memory, for reports to operators. That costs
-    /// more than the import of an account, so requests share a reading for 100 ms.
+    /// Reads the process's use of memory, for reports to operators. That costs more than a cheap
+    /// admin request, such as the import of an account, so requests share a reading for 100 ms.
     func readVitals() {
         defer { passVitals() }
         let now = SystemClock.instant()
@@ -98,8 +98,8 @@ extension NodeShell {
         }
     }
 
-    /// For ZooKeeper's four-letter words. Where only a list tells the number of open descriptors,
-    /// it is read every tenth second.
+    /// Reads the facts about files for ZooKeeper's four-letter words. If the open descriptors can
+    /// be counted only by listing them, that is done every tenth second.
     func readFileVitals(in second: Int64) {
         vitals.dataDirectory = settings.dataDirectory.path
         vitals.descriptorsMaximum = settings.descriptors.limit

@@ -43,7 +43,8 @@ extension NodeShell {
         }
     }
 
-    /// At the end of the process. Handshakes and the results of other workers no longer matter.
+    /// Waits until the connection threads have finished their writes, before the process ends.
+    /// Handshakes and the results of other workers no longer matter.
     func awaitWrites() {
         var received = ContiguousArray<ShellMessage>()
         while threads.writesCount > 0 {

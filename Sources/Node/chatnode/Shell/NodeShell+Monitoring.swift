@@ -4,7 +4,7 @@ import Configuration
 import Monitoring
 import SystemIO
 
-/// What the node needs from outside to watch itself.
+/// Gives the node's monitor the facts that only the shell can measure.
 extension NodeShell {
     func beginMonitoring() {
         node.beginMonitoring(
@@ -12,11 +12,12 @@ extension NodeShell {
             replicasCount: configuration.replicas)
     }
 
-    /// In the first turn of each second. A node has one in every second, so this needs no timer.
+    /// Takes a sample in the first loop iteration of each second. The node wakes at least once a
+    /// second, so this needs no timer.
     func sampleIfDue(at now: Instant) {
         let second = now.nanoseconds / 1_000_000_000
         guard second != sampledSecond else { return }
-        // Reading /proc costs more than all the rest.
+        // Read /proc only every ten seconds, because that costs more than all the rest.
         if second / 10 != sampledSecond / 10 {
             readVitals()
             readMemoryLimit()

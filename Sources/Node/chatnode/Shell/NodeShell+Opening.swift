@@ -12,7 +12,7 @@ extension NodeShell {
 
     func accept(from listener: Listener) {
         if listener.port == .client, threads.isBackedUp { return pauseAccepting(on: .client) }
-        // A limit, so that many new connections do not delay the turn.
+        // Accept only a few at a time, so that many new connections do not hold up the event loop.
         for _ in 0..<(waiting.isEmpty ? 64 : 8) {
             do throws(SystemCallFailure) {
                 guard let socket = try listener.socket.accept() else { return }
@@ -69,7 +69,8 @@ extension NodeShell {
         counts.change(connection.port, of: connection.host, by: 1)
     }
 
-    /// A listener that is not served stays readable, and the loop would spin.
+    /// Takes the listener out of the poll for a moment. A listener that is not served stays
+    /// readable, and the loop would spin.
     private func pauseAccepting(on port: NodePort) {
         acceptsAgainAt = acceptsAgainAt ?? SystemClock.instant() + .milliseconds(100)
         listen(for: []) { $0 == port }
@@ -90,7 +91,8 @@ extension NodeShell {
         }
     }
 
-    /// Each node of the roster takes some descriptors from the clients.
+    /// Takes the addresses of the node list, and divides the descriptors anew: each node takes some
+    /// from the clients' share.
     func locatePeers(_ addresses: SortedMap<NodeID, String>) {
         peers.follow(addresses)
         descriptors = descriptorBudget(bucketsCount: bucketWorker == nil ? 0 : 1)
@@ -105,7 +107,8 @@ extension NodeShell {
             mailboxesCount: settings.threads.descriptorsCount, bucketsCount: bucketsCount)
     }
 
-    /// Without a thread or a descriptor to spare, the names wait for the next turn.
+    /// Starts the waiting look-ups of host names. Without a thread or a descriptor to spare, they
+    /// wait for the next loop iteration.
     func beginLookUps() {
         for endpoint in peers.takeLookUps() { lookUps.add(endpoint) }
         do throws(SystemCallFailure) { try lookUps.begin() } catch {

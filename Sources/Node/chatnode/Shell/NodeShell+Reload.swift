@@ -42,6 +42,7 @@ extension NodeShell {
 }
 
 extension SettingKey {
-    /// The cluster's settings hold it. The node reports a file that says something else.
+    /// Whether this is a limit of all groups, which `clusterctl set` changes and a reload does not.
+    /// The node reports a file that has another value.
     fileprivate var isLimit: Bool { if case .limit = target { true } else { false } }
 }

@@ -7,8 +7,9 @@ import SystemIO
 extension NodeShell {
     // MARK: Reading
 
-    /// Until the handshake is over. It bounds what waits for the threads, and what the node gets
-    /// from them outside of the clients' time in a turn.
+    /// The most bytes of one read until the TLS handshake is over. This bounds what waits for the
+    /// handshake threads, and the plain text that they return, which is handled outside the time
+    /// budget for clients.
     private static var handshakeReadBytes: Int { 4 << 10 }
 
     /// Serves a peer at once. A client is listed for `handleClients`.
@@ -26,8 +27,9 @@ extension NodeShell {
         if item.isReadable || item.isBroken { read(peer: connection) }
     }
 
-    /// While clients wait, peers get as much time as they do. With one read in each turn, a link
-    /// would fall behind what the clients bring, and so would the heartbeats on it.
+    /// Reads from a peer. While clients wait, peers get as much time as they do. With one read in
+    /// each loop iteration, a link would fall behind what the clients bring, and so would the
+    /// heartbeats on it.
     private func read(peer: ShellConnection) {
         while read(peer) == buffer.capacity, peer.phase == .open, !waiting.isEmpty {
             let now = SystemClock.instant()
@@ -105,8 +107,9 @@ extension NodeShell {
 
     // MARK: Writing
 
-    /// The clients that this thread writes to in one go, and those that it drops in one turn. A
-    /// fence closes all at once, and heartbeats must not wait for that many system calls.
+    /// The most clients that this thread writes to in one go, and that it drops in one loop
+    /// iteration. A node that gets fenced closes all clients at once, and heartbeats must not wait
+    /// for that many system calls.
     static var socketCallsMaximum: Int { 512 }
 
     func send(_ bytes: Bytes, over id: ConnectionID) {
@@ -127,7 +130,8 @@ extension NodeShell {
         }
     }
 
-    /// Peers first: they can work while this node goes on, and there are few.
+    /// Writes to all connections that have new bytes. Peers come first: they can work while this
+    /// node goes on, and there are few.
     func flushDirty() {
         for connection in dirtyPeers {
             connection.isDirty = false
@@ -226,6 +230,8 @@ extension NodeShell {
         return refusals.next(at: SystemClock.instant())
     }
 
+    /// Keeps a refused connection open until `end`: see `RefusalPace`.
+    ///
     /// - Precondition: the connection is in the poll, and does not count for its port.
     func hold(_ connection: ShellConnection, until end: Instant) {
         connection.phase = .refused
@@ -261,7 +267,7 @@ extension NodeShell {
         }
     }
 
-    /// Closes the socket at once. Tells the node if that takes it for open.
+    /// Closes the socket at once. Tells the node if it still considers the connection open.
     func drop(_ connection: ShellConnection) {
         guard connections.removeValue(forKey: connection.id) != nil else { return }
         let wasOpen = connection.phase == .open

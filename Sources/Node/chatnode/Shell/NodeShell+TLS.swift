@@ -4,9 +4,11 @@ import Configuration
 import HTTPWire
 import SystemIO
 
-/// TLS and plain text share each port. No other protocol here begins with the first byte of TLS.
+/// TLS and plain text share each port. The first byte tells them apart, because no other protocol
+/// here begins with the first byte of TLS.
 extension NodeShell {
-    /// Begins TLS if the other side does. Returns false if it must, and does not.
+    /// Begins TLS if the other side does. Returns false if the port requires TLS and the other side
+    /// sends plain text.
     func acceptFirstByte(_ byte: UInt8, of connection: ShellConnection) throws(TLSFailure) -> Bool {
         connection.awaitsFirstByte = false
         markDirty(connection)

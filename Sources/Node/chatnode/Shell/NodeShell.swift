@@ -12,11 +12,11 @@ import SystemIO
 /// Where a node listens and stores its data.
 struct ShellSettings: Sendable {
     var node: NodeID
-    /// As on the command line. The `NodeFile` may be another one.
+    /// The path on the command line. The node's own `NodeFile` may be another file.
     var configurationFile: String
     var addresses: [(NodePort, SocketAddress)]
     var dataDirectory: Folder
-    /// Of yescrypt: 1 to 11, each step twice the time.
+    /// The cost of yescrypt: 1 to 11, and each step doubles the time.
     var passwordCost: Int
     var log: ObservationPrinter.Format
     var descriptors: DescriptorBudget
@@ -26,7 +26,7 @@ struct ShellSettings: Sendable {
     var tls: OpenSSL?
     /// Nil unless a hook checks messages.
     var curl: Curl?
-    /// Of the providers that are on.
+    /// The credentials of the push providers that are on.
     var push: [PushCredentials] = []
     var mail: MailServer?
     var proxy: HTTPProxy?
@@ -36,16 +36,17 @@ struct ShellSettings: Sendable {
 /// Carries out a node's directives: the only place where a node meets sockets, files and threads.
 ///
 /// One thread waits for sockets and workers, passes what happened to the `NodeInstance`, and
-/// carries out its directives at the end of the turn. It hands large fan-outs and TLS handshakes to
-/// the `ConnectionThreads`.
+/// carries out its directives at the end of each iteration of this event loop (a turn). It hands
+/// large fan-outs and TLS handshakes to the `ConnectionThreads`.
 final class NodeShell {
-    /// The most events of one poll. It exceeds what a turn can read, so that clients wait in the
-    /// node's queue, where their wait is measured, and not in the kernel's ahead of peers.
+    /// The most events of one poll. It exceeds what an iteration can read. So clients wait in the
+    /// node's queue, where their wait is measured, and not in the kernel's, where they would be
+    /// ahead of peers.
     static let eventsMaximum = 2_048
 
     var node: NodeInstance
     var settings: ShellSettings
-    /// Whose settings are in force; SIGHUP changes some of them.
+    /// The configuration in force. SIGHUP changes some of its settings.
     var configuration: ClusterConfiguration
     var printer: ObservationPrinter
     var poll: EventPoll
@@ -54,7 +55,8 @@ final class NodeShell {
     var peers: PeerAddresses
     var lookUps: NameLookUps
     var certificates: Certificates?
-    /// The same on all nodes, so that the clients of a failed node resume their sessions elsewhere.
+    /// The keys of TLS session tickets. They are the same on all nodes, so that the clients of a
+    /// failed node resume their sessions elsewhere.
     let tickets: TLSTicketKeys
     var fileWatch: FileWatch
     let signals: ProcessSignals
@@ -63,9 +65,11 @@ final class NodeShell {
     var threads: ConnectionThreads
     var hashing: HashingWorkers
     let encoding: ComputeWorker
-    /// A split stops its partitions, so it waits neither for snapshots nor for an idle processor.
+    /// The thread for splits. Clients wait during a split, so it has its own thread at normal
+    /// priority.
     let splitting: ComputeWorker
-    /// Alerts matter most on a busy node, so its metrics do not wait for those either.
+    /// The thread that decodes the nodes' reports. Alerts matter most on a busy node, so it too
+    /// waits neither for snapshots nor for an idle processor.
     let diagnosing: ComputeWorker
     var history: HistoryThreads
     private let watchdog: Watchdog
@@ -87,24 +91,26 @@ final class NodeShell {
     var descriptors: DescriptorBudget
     var directives: [NodeDirective] = []
     var directiveBuffers = DoubleBuffer<NodeDirective>()
-    /// A worker frees these states. They wait until no directive refers to them any more: a quick
-    /// worker would otherwise leave the last reference, and so the work, to this thread.
+    /// Large values for a worker to free. They are sent only when no directive refers to them any
+    /// more. Otherwise a quick worker would leave the last reference, and so the work, to this
+    /// thread.
     var releases: [ComputeWorker.Task] = []
     var dirty: [ShellConnection] = []
     var dirtyPeers: [ShellConnection] = []
-    /// Dirty clients that the next turn writes to, because this one had too many.
+    /// The clients that the next iteration writes to, because this one had too many.
     var postponed: [ShellConnection] = []
     var dirtyBuffers = DoubleBuffer<ShellConnection>()
-    /// Connections whose backlog the node learns in the next turn.
+    /// The connections whose backlog the node learns in the next iteration.
     var backlogs: [ShellConnection] = []
     /// When connections that the node closed are dropped.
     var closing = DeadlineQueue<ConnectionID>()
-    /// When connections have time in their budgets again.
+    /// When each throttled ("resting") connection has time in its budget again.
     var resting = DeadlineQueue<ConnectionID>()
     /// Clients that `handleClients` has to read or drop.
     var readyClients: [ShellConnection] = []
     var readyBuffers = DoubleBuffer<ShellConnection>()
-    /// Until then this turn reads a peer more than once. Nil until it wants to.
+    /// Until this time the current iteration may read a peer more than once. Nil until it first
+    /// needs to.
     var peersReadEnd: Instant?
     var waiting = FairQueue()
     var overload = OverloadControl()
@@ -115,13 +121,13 @@ final class NodeShell {
     /// Until then some listeners pause, for want of descriptors or of time for handshakes.
     var acceptsAgainAt: Instant?
     var isFinished = false
-    /// `nextDeadline` of the node at the end of the last turn.
+    /// The node's `nextDeadline` at the end of the last iteration.
     private var deadline: Instant?
     private var received = ContiguousArray<ShellMessage>()
     private var nextMeasurement = Instant(nanoseconds: 0)
     var nextVitalsReading = Instant(nanoseconds: 0)
     var vitals = NodeVitals()
-    /// Of the monotonic clock.
+    /// The second, by the monotonic clock, in which the last sample was taken.
     var sampledSecond = Int64.min
 
     /// Opens everything and recovers the node from its data directory. Call it on the first thread,
@@ -183,8 +189,8 @@ final class NodeShell {
         node = try Self.recover(plan, files, in: settings.dataDirectory, into: &directives)
         try Self.reserveInodes(in: settings.dataDirectory)
         node.serve(ServedPages.forClients)
-        // Last: clients should not wait on an open port during a long recovery, and peers conclude
-        // from a closed one that the node is down.
+        // Open the ports last. Clients should not wait on an open port during a long recovery, and
+        // peers conclude from a closed one that the node is down.
         listeners = try settings.addresses.map { (port, address) throws(ShellFailure) in
             try Listener(port, on: address)
         }
@@ -237,7 +243,8 @@ final class NodeShell {
         into directives: inout [NodeDirective]
     ) throws(ShellFailure) -> NodeInstance {
         let now = SystemClock.now()
-        // Probably new; the log replaces it by a larger number if it has seen this one.
+        // The time is probably a new incarnation. If the log has seen this number, it takes a
+        // larger one.
         let incarnation = Incarnation(UInt64(max(1, now.wall.milliseconds)))
         do throws(NodeStartFailure) {
             return try NodeInstance.start(
@@ -252,7 +259,8 @@ final class NodeShell {
 
     /// Runs until the node has stopped.
     func run() throws(SystemCallFailure) {
-        // The start has freed the snapshots and the names of all files, more than the state takes.
+        // Return memory to the system. The start has freed the snapshots and the names of all
+        // files, which is more than the state takes.
         ProcessHeap.trim()
         try openEverything()
         var ready: [EventPoll.Ready] = []
@@ -268,8 +276,8 @@ final class NodeShell {
         printer.print(ShellObservation.stopped)
     }
 
-    /// Waits until a turn has something to do. During a pause only the node's own work goes on,
-    /// such as what follows a sync.
+    /// Waits until the next iteration has something to do. During a pause of the `TurnPace`, only
+    /// the node's own work goes on, such as what follows a sync.
     ///
     /// - Returns: whether a worker's message has interrupted a pause. The poll is not asked then.
     private func wait(into ready: inout [EventPoll.Ready]) throws(SystemCallFailure) -> Bool {
@@ -305,7 +313,8 @@ final class NodeShell {
             _ = try WorkerThread.start(name: "codes", worker)
         }
         if let mailWorker { _ = try WorkerThread.start(name: "mail", mailWorker) }
-        // Notifications come in bursts, and sends must not wait for their encryption.
+        // These threads have low priority: notifications come in bursts, and sends must not wait
+        // for their encryption.
         for (name, worker) in pushWorkers {
             _ = try WorkerThread.start(name: name, urgency: .patient, worker)
         }
@@ -321,7 +330,7 @@ final class NodeShell {
     enum Key {
         static let mailbox = UInt64.max
         static let signals = UInt64.max - 1
-        /// The first listener's. The others follow.
+        /// The key of the first listener. Those of the others follow.
         static let lowest = UInt64.max - 16
     }
 
@@ -336,12 +345,13 @@ final class NodeShell {
             closing.earliestNanoseconds.map(Instant.init(nanoseconds:)),
             resting.earliestNanoseconds.map(Instant.init(nanoseconds:)))
         guard let remaining = earliest.map({ $0 - SystemClock.instant() }) else { return nil }
-        // Waking up costs more than most turns. A timer that may be a little late often shares the
-        // turn of the next event instead.
+        // Waking up costs more than most iterations. A timer that may be a little late often shares
+        // the iteration of the next event instead.
         return remaining > .zero ? remaining + timerSlack : .zero
     }
 
-    /// Workers and peers come first: heartbeats must not wait behind many clients.
+    /// Runs one iteration of the event loop. Workers and peers come first, because heartbeats must
+    /// not wait behind many clients.
     private func runTurn(_ ready: [EventPoll.Ready]) throws(SystemCallFailure) {
         lookAtFiles()
         if !postponed.isEmpty { (dirty, postponed) = (postponed + dirty, []) }
@@ -356,7 +366,8 @@ final class NodeShell {
         endTurn()
     }
 
-    /// Once a second: has the disk measured, and its other files looked at.
+    /// Once a second, starts a measurement of the disk and an inspection of the configuration's
+    /// files.
     private func lookAtFiles() {
         let now = SystemClock.instant()
         guard nextMeasurement <= now else { return }
@@ -443,9 +454,9 @@ final class NodeShell {
         }
     }
 
-    /// Passes an event to the node. The clock is read after the event was: if the process was
-    /// paused in between, an old time could otherwise let the node answer a new request although it
-    /// should be fenced.
+    /// Passes an event to the node. The clock is read after the event has been read: if the process
+    /// was paused in between, an old time could otherwise let the node answer a new request
+    /// although it should be fenced.
     func handle(_ event: NodeEvent) {
         switch event {
         case .clientReceived(let connection, let bytes),

@@ -1,40 +1,45 @@
 public import Base
 
 /// Decides from the waiting times of unread clients whether the node is overloaded, and which
-/// clients are overdue. It holds the same clients as the `FairQueue`.
+/// clients are overdue, that is, have waited so long that their messages are refused. It holds the
+/// same clients as the `FairQueue`.
 ///
 /// The node is behind while many ordinary clients wait, and one of them has waited long. Time spent
-/// behind adds to the pressure, and all other time subtracts from it. The pressure gives the stage.
+/// behind adds to the pressure, and all other time subtracts from it. At a pressure of 0.5 s the
+/// node degrades its service, and at 2 s it begins to refuse messages.
 public struct OverloadControl {
     public enum Stage: Comparable, Sendable {
         case normal
-        /// The node drops typing and delays receipts.
+        /// The node drops typing events, and delays delivery and read receipts.
         case degraded
         /// The node also refuses the messages of overdue clients.
         case refusing
     }
 
     public enum ClientKind: Int, CaseIterable, Sendable {
-        /// Only the wait of these is a sign of overload.
+        /// A chat client that does not flood. Only the wait of these clients is a sign of overload.
         case ordinary
         case admin
-        /// It has never been read, so it may be the probe of a load balancer.
+        /// A connection that has never been read, so it may be the probe of a load balancer.
         case new
-        /// The `FairQueue` may hold it back on purpose.
+        /// Any other client, such as a flooding one. The `FairQueue` may hold it back on purpose.
         case other
     }
 
     private static let backlogClientsCount = 32
-    /// So many clients cannot overload a node, however fast they send and however slow it is.
+    /// Up to this many waiting clients never count as an overload, however fast they send and
+    /// however slow the node is.
     private static let toleratedClientsCount = 256
     /// Below `overdueWait`, so that the node still counts as behind while refusals bound the wait.
     private static let toleratedWait: Duration = .milliseconds(100)
     private static let overdueWait: Duration = .milliseconds(200)
-    /// A longer turn is a stall of the disk or the process, and says nothing about the load.
+    /// A longer loop iteration is a stall of the disk or the process, and says nothing about the
+    /// load.
     private static let countedTurnMaximum: Duration = .milliseconds(100)
     /// Commands that wait longer in the router show that the node reads more than it passes on.
     private static let toleratedRouterWait: Duration = .milliseconds(100)
-    /// After a shorter turn the node keeps up, so a slow leader probably causes the router's queue.
+    /// After a shorter iteration the node itself keeps up, so a slow leader probably causes the
+    /// router's queue.
     private static let longTurn: Duration = .milliseconds(15)
     private static let degradedPressure: Duration = .milliseconds(500)
     private static let refusingPressure: Duration = .seconds(2)
@@ -43,26 +48,28 @@ public struct OverloadControl {
     /// The share of the thread's time for overdue clients. Refused messages come back, so without
     /// a limit their refusals would in the end take the time of all others.
     private static let overduePercent: Int64 = 20
-    /// The same for clients with a backlog. Their batches are the cheapest messages to store, and
-    /// refusing one only brings it back with a lookup for each id.
+    /// The smaller share for overdue clients with a backlog. Their batches are the cheapest
+    /// messages to store, and a refused batch only comes back, with a check for duplicates for each
+    /// message.
     private static let backlogPercent: Int64 = 5
     /// With so many messages in one read, a client has a backlog.
     private static let backlogMessagesCount = 4
 
-    /// By `ClientKind`. Each orders its clients by the start of the wait.
+    /// One queue for each `ClientKind`, ordered by the start of the wait.
     private var queues = ClientKind.allCases.map { _ in DeadlineQueue<ConnectionID>() }
     private var overdueBudget = TimeBudget()
     private var overdueRestEnd = Instant(nanoseconds: .min)
     private var pressure = Duration.zero
     private var lastTurnEnd = Instant(nanoseconds: 0)
-    /// From the end of one turn to the end of the next, including any wait for events.
+    /// The time from the end of one loop iteration (turn) to the end of the next, including any
+    /// wait for events.
     private var lastTurnLength = Duration.zero
     public private(set) var stage = Stage.normal
 
     public init() {}
 
-    /// Whether turns must have their full length, unless `hasReadTooMuch`. Short ones cost
-    /// throughput, so on a slow machine they would keep up the queue that has caused them.
+    /// Whether iterations must read for their full time, unless `hasReadTooMuch`. Short ones cost
+    /// throughput, so on a slow machine they would sustain the queue that has caused them.
     public var needsThroughput: Bool {
         stage != .normal || queues[ClientKind.ordinary.rawValue].count >= Self.backlogClientsCount
     }

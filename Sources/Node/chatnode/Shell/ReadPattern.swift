@@ -1,5 +1,5 @@
-/// What the last reads of a connection say about the next one, for a node with many clients
-/// waiting.
+/// Classifies a client by its last reads, and chooses the size of its next read while many clients
+/// wait.
 ///
 /// A kilobyte can hold fifty requests or a hundredth of one. So reads begin small, and grow only
 /// while they are cheap.
@@ -13,21 +13,23 @@ public struct ReadPattern {
     private static let creditBytesMaximum = 512 << 10
 
     public private(set) var nextBytes = Self.bytesMinimum
-    /// The last read was short. False before the first one, so connecting again gains nothing.
+    /// Whether the last read was short. It is false before the first read, so that a client gains
+    /// nothing by connecting again.
     public private(set) var isQuiet = false
-    /// Of the reads that belong together: some full ones, and the short one that ends them. Zero
-    /// for a single short one.
+    /// The time spent on the current series of reads: some full ones, and the short one that ends
+    /// them. Zero for a single short read.
     private var cost = Duration.zero
-    /// What it may still send without a request to the cluster, and count as ordinary.
+    /// How many more bytes the client may send without causing a request to the cluster, and still
+    /// count as ordinary.
     private var creditBytes = 0
 
     public init() {}
 
-    /// It sends faster than it is read, or its last request was long and expensive.
+    /// Whether the client sends faster than it is read, or its last request was long and expensive.
     public var isFlooding: Bool { cost > Self.floodCost }
-    /// Whether its wait is a sign of overload. Behind a backlog every client sends faster than it
-    /// is read, so one that brings work for the cluster stays ordinary. Any other flooding client
-    /// is not, even while it is quiet between two requests.
+    /// Whether the client's wait is a sign of overload. When the node is behind, every client sends
+    /// faster than it is read, so one that brings real work for the cluster stays ordinary. Any
+    /// other flooding client is not ordinary, even while it is quiet between two requests.
     public var isOrdinary: Bool { creditBytes > 0 || isQuiet && !isFlooding }
 
     /// Enlarges the next read of a client that brings work for the cluster. The messages of one

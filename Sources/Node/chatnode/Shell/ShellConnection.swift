@@ -19,17 +19,17 @@ final class ShellConnection: Pollable {
         case closed
     }
 
-    /// A client with more unread answers is not read.
+    /// The node stops reading from a client that has left more bytes of answers unread.
     private static let unreadBytesMaximum = 1 << 20
-    /// Less than this is no backlog while it waits for another thread. A report costs the node two
-    /// events, and would slow a client whose socket takes everything.
+    /// Fewer held bytes do not count as a backlog while another thread has the transport. A report
+    /// costs the node two events, and would slow a client whose socket takes everything.
     private static let heldBytesUnreported = 64 << 10
 
     let id: ConnectionID
     let port: NodePort
-    /// For the poll. It stays open while another thread has the transport.
+    /// The socket's descriptor, for the poll. It stays open while another thread has the transport.
     let descriptor: Int32
-    /// Where it came from; nil if this node has dialed.
+    /// The host that the connection came from; nil if this node has dialed.
     var host: String?
     var phase: Phase
     /// What the poll waits for.
@@ -57,12 +57,12 @@ final class ShellConnection: Pollable {
     var isListed = false
     var wasRead = false
     var wasAnswered = false
-    /// The other side has ended its direction.
+    /// Whether the other side has closed its sending direction.
     var isHalfClosed = false
     /// The node asked not to read from it for now.
     var isPaused = false
     var budget = TimeBudget()
-    /// Its budget is used up.
+    /// Whether the connection is throttled, because its time budget is used up.
     var isResting = false
     /// Whether it is in the `FairQueue`, and its tag there.
     var isQueued = false
@@ -99,8 +99,9 @@ final class ShellConnection: Pollable {
             || !isPaused && (!speaksHTTP || queuedBytes <= Self.unreadBytesMaximum)
     }
 
-    /// The poll reports a client's input once. So clients that wait for their turn or for another
-    /// thread can stay in the poll, and do not keep peers out of its results.
+    /// The events to poll for. The poll reports a client's input only once (edge-triggered). So
+    /// clients that wait in the queue or for another thread can stay in the poll, and do not keep
+    /// peers out of its results.
     var wantedInterest: EventPoll.Interest {
         var interest: EventPoll.Interest = port == .peer ? [] : .changesOnly
         if wantsBytes { interest.insert(.reading) }
@@ -108,7 +109,7 @@ final class ShellConnection: Pollable {
         return interest
     }
 
-    /// Whether the next turn must read or drop this client, and does not know that yet.
+    /// Whether the client must be read or dropped, and is not yet listed for that.
     var needsListing: Bool {
         guard port != .peer, !isListed, !isQueued, !isHandedOver else { return false }
         return input.isBroken || input.isReadable && wantsBytes
@@ -149,14 +150,16 @@ final class ShellConnection: Pollable {
 
     // MARK: Other threads
 
-    /// Not while its socket is full: the poll says when to write again. Nor while it waits to be
-    /// read, or steady pushes could keep it from ever being read.
+    /// Whether another thread may write to this client. Not while its socket is full, because the
+    /// poll says when to write again. Nor while it waits to be read, or steady pushes could keep it
+    /// from ever being read.
     var canHandOverWrite: Bool {
         port == .client && phase == .open && !isHandedOver && queuedBytes == 0 && !isListed
             && !isQueued && transport.hasUnsent
     }
 
-    /// Operators and peers must not wait behind a storm of clients.
+    /// Whether another thread may do the TLS handshake. Only chat clients qualify, because
+    /// operators and peers must not wait behind a storm of clients.
     var canHandOverHandshake: Bool {
         port == .client && queuedBytes == 0 && transport.isInHandshake
     }

@@ -1,14 +1,16 @@
 public import Base
 
-/// A share of the node's thread.
+/// Limits a connection, or a class of work, to a share of the time of the node's thread. It works
+/// like a token bucket.
 public struct TimeBudget {
-    /// A longer read was a pause of the process, which is not the client's fault.
+    /// The most that one read is charged. A longer read was a pause of the process, which is not
+    /// the client's fault.
     public static let costMaximum: Duration = .milliseconds(20)
 
     private let burst: Duration
     private var paidAt = Instant(nanoseconds: .min / 4)
 
-    /// - Parameter burst: the share of so much time may be used at once.
+    /// - Parameter burst: the period whose share may be used all at once.
     public init(burst: Duration = .seconds(2)) { self.burst = burst }
 
     /// Returns until when the connection must wait; nil if it has time left.

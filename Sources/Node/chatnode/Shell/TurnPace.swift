@@ -1,19 +1,19 @@
 public import Base
 
-/// How often a node that many clients talk to looks at its sockets.
+/// Makes a node with many clients poll its sockets less often.
 ///
-/// A turn costs as much as a dozen messages, so such a node does less work if it lets them gather
-/// for a moment. That would only slow a few connections that send as soon as they are answered.
-/// The node therefore pauses only while most of its reads are from different connections. It
-/// does not go by the share of time in which it works: pausing lowers that, and would turn itself
-/// off.
+/// An iteration of the event loop (a turn) costs as much as a dozen messages. So a busy node does
+/// less work if it pauses for a moment and lets messages gather. But pausing would only slow a few
+/// connections that each send as soon as they are answered. The node therefore pauses only while
+/// most of its reads are from different connections. It does not decide by how busy it is, because
+/// pausing lowers that figure, and would turn itself off.
 public struct TurnPace {
     public static let interval: Duration = .milliseconds(2)
     /// The reads of one window decide whether the node pauses during the next one.
     public static let window: Duration = .milliseconds(100)
     /// With fewer connections in a window, a pause would gather too little.
     public static let connectionsMinimum = 150
-    /// Half of the read buffer.
+    /// A read of this size skips the next pause. It is half of the read buffer.
     public static let largeReadBytes = 32 << 10
 
     /// A bit for each connection that was read in this window. Some connections share a bit.
@@ -39,7 +39,7 @@ public struct TurnPace {
     /// More may follow a large read, and a pause would limit the rate of that connection.
     public mutating func recordRead(bytes: Int) { if bytes >= Self.largeReadBytes { skipPause() } }
 
-    /// The present turn leaves input unread, so the next one begins at once.
+    /// The current iteration leaves input unread, so the next one begins at once.
     public mutating func skipPause() { pauseEnd = nil }
 
     /// The node has looked at its sockets.

@@ -14,8 +14,8 @@ final class BucketWorker: ThreadBody {
         case readKeyAgain
     }
 
-    /// A connection takes two while it looks for an address. The mailbox and libcurl's own wake-up
-    /// take three.
+    /// A connection takes two descriptors while it looks for an address. The mailbox and libcurl's
+    /// own wake-up take three.
     static let descriptorsMaximum = 2 * BucketClient.connectionsMaximum + 3
 
     let tasks: Mailbox<Task>
@@ -82,8 +82,9 @@ final class BucketWorker: ThreadBody {
             }
         }
 
-        /// After a failure, an operator may correct the secret and send no signal. A missing
-        /// object counts too, because the secret may name the wrong server.
+        /// Reports a result. After a failure the secret is read again, because an operator may have
+        /// corrected it without sending SIGHUP. A missing object counts as a failure, because the
+        /// secret may name the wrong server.
         private mutating func report(
             _ result: ObjectResult, _ fields: LifecycleFields, of work: WorkID
         ) {
@@ -112,7 +113,8 @@ final class BucketWorker: ThreadBody {
         let description: String
     }
 
-    /// The secret and the environment are never mixed, so no key goes to the other's server.
+    /// The bucket's access key and server, from the secret or else from the environment. The two
+    /// are never mixed, so that one's key never goes to the other's server.
     private func environment(
         of bucket: String, with variables: [String: String]?
     ) throws(KeyFailure) -> BucketEnvironment {

@@ -5,13 +5,14 @@ import Hooks
 import Settings
 import SystemIO
 
-/// The thread that asks the app's check about messages, hundreds at a time.
+/// The thread that calls the hook which checks messages before they are published, with hundreds of
+/// requests at a time.
 ///
 /// A sender waits for each answer. So unlike `HookWorker` it keeps its connections open, and starts
 /// no thread for a request.
 final class CheckWorker: ThreadBody {
-    /// A connection takes two while it looks for an address. The mailbox and libcurl's own wake-up
-    /// take three.
+    /// A connection takes two descriptors while it looks for an address. The mailbox and libcurl's
+    /// own wake-up take three.
     static let descriptorsMaximum = 2 * CheckSettings.runningMaximum + 3
 
     let tasks: Mailbox<(WorkID, HookPost)>
@@ -79,7 +80,8 @@ final class CheckWorker: ThreadBody {
             id: HTTPTransfer.ID(rawValue: work.rawValue), url: post.hook.address.url,
             headers: headers + post.standardHeaders(with: key, and: nextKey, at: now),
             body: post.body.array, version: .http1)
-        // A change may be as large as the message that a client sends.
+        // The hook may answer with a changed message, which can be as large as one that a client
+        // sends.
         transfer.answerBytesMaximum = Limits.clientMessageBytesMaximum
         return transfer
     }

@@ -7,7 +7,8 @@ import SystemIO
 final class CodeWorker: ThreadBody {
     private static let timeout: Duration = .seconds(8)
     private static let connectionsMaximum = 4
-    /// With those that wait for a connection. Further ones are refused at once.
+    /// The most exchanges at a time, including those that wait for a connection. Further ones are
+    /// refused at once.
     private static let exchangesMaximum = 64
     /// The mailbox, libcurl's wake-up, and two for each connection while it looks for an address.
     static let descriptorsMaximum = 3 + 2 * connectionsMaximum
@@ -66,7 +67,7 @@ final class CodeWorker: ThreadBody {
 
     private func end(_ work: WorkID, _ outcome: CodeExchange.Outcome) {
         switch outcome {
-        // Anybody can send a wrong code, so that is no news for the operator.
+        // Anybody can send a wrong code, so that is not logged.
         case .idToken, .refused(TokenEndpoint.wrongCode): break
         case .refused(let reason), .unavailable(let reason):
             results.post(.codeUnexchanged(issuer: issuer, reason: reason))

@@ -10,8 +10,8 @@ struct ConnectionThreads {
 
         /// The number of threads that write, and also of those for handshakes.
         var count: Int
-        /// The fewest writes that are worth a hand-over. It costs two wake-ups and a turn, which
-        /// is about as much as five writes.
+        /// The fewest writes that are worth a hand-over. It costs two wake-ups and an iteration of
+        /// the event loop, which is about as much as five writes.
         var writesMinimum = 32
 
         init(for share: MachineShare) {
@@ -22,7 +22,7 @@ struct ConnectionThreads {
         var descriptorsCount: Int { 2 * count }
     }
 
-    /// About a second of work for one thread.
+    /// The most waiting handshakes for each thread, which is about a second of work.
     private static let handshakesMaximum = 1_000
 
     private let writesMinimum: Int
@@ -30,7 +30,7 @@ struct ConnectionThreads {
     private var handshakers: [ConnectionWorker] = []
     private var nextWriter = 0
     private var nextHandshaker = 0
-    /// Handed over, and not back yet.
+    /// The writes that are handed over and not back yet.
     private(set) var writesCount = 0
     private var handshakesCount = 0
 

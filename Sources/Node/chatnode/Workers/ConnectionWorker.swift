@@ -35,7 +35,8 @@ final class ConnectionWorker: ThreadBody {
     func run() {
         let buffer = ReadBuffer()
         var received = ContiguousArray<[Task]>()
-        // New handshakes: those of `due` come first, from its end.
+        // The new handshakes, as a queue of two arrays: `due` is taken from its end, and is then
+        // refilled from `later`.
         var (due, later): ([Task], [Task]) = ([], [])
         while true {
             if due.isEmpty, later.isEmpty {

@@ -1,11 +1,13 @@
 public import Base
 
-/// Clients with bytes to read for whom a turn had no time. The one that has used least is next.
+/// The clients with bytes to read for which the event loop has had no time yet. The one that has
+/// used the least time is next.
 ///
-/// Each client has a tag, which grows by the time that it uses while others wait. The queue's own
-/// clock follows WF²Q+ (Bennett and Zhang, 1997), so it moves even if new clients keep coming.
+/// Each client has a tag, its virtual time, which grows by the time that it uses while others wait.
+/// The queue's own clock follows WF²Q+ (Bennett and Zhang, 1997), so it moves even if new clients
+/// keep coming.
 public struct FairQueue {
-    /// How far a quiet client may fall behind the busy ones, and so come before all of them.
+    /// How much unused time a quiet client may save up, so that it comes before all busy ones.
     private static let creditNanoseconds: Int64 = 5_000_000
 
     private var waiting = DeadlineQueue<ConnectionID>()

@@ -19,7 +19,8 @@ extension HTTPProxy {
             try connection.send(Bytes(lines.joined(separator: "\r\n")))
             while !head.isComplete, let bytes = try connection.receive() { try head.append(bytes) }
         } catch {
-            // A proxy that refuses may reset the connection after its status, which says more.
+            // A proxy that refuses may reset the connection after its status. Report the status,
+            // which says more.
             let refusal = head.status.flatMap(Self.refusal)
             throw .init(reason: refusal ?? "the proxy opened no tunnel: \(error)")
         }

@@ -15,7 +15,7 @@ public struct HookCall: Sendable {
     private let address: HookAddress
     private let trust: TLSTrust?
     private let proxy: HTTPProxy?
-    /// For all of it.
+    /// The time limit for the whole request.
     ///
     /// Source: Standard Webhooks, "Request timeouts" — 15 to 30 s. A request that hangs holds up
     /// its chats, so this is the lower end.
@@ -56,7 +56,8 @@ public struct HookCall: Sendable {
         return tunnel
     }
 
-    /// The target goes as the operator wrote it. `HTTPTarget` has the rules of our own server.
+    /// The request as bytes. The path is sent as the operator wrote it, without `HTTPTarget`, whose
+    /// rules are those of our own server.
     private func request(_ body: Bytes, headers: [String]) -> Bytes {
         let lines = [
             "POST \(address.target) HTTP/1.1", "Host: \(address.authority)",

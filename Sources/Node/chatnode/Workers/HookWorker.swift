@@ -10,7 +10,8 @@ import SystemIO
 /// idle hook has one thread. A thread costs less than the request's connection.
 final class HookWorker: ThreadBody {
     private static let requestsMaximum = 8
-    /// Two mailboxes, and for each request a socket, or two while it looks for an address.
+    /// The descriptors of two mailboxes, and for each request a socket, or two while it looks for
+    /// an address.
     static let descriptorsMaximum = 2 + 2 * requestsMaximum
 
     let tasks: Mailbox<(WorkID, HookPost)>
@@ -19,7 +20,7 @@ final class HookWorker: ThreadBody {
     private let key: Bytes
     /// The second key, while `key` is being replaced.
     private let nextKey: Bytes?
-    /// Nil for `http`.
+    /// OpenSSL; nil for an `http` address.
     private let library: OpenSSL?
     private let proxy: HTTPProxy?
     private let results: Mailbox<ShellMessage>

@@ -6,7 +6,8 @@ public import SystemIO
 /// The known keys of one issuer. It checks signatures, and decides when to read the keys again.
 ///
 /// - A check with a known key never waits, and a failed reading keeps the known keys.
-/// - Any other check waits for a reading, so a new key works at its first use.
+/// - Any other check waits until the keys are read again (a reading), so a new key works at its
+///   first use.
 /// - Readings begin at least `pause` apart, whatever clients send.
 public struct IssuerKeyCache {
     private struct Waiting {
@@ -15,13 +16,14 @@ public struct IssuerKeyCache {
     }
 
     private static let pause: Duration = .seconds(3)
-    /// A key that the issuer withdraws works for so long.
+    /// The time between two regular readings. A key that the issuer withdraws keeps working for
+    /// this long.
     private static let lifetime: Duration = .seconds(300)
     private static let waitingMaximum = 100
 
     private var keys: [PublicKey] = []
     private var waiting: [Waiting] = []
-    /// Those that came before the present reading began. Nil between readings.
+    /// The checks that were waiting when the current reading began. Nil between readings.
     private var served: [Waiting]?
     private var lastStart: Instant
     private var verdicts: [(WorkID, SignatureCheck.Verdict)] = []
@@ -60,7 +62,8 @@ public struct IssuerKeyCache {
         }
         keys = found
         for item in earlier { verdicts.append((item.work, verdict(on: item.check))) }
-        // Their key may be newer than this reading.
+        // Checks that came during this reading may need a newer key, so they may wait for the next
+        // one.
         for item in later { check(item.check, for: item.work) }
     }
 

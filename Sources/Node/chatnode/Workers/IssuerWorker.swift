@@ -8,11 +8,12 @@ import SystemIO
 /// provider hangs.
 final class IssuerWorker: ThreadBody {
     private static let timeout: Duration = .seconds(4)
-    /// The mailbox, libcurl's wake-up, and one connection while it looks for an address. Then
-    /// those for codes.
+    /// The descriptors of the mailbox, libcurl's wake-up, one connection while it looks for an
+    /// address, and the `CodeWorker`.
     static let descriptorsMaximum = 6 + CodeWorker.descriptorsMaximum
 
-    /// Has a thread of its own, so that no exchange delays a signature.
+    /// Exchanges authorization codes on a thread of its own, so that no exchange delays a
+    /// signature.
     let codes: CodeWorker?
     private let tasks: Mailbox<(WorkID, SignatureCheck)>
     private let source: IssuerKeySource
@@ -31,7 +32,7 @@ final class IssuerWorker: ThreadBody {
         }
     }
 
-    /// For the node's thread.
+    /// Passes a task to the right thread. The node's thread calls this.
     func begin(_ work: WorkID, _ task: IssuerTask) {
         switch task {
         case .signature(let check): tasks.post((work, check))

@@ -5,8 +5,8 @@ import SystemIO
 /// The thread that starts a thread for each mail, so that a mail server that hangs costs only its
 /// mails. The node bounds their number, and does not wait for them when it stops.
 final class MailWorker: ThreadBody {
-    /// The mailbox, and for each mail and an operator's test: two sockets, libcurl's wake-ups for
-    /// the transfer and for its look-up, and the file of the authorities.
+    /// The descriptors of the mailbox, and for each mail and an operator's test: two sockets,
+    /// libcurl's wake-ups for the transfer and for its look-up, and the file of the authorities.
     static let descriptorsMaximum = 1 + 7 * (Mail.runningMaximum + 1)
 
     let tasks: Mailbox<(WorkID, Mail)>

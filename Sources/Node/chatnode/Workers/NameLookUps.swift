@@ -27,7 +27,7 @@ struct NameLookUps {
         }
     }
 
-    /// Gives the waiting names to threads. Call it at the end of each turn.
+    /// Gives the waiting names to threads. Call it in each iteration of the event loop.
     mutating func begin() throws(SystemCallFailure) {
         while let endpoint = waiting.first {
             if !workers.contains(where: { $0.task == nil }), workers.count < Self.workersMaximum {

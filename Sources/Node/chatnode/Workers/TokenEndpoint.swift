@@ -7,8 +7,8 @@ public import SystemIO
 /// Writes the requests to a provider's token endpoint, and reads its answers (RFC 6749 §4.1.3).
 public struct TokenEndpoint: Sendable {
     static let wrongCode = "invalid_grant"
-    /// Source: RFC 6749 §5.2. Other words of a provider may quote the code or the secret, so they
-    /// reach neither the client nor the log.
+    /// The error codes of RFC 6749 §5.2. Any other text from a provider may quote the code or the
+    /// secret, so it reaches neither the client nor the log.
     private static let errors = [
         wrongCode, "invalid_request", "invalid_client", "unauthorized_client",
         "unsupported_grant_type", "invalid_scope",
