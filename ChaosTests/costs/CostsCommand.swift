@@ -114,7 +114,8 @@ struct CostsCommand {
         }
     }
 
-    /// The script sends nothing before it has the answer, so both processes share no unread input.
+    /// Lets a copy of the process take the next commands, and waits until it has ended. The script
+    /// sends nothing before it has the answer, so the two processes share no unread input.
     private func fork() throws(CostsFailure) {
         let child = probes_fork()
         guard child >= 0 else { throw CostsFailure("fork failed with error \(errno)") }

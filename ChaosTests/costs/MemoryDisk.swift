@@ -4,7 +4,8 @@ import LogStorage
 
 /// A data directory that never fails and takes no time.
 final class MemoryDisk: ListedRunFiles {
-    /// The zeros behind the last write take no memory, so hundreds of nodes can have their logs.
+    /// A file whose zeros after the last write take no memory, so that the logs of hundreds of
+    /// nodes fit.
     private final class File {
         private var written: [UInt8] = []
         private(set) var size: Int

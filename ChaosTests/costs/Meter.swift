@@ -13,7 +13,8 @@ final class Meter {
         case turnNanoseconds = "turn_ns"
     }
 
-    /// The random numbers that each turn draws in vain, to plant a rise of the instructions.
+    /// How many useless random numbers each turn draws. `--plant` raises the instructions this way,
+    /// to show that the check notices.
     private(set) var waste = 0
     private var counts: [Count: Int] = [:]
     private var isOn = false
@@ -35,7 +36,7 @@ final class Meter {
         if isOn { counts[count, default: 0] += amount }
     }
 
-    /// Lets Callgrind count `body`. Within a counted part, it leaves `body` out instead.
+    /// Switches Callgrind's counting for `body`: on if it is off, and off if it is on.
     @inline(__always)
     func togglingCollection<Result>(_ body: () throws -> Result) rethrows -> Result {
         if isOn { probes_toggle_collection() }

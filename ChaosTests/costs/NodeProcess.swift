@@ -7,7 +7,8 @@ import PushWire
 import Raft
 import Settings
 
-/// A running node. It makes the calls of `chatnode`'s threads, and only these are counted.
+/// A running node. It makes the same calls into the node as `chatnode`'s threads, and only these
+/// calls are counted. A turn is one iteration of the node's event loop.
 ///
 /// The script finds `countedLeaderTurn` and `countedWork` in Callgrind's profile by their names.
 final class NodeProcess {
@@ -76,7 +77,7 @@ final class NodeProcess {
     /// Takes the node by reference: reading a property of a class would copy this large value.
     private static func deadline(of node: inout NodeInstance) -> Instant? { node.nextDeadline }
 
-    /// Passwords are not hashed, because a setting decides what that costs.
+    /// Does a worker's task. Passwords are not hashed, because a setting decides what that costs.
     @inline(never)
     func countedWork(_ request: WorkRequest, on disk: MemoryDisk) -> WorkResult {
         switch request {

@@ -1,7 +1,7 @@
 import Base
 import Glibc
 
-/// A command or a report: the line `NAME FIRST SECOND LENGTH`, and then so many bytes.
+/// A command or a report: the line `NAME FIRST SECOND LENGTH`, followed by `LENGTH` bytes.
 struct Record {
     private static let payloadBytesMaximum = 64 << 20
 

@@ -6,16 +6,19 @@ import Gateway
 import Placement
 import Settings
 
-/// A gateway that tracks as many sessions of its peers as the plan for 50 million users has.
+/// A gateway that tracks as many sessions of its peers as `clusterctl plan` expects for 50 million
+/// users.
 ///
-/// No process can hold these sessions themselves, so this load makes up the peers' messages.
+/// The peers with all these sessions would not fit into one process, so this load makes up the
+/// peers' messages.
 struct SessionLoad {
-    // The figures of each peer. A step is 100 ms.
+    // The users and sessions of each peer. A step is 100 ms.
     private static let usersCount = 250_000
     private static let socketsCount = 25_000
     private static let sessionsPerStep = 29
     private static let suspendedCount = sessionsPerStep * 1_200
-    /// Closed sockets wait for up to 11 s, and only then is their queue as long as it stays.
+    /// The steps before counting begins. Closed sockets stay in a queue for up to 11 s, so only
+    /// then has that queue reached its steady length.
     private static let warmUpSteps = 115
 
     private var gateway: GatewayInstance

@@ -4,8 +4,9 @@ import Gateway
 
 /// The times and events of one node's turns, from which another process can repeat them.
 ///
-/// A node is deterministic, so it then does the same work without the rest of its cluster. Its disk
-/// and its workers run again, so the trace has only the places of their events.
+/// Callgrind is too slow for a large cluster. But a node is deterministic, so with this trace it
+/// does the same work without the rest of its cluster. Its disk and its workers run again, so the
+/// trace records only where their events came (`local`), and not their contents.
 struct TurnTrace {
     private enum Kind: UInt8 {
         case local, shutdownRequested
@@ -40,7 +41,8 @@ struct TurnTrace {
         for _ in 0..<(try reader.read(UInt32.self)) {
             let kind = Kind(rawValue: try reader.read())
             let connection = ConnectionID(try reader.read(UInt64.self))
-            // The node frees its own copy, as it frees what a socket has read.
+            // Copies the bytes, so that the node frees them as it would free what a socket has
+            // read.
             let bytes = try reader.readCounted().withUnsafeBytes { Bytes([UInt8]($0)) }
             guard let kind, let event = event(kind, connection, bytes) ?? local.popFirst() else {
                 throw CostsFailure("the trace does not fit the node at \(moment.monotonic)")

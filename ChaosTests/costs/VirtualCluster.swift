@@ -19,7 +19,8 @@ final class VirtualCluster {
     var wallStart: Int64 = 1_800_000_000_000
     var reports: [Record] = []
     private(set) var plan: NodePlan?
-    /// Accepted connections have odd numbers. Those of peers lie above all that the script chooses.
+    /// The id of the last connection that a node has accepted from a peer. Accepted connections
+    /// have odd ids, and these lie above all that the script chooses for clients.
     private var lastAccepted: UInt64 = 1 << 32 + 1
     private var hasClientReport = false
 
@@ -58,7 +59,7 @@ final class VirtualCluster {
         }
     }
 
-    /// Returns the bytes of memory that the node had.
+    /// Ends the node's process, and returns the bytes of memory that this frees.
     @discardableResult
     func kill(_ node: VirtualNode) -> Int {
         for connection in node.links.keys.sorted() { node.close(connection) }
@@ -135,7 +136,7 @@ final class VirtualCluster {
     }
 
     private func report(_ name: String, _ connection: ConnectionID, _ bytes: Bytes) {
-        // With a copy, the node's own buffer is freed in the counted part.
+        // Copies the bytes, so that freeing the node's own buffer is counted as the node's work.
         let copy = bytes.withUnsafeBytes { Bytes([UInt8]($0)) }
         reports.append(Record(name: name, first: Int(connection.rawValue), payload: copy))
         hasClientReport = true

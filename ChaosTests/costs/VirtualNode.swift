@@ -25,13 +25,13 @@ final class VirtualNode {
         disk = MemoryDisk(meter: meter)
     }
 
-    /// An event of a disk or a worker, which does not wait for the end of a pause.
+    /// Queues an event of a disk or a worker, which does not wait for the end of a pause.
     func complete(_ event: NodeEvent) {
         process?.inbox.append(event)
         wakeUp = 0
     }
 
-    /// An event of a socket.
+    /// Queues an event of a socket, which waits for the end of a pause.
     func tell(_ event: NodeEvent) {
         if pause > 0, process != nil { unread.append(event) } else { complete(event) }
     }
