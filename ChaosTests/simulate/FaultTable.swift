@@ -9,7 +9,7 @@ struct FaultTable {
     private let options: Options
 
     private static let logSeedsMaximum: UInt64 = 2_000
-    /// A fault that needs more seeds needs a plan that is aimed at it.
+    /// A fault that needs more seeds than this should get a plan that is aimed at it.
     private static let clusterSeedsMaximum: UInt64 = 20
 
     init(_ options: Options) { self.options = options }
@@ -63,7 +63,8 @@ struct FaultTable {
     private func find(_ checker: String, by search: Options) throws(OptionsFailure)
         -> (seed: UInt64?, others: [String])
     {
-        // A worker that cannot read its plan would fail each seed without saying why.
+        // Reads the plan first, because a worker that cannot read it would fail each seed without
+        // saying why.
         if search.subject == .cluster { _ = try PlanFiles.plan(search.plan) }
         var rest: Options = search
         var others: Set<String> = []

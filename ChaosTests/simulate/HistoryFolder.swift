@@ -15,7 +15,7 @@ struct HistoryFolder {
             let violations = simulation.run().violations
             var history = simulation.checkedHistory ?? simulation.workload.history
             history.isReadToEnd = simulation.checkedHistory != nil
-            // The file needs those that no checker can find in it again.
+            // Stores only the violations that the checkers could not find in the file again.
             var repeatable: [Violation] = []
             HistoryChecker.check(history, into: &repeatable)
             history.violations += violations.filter { !repeatable.contains($0) }

@@ -20,7 +20,7 @@ struct Options {
         case raft
         /// The write-ahead log of one node.
         case log
-        /// The runs of one node.
+        /// The history files of one node.
         case history
 
         init(_ level: PlantedFault.Level) {

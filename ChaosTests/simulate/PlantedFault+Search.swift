@@ -7,14 +7,15 @@ extension PlantedFault {
         case raft
         /// Runs of one write-ahead log.
         case log
-        /// Scenarios for one node's runs.
+        /// Scenarios for one node's history files.
         case history
         /// Runs of a whole cluster, under the plan of this name.
         case plan(String)
     }
 
     /// Whether the fault tests `checkInvariants`. The search for any other fault runs without
-    /// that, because such a fault tests a checker, and an invariant could fail first.
+    /// `checkInvariants`, because an invariant could fail first and hide that the fault's checker
+    /// is blind.
     var needsInvariants: Bool {
         [.subtreeSizeIgnoresWrites, .settledChatStaysPending, .leaverStaysListed].contains(self)
     }
@@ -81,10 +82,10 @@ extension PlantedFault {
                 .history, "RunsCoverSnapshot",
                 "the inputs of a merge stay until its output has its name"
             )
-        case .runNamedBeforeSync: (.history, "RunsAreEqual", "a run with its name is complete")
-        case .holeTakenForEmpty: (.history, "PagesAreRight", "a missing run is not an empty one")
+        case .runNamedBeforeSync: (.history, "RunsAreEqual", "a file with its name is complete")
+        case .holeTakenForEmpty: (.history, "PagesAreRight", "a missing file is not an empty one")
         case .otherLineageAccepted:
-            (.history, "RunsAreOwn", "runs of another history are never read")
+            (.history, "RunsAreOwn", "files of another history are never read")
         case .fetchedRunsDiscarded:
             (.history, "FetchesWhatWasMissed", "a newer snapshot keeps what was fetched")
         case .silentSourceAskedAgain:
@@ -95,9 +96,9 @@ extension PlantedFault {
                 "a snapshot that has begun to travel is the last one needed"
             )
         case .repeatAppendedAgain:
-            (.plan("leader_kills"), "NoDuplicate", "a repeated message is stored once")
+            (.plan("leader_kills"), "NoDuplicate", "a retried message is stored once")
         case .backupLacksNewestRun:
-            (.plan("going_back"), "WorkCompletes", "a backup has all runs")
+            (.plan("going_back"), "WorkCompletes", "a backup has all history files")
         case .joinNotListed:
             (.plan("everything"), "ListsAreWhole", "a chat list has all chats of its user")
         case .partOffsetIgnored:
@@ -172,16 +173,16 @@ extension PlantedFault {
                 "voters that may be restored from backups use no term twice"
             )
         case .commandPassesSeal:
-            (.plan("history"), "NoDuplicate", "no command is proposed while a seal is in flight")
+            (.plan("history"), "NoDuplicate", "no command is proposed while a flush is in flight")
         case .snapshotBeforeRun:
             (
                 .plan("history"), "PartsCoverSnapshot",
-                "a snapshot counts only seals whose runs are durable"
+                "a snapshot counts only flushes whose files are durable"
             )
         case .installedWithoutRuns:
             (
                 .plan("history"), "WorkCompletes",
-                "a received snapshot is installed only with its runs"
+                "a received snapshot is installed only with its history files"
             )
         case .installedWithoutParts:
             (
@@ -262,7 +263,7 @@ extension PlantedFault {
                 "a session begins when all nodes know of it"
             )
         case .ownRepeatCalledDuplicate:
-            (.plan("leader_kills"), "DuplicatesAreRepeats", "a duplicate is a repeat by the client")
+            (.plan("leader_kills"), "DuplicatesAreRepeats", "a duplicate is a retry by the client")
         case .revocationAnsweredAtOnce:
             (
                 .plan("people"), "RevokedTokensAreRefused",
@@ -271,7 +272,7 @@ extension PlantedFault {
         case .ownChangesForgotten:
             (
                 .plan("missed_changes"), "UserStreamsAreWhole",
-                "devices hear of each change that concerns their user"
+                "devices hear of each change that affects their user"
             )
         case .mutedChatNotified:
             (.plan("live"), "HooksGetEverything", "muted chats cause no notifications")
@@ -324,7 +325,7 @@ extension PlantedFault {
         case .chatsNotReconciled:
             (
                 .plan("going_back"), "GroupsAgreeOnChats",
-                "the groups compare their chats after a loss"
+                "the groups reconcile their chats after a loss"
             )
         case .voidedSocketsStayOpen:
             (.plan("going_back"), "VoidTokensAreRefused", "token void closes all sockets")
@@ -352,11 +353,11 @@ extension PlantedFault {
                 "a cursor keeps a user's position across a split"
             )
         case .noteAppliedTwice:
-            (.plan("split_accounts"), "UpdatesAreToldOnce", "a repeated note is skipped")
+            (.plan("split_accounts"), "UpdatesAreToldOnce", "a duplicate command is skipped")
         case .answeredBeforeNotes:
             (
                 .plan("split_accounts"), "AnsweredIsInForce",
-                "a call is answered when its notes are applied"
+                "a call is answered when its cross-partition commands are applied"
             )
         case .tokenAcceptedBeforeList:
             (
@@ -364,7 +365,7 @@ extension PlantedFault {
                 "a token waits for the revocations of its user's group"
             )
         case .notesSentInHold:
-            (.plan("split_backups"), "BackupsFitTogether", "no note travels in a backup's hold")
+            (.plan("split_backups"), "BackupsFitTogether", "a backup holds commands between groups")
         case .endedLogInKeepsPush:
             (.plan("stolen_tokens"), "EndedLogInStaysOut", "an ended log-in gets no push")
         case .refreshedLogInIsProof:
@@ -378,7 +379,7 @@ extension PlantedFault {
         case .checkedPostOvertakes:
             (.plan("checks"), "AcceptedIsInOrder", "checked posts keep their order")
         case .changedRepeatConflicts:
-            (.plan("checks"), "NothingIsRefusedWrongly", "a changed message can be repeated")
+            (.plan("checks"), "NothingIsRefusedWrongly", "a changed message can be retried")
         case .changedRepeatAppended:
             (.plan("checks"), "AcceptedIsThereOnce", "a changed message is there once")
         case .olderRepliesForgotten:
@@ -394,7 +395,7 @@ extension PlantedFault {
         case .coordinationCountsNodes:
             (.plan("zones"), "GreenSurvives", "the coordination group survives a zone if it can")
         case .crowdingNotMended:
-            (.plan("zones"), "PlacementMends", "voters leave a crowded zone or host")
+            (.plan("zones"), "PlacementMends", "co-located voters are moved apart")
         case .stalledMoveStays:
             (.plan("stuck_moves"), "ChangesEnd", "a move that receives nothing goes back")
         case .orphanRemovedUnasked:
@@ -403,7 +404,7 @@ extension PlantedFault {
                 "a former replica's files stay until they are released"
             )
         case .keptRunNotServed:
-            (.plan("last_copies"), "LastCopyReturns", "a kept run is served to the leader")
+            (.plan("last_copies"), "LastCopyReturns", "a kept file is served to the leader")
         case .probeAwaitsAbsentVoter:
             (.plan("last_copies"), "LostFileCostsItself", "the probe asks only voters that answer")
         case .callSkipsClusterID:

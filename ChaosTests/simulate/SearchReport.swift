@@ -3,7 +3,7 @@ import FaultTesting
 /// The faults and the counts of all seeds of a search, in tables like those of `chaos`.
 struct SearchReport {
     private var faults: [(nanoseconds: Int64, summary: String)] = []
-    /// In the order in which the kinds first came.
+    /// The number of faults of each kind, in the order in which the kinds first came.
     private var counts: [(kind: String, count: Int)] = []
     private(set) var tally: Tally = Tally()
 
@@ -15,7 +15,9 @@ struct SearchReport {
             }
     }
 
-    /// - Returns: false if the line is none of `lines`.
+    /// Adds a line of a worker to the report.
+    ///
+    /// - Returns: false if it is not a line that `lines(of:seed:)` makes.
     mutating func take(_ line: String) -> Bool {
         let words: [String] = line.split(separator: " ", maxSplits: 4).map(String.init)
         guard words.count >= 4, let number = Int64(words[3]) else { return false }
@@ -35,7 +37,7 @@ struct SearchReport {
         return true
     }
 
-    /// Of failed seeds too.
+    /// The number of all faults, including those of failed seeds.
     var faultsCount: Int { counts.reduce(0) { $0 + $1.count } }
 
     /// The tables that have rows. A checker has a row if it has compared something or has failed.

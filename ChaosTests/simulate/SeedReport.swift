@@ -1,6 +1,6 @@
 import FaultTesting
 
-/// A worker's report on one seed, for every subject.
+/// A worker's report on one seed, for any kind of run.
 struct SeedReport {
     let violations: [Violation]
     let traceHash: UInt64

@@ -20,7 +20,7 @@ struct Supervisor {
     }
 
     private static let tailPrefix: String = "  | "
-    /// So many seeds that prove nothing are named.
+    /// The report names at most this many of the seeds that prove nothing.
     private static let namedMissesMaximum: Int = 5
 
     private static let processorsCount = UInt64(max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN))))
@@ -36,7 +36,7 @@ struct Supervisor {
     /// The seeds that broke no rule, but missed a number that their plan expects.
     private var misses: [(seed: UInt64, text: String)] = []
     private(set) var tables: SearchReport = SearchReport()
-    /// Those in the mixed plans that have passed.
+    /// The pairs of keys in the mixed plans that have passed.
     private var pairs: KeyPairs = KeyPairs()
     private let began: timespec
     private let workersCount: UInt64
@@ -44,7 +44,8 @@ struct Supervisor {
     init(_ options: Options) {
         self.options = options
         began = Self.now()
-        // Each worker needs a seed. The number of all seeds may not fit into 64 bits.
+        // Each worker needs a seed. This counts the seeds after the first, because the number of
+        // all seeds may not fit into 64 bits.
         let furtherSeedsCount = options.seeds.upperBound - options.seeds.lowerBound
         workersCount = 1 + min(Self.processorsCount - 1, furtherSeedsCount)
     }
@@ -216,7 +217,7 @@ struct Supervisor {
         }
     }
 
-    /// The first one of each seed that failed.
+    /// The first violation of each seed that failed.
     private var violations: [Violation] {
         findings.map { Violation($0.checkers.first ?? "", $0.lines.first ?? "") }
     }

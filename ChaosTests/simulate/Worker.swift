@@ -44,7 +44,7 @@ struct Worker {
         }
         guard result.violations.isEmpty else {
             for violation in result.violations.prefix(5) { report("bad \(seed) \(violation)") }
-            // A search of mixed seeds prints the plans instead.
+            // For mixed seeds, the supervisor prints the failed plan instead of the last events.
             if !options.isVerbose, options.planted == nil, options.subject != .mixed {
                 reportTail(seed)
             }
@@ -64,7 +64,7 @@ struct Worker {
     }
 
     private func simulate(_ seed: UInt64, _ detail: Transcript.Detail) -> SeedReport {
-        // Printing all events can cost more than the run.
+        // A verbose run has no limit, because printing all events can cost more than the run.
         if !options.isVerbose { limitProcessorTime(seconds: Self.runSecondsMaximum) }
         defer { limitProcessorTime(seconds: 0) }
         return PlantedFault.plant(options.planted) { runSubject(seed, detail) }

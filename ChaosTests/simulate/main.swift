@@ -33,8 +33,9 @@ enum Program {
         return 0
     }
 
-    /// Scripts may count on the run and its exit status. Its report is brief, so that the list
-    /// stays in view.
+    /// What the program does without arguments: it lists some plans, and runs seed 1 of
+    /// `everything`, because scripts may rely on that run and its exit status. The run's report is
+    /// brief, so that the list stays in view.
     private static func introduce() throws(OptionsFailure) -> Int32 {
         print(
             try PlanFiles.withLibrary { library throws(PlanFailure) in try library.introduction() })
@@ -45,7 +46,7 @@ enum Program {
 
     private static func searchEach(_ options: Options) throws(OptionsFailure) -> Verdict.Outcome {
         let names: [String] = options.plans == ["all"] ? try PlanFiles.names() : options.plans
-        // A mistake in the last plan must not wait for the runs of the others.
+        // Reads all plans first, so that a mistake in the last one shows at once.
         for name in names { _ = try PlanFiles.plan(name) }
         var (failed, unproved): ([String], [String]) = ([], [])
         for name in names {
@@ -82,6 +83,8 @@ enum Program {
         fflush(nil)
     }
 
+    /// Runs the seeds of one plan, and prints the report.
+    ///
     /// - Parameter isBrief: whether a search that passes prints only its verdict.
     private static func search(_ options: Options, isBrief: Bool) throws(OptionsFailure)
         -> Verdict.Outcome

@@ -8,9 +8,9 @@ import Settings
 ///     faults ──▶ healing ──▶ writing ──▶ reading ──▶ restored, if there are backups ──▶ done
 ///
 /// The first phase follows the `PlanClock`: it includes the founding and the waits between bursts.
-/// In it only safety is checked, except on a `BadDay` and by `SlowService`. After the faults every
-/// operation must complete, every client must be able to write again, and all accepted messages
-/// must be there.
+/// In that phase only safety is checked, except on a `BadDay` and by `SlowService`. After the
+/// faults every operation must complete, every client must be able to write again, and all accepted
+/// messages must be there.
 public struct Simulation: Sendable {
     enum Phase: Sendable { case faults, healing, writing, reading, restored, done }
 
@@ -25,16 +25,17 @@ public struct Simulation: Sendable {
     private var features: FeatureOperator
     private var leaderReaders: LeaderReaders?
     var phase = Phase.faults
-    /// Keeps the run from reading and checking while a `Caller` is at work.
+    /// Keeps the run from entering its final phases while a `Caller` is at work.
     var isHeld = false
     /// Whether each node's `checkInvariants` runs once a second, and at the end.
     var checksInvariants = true
-    /// What the checkers have seen. A restore may follow, after which clients go on.
+    /// The history that the checkers have judged. A restore may follow, after which clients go on.
     private(set) var checkedHistory: History?
     private var phaseBegan = WorldTime.start
     private var sweeps = 0
     private var eventsCount = 0
-    /// Up to the end of the reading. The faults that follow force further elections.
+    /// The number of elections until the phase `reading` ended. Later faults force more of them,
+    /// which the report leaves out.
     private var electionsCount: Int?
 
     /// Interval between checks of all invariants.
@@ -175,9 +176,9 @@ public struct Simulation: Sendable {
         isHeld = false
     }
 
-    /// The last part of a run loses data, which makes most checkers void.
+    /// Runs an ending that loses data, after which most checkers no longer apply.
     ///
-    /// - Parameter checkers: those that still hold, besides the ones that judge processes.
+    /// - Parameter checkers: the checkers that still apply, besides those that judge processes.
     private mutating func end<Part: Caller>(
         with part: consuming Part, judgedBy checkers: [String] = []
     )
@@ -186,7 +187,7 @@ public struct Simulation: Sendable {
         do throws(Violation) { try part.run() } catch { found = [error] }
         self = part.world
         let valid = ["NodesEndForAReason", "NodeStarts", "NodeRests"] + checkers
-        // Until data is lost, a violation of any checker stops the part.
+        // If no data has been lost yet, a violation of any checker counts.
         guard cluster.isRestored || !hasViolations else { return }
         let stillValid = cluster.violations.filter { valid.contains($0.checker) }
         (cluster.violations, workload.violations) = (stillValid + found, [])
@@ -194,7 +195,7 @@ public struct Simulation: Sendable {
 
     var hasViolations: Bool { !cluster.violations.isEmpty || !workload.violations.isEmpty }
 
-    /// Goes on from where the caller has left the run.
+    /// Lets a `Caller` run a copy of the simulation, and then continues from that copy.
     @discardableResult
     private mutating func perform<Part: Caller>(_ part: Part) -> Part
     where Part.World == Simulation {
@@ -202,7 +203,8 @@ public struct Simulation: Sendable {
         var found: [Violation] = []
         do throws(Violation) { try part.run() } catch { found = [error] }
         self = part.world
-        // A violation of the run ends the caller's wait, too.
+        // A checker's violation also makes the caller's wait fail. Report the cause, not that
+        // failure.
         if !hasViolations { cluster.violations = found }
         return part
     }
@@ -243,7 +245,8 @@ public struct Simulation: Sendable {
         }
     }
 
-    /// A step waits for its nodes, but not beyond the end of the faults.
+    /// Takes a step of the plan. If its nodes do not exist yet, it is tried again until the faults
+    /// end.
     private mutating func takeStep(_ index: Int) {
         guard phase == .faults else {
             let text = "\(plan.steps[index].text) found no such node"
@@ -256,7 +259,7 @@ public struct Simulation: Sendable {
         if plan.steps[index].kind == .logInWithoutQuorum { workload.logInAgain(&cluster) }
     }
 
-    /// Their times count from now.
+    /// Schedules the chosen steps of the plan. Their times count from now.
     private mutating func scheduleSteps(where isWanted: (PlanStep) -> Bool) {
         for (index, step) in plan.steps.enumerated() where isWanted(step) {
             let delay: Int64 = step.atMilliseconds * Nanoseconds.millisecond
@@ -302,7 +305,8 @@ public struct Simulation: Sendable {
             guard isQuiet, workload.hasCaughtUp, !cluster.hasStall else {
                 return checkTimeLimit(passed, "to complete all operations")
             }
-            // Before anybody writes again: a later message would make up for a missing push.
+            // This is checked before anybody writes again, because a later message would hide a
+            // missing push.
             if let missing = workload.unshownMessage ?? workload.wrongPresence {
                 return checkTimeLimit(passed, "to show \(missing)")
             }
@@ -322,7 +326,8 @@ public struct Simulation: Sendable {
             if plan.isLive, cluster.busyReadersCount(except: stage.heldChats) != 0 {
                 return checkTimeLimit(passed, "to post all events")
             }
-            // After the time limit, the checker names what is missing.
+            // Waits for notifications until the time limit. After it, their checker names what is
+            // missing.
             if passed <= plan.healSeconds * Nanoseconds.second,
                 stage.awaitsNotifications(after: cluster.receivers.calls, &cluster)
             {
@@ -337,7 +342,7 @@ public struct Simulation: Sendable {
                 }
                 return
             }
-            // The last messages get the whole time that the checker allows.
+            // The last messages may take as long to arrive as `MessagesArriveInTime` allows.
             if passed <= workload.history.pushDelayMaximum, workload.awaitsPush { return }
             checkHistory()
             guard cluster.hasBackups, cluster.violations.isEmpty else { return enter(.done) }
@@ -417,7 +422,8 @@ public struct Simulation: Sendable {
             && cluster.hasConverged && cluster.unfinishedChange == nil && features.unfinished == nil
     }
 
-    /// For a caller whose script pauses for minutes: each of its rounds then has `healSeconds`.
+    /// Restarts the time limit of healing. A caller whose script pauses for minutes calls it, so
+    /// that each of its rounds has `healSeconds`.
     mutating func renewTimeLimit() { if phase == .healing { phaseBegan = cluster.now } }
 
     private mutating func checkTimeLimit(_ passed: Int64, _ what: String) {

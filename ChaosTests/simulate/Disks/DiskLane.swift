@@ -35,7 +35,7 @@ public struct DiskLane: Sendable {
         return nil
     }
 
-    /// The running sync has ended.
+    /// Completes the running sync.
     public mutating func finishCurrent(on disk: inout VirtualDisk) -> DiskLaneFailure? {
         guard let directive = current else { return nil }
         current = nil

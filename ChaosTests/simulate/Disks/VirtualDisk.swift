@@ -48,12 +48,12 @@ public struct VirtualDisk: Sendable {
         return contents
     }
 
-    /// What the files take.
+    /// The number of files. Each takes one inode.
     var filesCount: Int { names.count }
 
     public var usedBytes: Int { names.values.reduce(0) { $0 + (files[$1]?.byteCount ?? 0) } }
 
-    /// What a file takes; 0 if it does not exist.
+    /// The size of a file; 0 if it does not exist.
     public func byteCount(of name: FileName) -> Int {
         names[name].flatMap { files[$0]?.byteCount } ?? 0
     }
@@ -90,8 +90,8 @@ public struct VirtualDisk: Sendable {
         files[number]?.failSync(random: &random)
     }
 
-    /// Moves a write that was not synced to another place of its file, behind all other data, as a
-    /// power cut may do.
+    /// Moves a write that was not synced to a place in its file after all other data, as a power
+    /// cut may do.
     ///
     /// - Returns: the new offset; nil if there is no such write or place.
     public mutating func misdirectUnsynchronized(random: inout SeededRandom) -> Int? {
@@ -101,7 +101,7 @@ public struct VirtualDisk: Sendable {
         return nil
     }
 
-    /// Whether such a file has a write that is not synced and spans several sectors.
+    /// Whether a file with this prefix has a write that is not synced and spans several sectors.
     func canTear(fileStartingWith prefix: String) -> Bool {
         names.contains { name, number in
             name.text.hasPrefix(prefix) && files[number]?.canTear == true

@@ -109,7 +109,8 @@ struct VirtualFile: Sendable {
         unsynchronized = unsynchronized.filter { _ in !random.chance(share) }
     }
 
-    /// The file is reused, so its earlier data no longer matters.
+    /// Forgets which ranges were synced. The file is being reused, so damage to its earlier data
+    /// would have no effect.
     mutating func beginNewUse() { syncedRanges = [] }
 
     /// Flips one durable bit.

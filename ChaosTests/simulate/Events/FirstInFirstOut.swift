@@ -1,4 +1,3 @@
-/// A first-in, first-out queue.
 public struct FirstInFirstOut<Element: Sendable>: Sendable {
     private var elements: [Element] = []
     private var head = 0

@@ -32,7 +32,8 @@ struct LogModel: Sendable {
     }
 
     /// Drops the records that did not survive a crash. Those that survived without an
-    /// acknowledgement are durable only when `tail` has completed. Tokens start anew.
+    /// acknowledgement are durable only when `tail` has completed, so they get that token. The new
+    /// process numbers its tokens from the start.
     mutating func keep(
         through survivor: StorageToken, acknowledged: StorageToken, tail: StorageToken
     ) {

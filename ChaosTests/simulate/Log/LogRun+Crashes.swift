@@ -57,7 +57,7 @@ extension LogRun {
         begin(recovery)
     }
 
-    /// The last batches that recovery may find.
+    /// The batches that may be the last one that recovery finds.
     private var candidates: [StorageToken] {
         var tokens = [acknowledged]
         for written in model.records

@@ -9,7 +9,8 @@ extension LogRun {
         makeAllDurable()
         guard violations.isEmpty else { return }
         let kind = chance.choice(of: DiskDamage.allCases)
-        // No later batch vouches for the last two writes yet, so they are spared.
+        // The last two writes are spared. No later batch confirms them yet, so damage there would
+        // look like a torn write.
         guard
             let place = disk.damage(
                 kind, lastFileStartingWith: "wal-", sparing: 2, random: &chance)
@@ -31,7 +32,8 @@ extension LogRun {
         }
         model.begin(with: recovery.groups)
         begin(recovery)
-        // Another crash here would find the same damage again and create other replicas.
+        // Finishes the recovery at once. A crash before its end would find the same damage again,
+        // and create replicas with other ids.
         while !logLane.isEmpty, violations.isEmpty { performOne(\.logLane) }
     }
 
@@ -46,6 +48,8 @@ extension LogRun {
         while !logLane.isEmpty, violations.isEmpty { performOne(\.logLane) }
     }
 
+    /// Checks a group that recovery has rebuilt after damage.
+    ///
     /// - Parameter lost: the damaged batch, if it is known to be the only one.
     private mutating func checkSaved(
         _ id: ReplicaGroupID, _ group: RecoveredGroup, of lost: StorageToken?

@@ -85,7 +85,7 @@ public struct LogRun: Sendable {
     }
 
     mutating func flush() {
-        // The directives of recovery come before anything else.
+        // No batch may be written until the directives of recovery are complete.
         guard acknowledged > StorageToken(.log, number: 0) else { return }
         var directives: [StorageDirective] = []
         guard let token = log?.flush(into: &directives) else { return }
@@ -122,7 +122,7 @@ public struct LogRunResult: Sendable {
     public let traceHash: UInt64
     public let stepsCount: Int
     public let writesCount: Int
-    /// Processes that recovered.
+    /// The number of processes that have started.
     public let livesCount: Int
     public let faultsCount: Int
     /// The last lines of the transcript, if any were kept.

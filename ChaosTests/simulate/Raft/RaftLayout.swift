@@ -32,15 +32,15 @@ public struct RaftLayout: Sendable {
     public var readPercent = 30
     /// Applied entries between two snapshots.
     public var snapshotEntries = Int.max
-    /// Entries that stay in the log behind a snapshot.
+    /// Entries that stay in the log although a snapshot includes them.
     public var keptEntries = 50
-    /// Number of parts in which a snapshot is sent.
+    /// The number of pieces in which a snapshot is sent.
     public var snapshotParts = 1
     /// Nanoseconds of a sync, on average.
     public var syncMean: Int64 = 500 * Nanoseconds.microsecond
     /// Nanoseconds of a message's delay, on average.
     public var delayMean: Int64 = 400 * Nanoseconds.microsecond
-    /// A message to one process never reaches the next one on its host, as with TCP.
+    /// Whether a message to one process never reaches the next process on its host, as with TCP.
     public var connectionsEndWithProcess = true
 
     public init() {}

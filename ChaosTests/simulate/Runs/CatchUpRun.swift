@@ -6,8 +6,8 @@ import Settings
 
 /// A node catches up while its source goes on writing, and must fetch little more than it missed.
 ///
-/// In the middle of a run, the source merges all its runs into one, and a newer snapshot comes.
-/// Every second attempt goes to a replica that names runs and never sends them.
+/// While the node is fetching a history file, the source merges all its files into one, and a newer
+/// snapshot comes. Every second attempt goes to a replica that lists files and never sends them.
 struct CatchUpRun {
     private static let group = HistoryHost.group
     private static let firstSnapshot: UInt64 = 12
@@ -16,7 +16,7 @@ struct CatchUpRun {
     private var host: HistoryHost
     private var source: HistoryHost
     private let silentParity: Int
-    /// The runs for which the silent replica was asked.
+    /// The history files for which the silent replica was asked.
     private var silentRuns: [RunName] = []
 
     init(random: inout SeededRandom) {
@@ -36,7 +36,7 @@ struct CatchUpRun {
         expectSnapshot()
         for _ in 0..<Self.stepsMaximum where host.kept < host.model.count { step() }
         host.settle()
-        // The source removes what it has lent when it next measures its disk.
+        // The source keeps the files that it was sending until it next measures its disk.
         source.passTime()
         source.settle()
         let (files, expected) = (host.disk.contents, source.disk.contents)

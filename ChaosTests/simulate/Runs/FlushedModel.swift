@@ -1,7 +1,7 @@
 import Base
 import FaultTesting
 
-/// A group's history as the chunks of each seal, with made-up bytes.
+/// A group's history as the chunks of each flush, with made-up bytes.
 struct FlushedModel: Sendable {
     struct Flush: PendingFlush {
         let flush: HistoryFlush
@@ -13,7 +13,7 @@ struct FlushedModel: Sendable {
 
     /// Reads a whole chat, the newest entries first.
     struct Reading: HistoryReading {
-        /// Of its last entry.
+        /// The place of the chat's last entry.
         let last: FlushedPlace
 
         var refusal: Bytes { "refused" }
@@ -42,12 +42,12 @@ struct FlushedModel: Sendable {
         number == 0 ? .none : flushes[Int(number) - 1].flush
     }
 
-    /// The same history up to a seal.
+    /// The same history, cut after `count` flushes.
     func prefix(_ count: Int) -> FlushedModel {
         FlushedModel(flushes: Array(flushes.prefix(count)))
     }
 
-    /// Some seals have no entries, and some chats few.
+    /// Adds flushes until there are `total`. Some have no entries, and some chats get few.
     mutating func grow(
         to total: Int, chunkBytes: ClosedRange<Int> = 8...90, random: inout SeededRandom
     ) {
@@ -71,7 +71,7 @@ struct FlushedModel: Sendable {
         }
     }
 
-    /// What a row says of the chat after so many seals.
+    /// The place of the chat's last entry after this many flushes, as a replica's state has it.
     func last(of chat: ChatID, at flushesCount: UInt64) -> FlushedPlace? {
         for pendingFlush in flushes.prefix(Int(flushesCount)).reversed() {
             guard let chunk = pendingFlush.chunks.last(where: { $0.chat == chat }) else { continue }

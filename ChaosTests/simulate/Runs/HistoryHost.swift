@@ -17,22 +17,23 @@ struct HistoryHost: Sendable {
     var lane: [StorageDirective] = []
     var works: [(job: HistoryJob, work: HistoryWork)] = []
     var outbox: [HistoryMessage] = []
-    /// Of the last question. It selects the replica that is asked.
+    /// The attempt number of the last request to a peer. It selects the replica that is asked.
     private(set) var lastAttempt = 0
-    /// Counts of seals: given to the store, written by it, and in the durable snapshot.
+    /// How many flushes were given to the store, written by it, and included in the durable
+    /// snapshot.
     var applied: UInt64
     var written: UInt64
     private(set) var kept: UInt64
     var isKeeping = false
     var isAwaiting = false
-    /// How many writes find no space.
+    /// How many further writes fail for lack of space.
     var refusalsLeft = 0
     /// The expected answers by ticket, until they are given.
     private(set) var readings = SortedMap<UInt64, Bytes>()
     private var lastTicket: UInt64 = 0
     var violations: [Violation] = []
 
-    /// A process that starts with a snapshot at so many seals.
+    /// Starts a process whose snapshot includes `kept` flushes.
     init(_ model: FlushedModel, _ settings: HistorySettings, on disk: VirtualDisk, kept: UInt64 = 0)
     {
         self.model = model
@@ -56,13 +57,15 @@ struct HistoryHost: Sendable {
         applied += 1
     }
 
-    /// The snapshot goes through the lane behind everything before it, like its file.
+    /// Saves a snapshot with `count` flushes. Like a real snapshot file, it waits in the disk's
+    /// lane behind all earlier directives.
     mutating func keep(_ count: UInt64) {
         isKeeping = true
         lane += [.synchronizeDirectory, .complete(StorageToken(.snapshot, number: count))]
     }
 
-    /// Seals, keeps a snapshot and merges, one seal after the other.
+    /// Applies flushes until there are `count`. After each, it saves a snapshot and lets the store
+    /// merge.
     mutating func write(through count: UInt64) {
         while applied < count {
             applyFlush()

@@ -4,13 +4,13 @@ import HistoryStorage
 import LogStorage
 import Settings
 
-/// One scenario for the runs of one node, with a crash at every point of it.
+/// One scenario for the history files (sorted runs) of one node, with a crash at every point of it.
 ///
-/// The node seals, keeps snapshots, merges and reads. Before each directive of its disk, copies of
-/// the world are killed or lose power, start again, and must reach the same end. A
-/// `CatchUpRun` follows.
+/// The node flushes, saves snapshots, merges and reads. Before each directive of its disk, copies
+/// of the world are killed or lose power, start again, and must reach the same end. A `CatchUpRun`
+/// follows.
 public struct HistoryRun: Sendable {
-    /// What happens besides, after some seals.
+    /// One further event of the scenario, which comes after `incidentAt` flushes.
     enum Incident: CaseIterable, Sendable {
         case nothing
         /// The node receives a snapshot of the whole history.
@@ -23,9 +23,9 @@ public struct HistoryRun: Sendable {
     private static let stepsMaximum = 20_000
 
     private var host: HistoryHost
-    /// An intact replica that has merged after each seal.
+    /// An intact replica that has merged after each flush.
     private var peer: HistoryHost
-    /// The bytes of each run that was seen anywhere.
+    /// The bytes of each history file that was seen anywhere.
     private var known = SortedMap<FileName, Bytes>()
     private var incident: Incident
     private let incidentAt: UInt64
@@ -50,7 +50,7 @@ public struct HistoryRun: Sendable {
         model.grow(to: random.within(4...10), random: &random)
         incident = Incident.allCases[Int(seed % UInt64(Incident.allCases.count))]
         incidentAt = UInt64(random.within(1...model.flushes.count - 1))
-        // The disk may hold runs of an earlier replica, whose history has branched off.
+        // The disk may hold files of an earlier replica, whose history has branched off.
         var branch = model.prefix(random.below(3))
         branch.grow(to: random.chance(0.5) ? 0 : random.within(2...6), random: &random)
         let disk = Self.replica(of: branch, settings, known: &known).disk
@@ -104,6 +104,8 @@ public struct HistoryRun: Sendable {
 
     private var time: WorldTime { WorldTime(nanoseconds: Int64(stepsCount)) }
 
+    /// Crashes the node, starts it again, and runs to the end.
+    ///
     /// - Parameter outcome: nil if the process is killed and the power stays.
     private mutating func crash(_ outcome: PowerLossOutcome?) -> [Violation] {
         var disk = host.disk
@@ -157,7 +159,7 @@ public struct HistoryRun: Sendable {
         switch incident {
         case .snapshot:
             host.isAwaiting = true
-            // It comes again after a crash.
+            // The incident stays pending, so the snapshot comes again after a crash.
             return host.store.expect(
                 host.model.flush(host.model.count), of: HistoryHost.group, at: host.now)
         case .flippedBit: host.disk.flipBit(in: random.choice(of: runs).name.file, random: &random)
@@ -170,7 +172,8 @@ public struct HistoryRun: Sendable {
 
     // MARK: Checks
 
-    /// A run that the node would read, and that has other bytes than elsewhere.
+    /// The violation if the node would read a history file that belongs to another history, or has
+    /// other bytes than on the peer.
     private func difference() -> Violation? {
         let contents = host.disk.contents
         for name in host.store.runs(of: HistoryHost.group).map(\.name) {
@@ -191,7 +194,8 @@ public struct HistoryRun: Sendable {
             return [Violation("WorkCompletes", "no end with \(host.disk.contents.keys)")]
         }
         if let difference = difference() { return [difference] }
-        // A run of a longer history that branched off stays until all its seals are written.
+        // A file of a longer history that has branched off may stay. It goes only when the node has
+        // written as many flushes.
         let own = host.disk.contents.keys.filter {
             RunName($0)?.last.number ?? 0 <= host.model.count
         }

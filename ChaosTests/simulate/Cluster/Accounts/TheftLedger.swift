@@ -17,18 +17,19 @@ struct TheftLedger: Sendable {
         keys: .file("unused"))
 
     var history = AccountHistory()
-    /// Each with the kind of its hook event.
+    /// The codes that the nodes have sent by mail, each with the kind of its hook event.
     private(set) var codes: [(kind: String, user: UserID, code: String)] = []
     fileprivate var sockets = SortedMap<ConnectionID, Socket>()
 
-    /// The hook stands for the mail server and for the push service.
+    /// Adds an issuer, and a hook that stands in for the mail server and for the push service.
     static func prepare(_ settings: inout NodeSettings) {
         settings.gateway.isStrict = true
         settings.issuers = [issuer]
         settings.hooks = SimulatedHook.settings(for: HookSettings.kinds)
     }
 
-    /// A request counts whatever the hook answers, because it has left the node.
+    /// Records the mails and notifications in a request to the hook. They count whatever the hook
+    /// answers, because they have left the node.
     mutating func record(_ events: [JSONValue], at now: WorldTime) {
         for event in events {
             guard let user = event["user"]?.string.flatMap(UserID.init(digits:)) else { continue }
@@ -44,7 +45,7 @@ struct TheftLedger: Sendable {
     }
 }
 
-/// The sockets reach their nodes without the network, as the calls do.
+/// The WebSockets of `Thefts`. Like their calls, these reach a node without the network.
 extension SimulatedCluster {
     mutating func openTheftSocket(of logIn: Thefts.LogIn, to node: Int) {
         guard let connection = connectDirectly(to: node, isAdmin: false) else { return }

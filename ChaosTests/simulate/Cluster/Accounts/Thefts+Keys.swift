@@ -4,7 +4,8 @@ import FaultTesting
 // The episodes about identities and confirmed addresses.
 
 extension Thefts {
-    /// Three accounts ask for the key at once. The winner may give it up, and then they ask again.
+    /// Three accounts ask for the key at once. In most runs the winner then gives it up, and the
+    /// other two ask again.
     mutating func race(for key: AccountCall.Key) throws(Violation) {
         var rivals: [(account: Account, order: Order)] = []
         for _ in 0..<3 {
@@ -17,7 +18,7 @@ extension Thefts {
         keys.append(key)
         var orders = rivals.map(\.order)
         if case .identity(let subject) = key, random.chance(0.3) {
-            // This would create a fourth account.
+            // A log-in with this identity competes too: it would create a fourth account.
             orders.append(.logIn(with: idToken(of: subject)))
         }
         try race(random.shuffled(orders))
@@ -29,7 +30,7 @@ extension Thefts {
         try race(rivals.map { .find(key, by: $0.account.logIn) })
     }
 
-    /// Nil if the code for an address has not come.
+    /// The order with which the account asks for the key; nil if an address's code has not come.
     private mutating func order(
         for key: AccountCall.Key, by account: Account
     ) throws(Violation) -> Order? {
@@ -40,6 +41,8 @@ extension Thefts {
         }
     }
 
+    /// Makes the account give up the key.
+    ///
     /// - Parameter found: the answer that has shown the key.
     private mutating func release(
         _ key: AccountCall.Key, by account: Account, _ found: Answer?
@@ -52,14 +55,16 @@ extension Thefts {
         }
     }
 
-    /// After the faults, a new account asks for each key. An open claim would leave it unanswered.
+    /// Lets a new account ask for each key after the faults. If an interrupted call has left a key
+    /// reserved for ever, that request gets no answer.
     mutating func askForAllKeys() throws(Violation) {
         for key in exchange(&keys, with: []) {
             guard let account = try newAccount(), let order = try order(for: key, by: account)
             else {
                 continue
             }
-            // A split may still be under way. If a claim is open, one such key is enough.
+            // Tries twice, because a split may still be under way. One key that stays without an
+            // answer is enough for the checker.
             if try submit(order) == nil, try submit(order) == nil { return }
         }
     }

@@ -6,7 +6,8 @@ import HTTPWire
 // The episode in which log-ins end.
 
 extension Thefts {
-    /// A user with an open socket gets no notification, so an episode has one of the two.
+    /// How the ended log-ins try to get messages. A user with an open socket gets no notification,
+    /// so an episode uses only one of the two ways.
     enum Listening { case sockets, push }
 
     /// A thief who knows the password logs in on the owner's device. The owner also has a tablet.
@@ -17,7 +18,8 @@ extension Thefts {
             let tablet = try submit(.logIn(to: owner))?.logIn
         else { return }
         if random.chance(0.5), try !refresh(&owner.logIn) { return }
-        // The owner begins the chat, because a request would ring only once.
+        // The owner opens the chat. If the sender did, it would be a chat request, which causes
+        // only one notification.
         let opened = try call(Request.openChat(with: sender.user).with(owner.logIn.token))
         let chat = try decode(opened, ConversationAnswer.init(decoding:)).chat
 
@@ -25,7 +27,8 @@ extension Thefts {
         defer { cluster.closeTheftSockets() }
         for logIn in others { try listen(on: listening, as: logIn) }
         try alarm(owner, in: chat, from: sender)
-        // Notifications wait for some seconds, so only a tablet that stays shows that they come.
+        // Notifications wait for some seconds, by which time most log-ins have ended. So after the
+        // faults the tablet stays logged in, to show that notifications arrive at all.
         let sparesTablet = listening == .push && world.faultsEnded != nil
         try endSome(of: &others, for: owner, way: sparesTablet ? 0 : random.below(7))
         for logIn in others + [owner.logIn] {
@@ -65,7 +68,8 @@ extension Thefts {
         pass(nanoseconds: 50 * Nanoseconds.millisecond)
     }
 
-    /// Ends the thief's log-in, which is the first, in one of six ways. Most end the tablet's too.
+    /// Ends the thief's log-in, which is the first of `others`, in one of six ways. Most ways end
+    /// the tablet's log-in too.
     private mutating func endSome(of others: inout [LogIn], for owner: Account, way: Int)
         throws(Violation)
     {

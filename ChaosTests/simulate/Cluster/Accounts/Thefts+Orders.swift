@@ -7,7 +7,7 @@ import FaultTesting
 
 extension Thefts {
     struct IDToken {
-        /// Stands for the text in the history.
+        /// The short name under which the history records the token.
         let name: String
         let subject: String
         let text: String
@@ -33,7 +33,7 @@ extension Thefts.Order {
         return token.map(request.with) ?? request
     }
 
-    /// The same order with a secret in a member of its body.
+    /// The same order with a secret in the field `member` of its body.
     func showing(_ secret: AccountCall.Secret, _ text: String, in member: String) -> Self {
         var order = self
         order.body.set(member, to: .text(text))
@@ -75,7 +75,7 @@ extension Thefts.Order {
             ["refresh": .string(logIn.refresh)])
     }
 
-    /// The call needs no group, so a node answers from what it knows.
+    /// Tries the log-in's token with a call that a node answers without asking a replica group.
     static func use(_ logIn: LogIn) -> Self { Self(.use, "GET /v1/gateway", by: logIn) }
 
     static func list(by logIn: LogIn) -> Self { Self(.listLogIns, "GET /v1/sessions", by: logIn) }

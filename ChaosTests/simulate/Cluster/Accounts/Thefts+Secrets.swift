@@ -2,10 +2,12 @@ import Base
 import Credentials
 import FaultTesting
 
-// The episodes about proof, codes and ID tokens.
+// The episodes about stolen tokens, one-time codes, password resets and ID tokens.
 
 extension Thefts {
-    /// The thief has the owner's newest tokens, which were refreshed, and tries every way to stay.
+    /// The thief has the owner's newest tokens, but not the password, and tries each call that
+    /// would take the account over. The tokens were refreshed, so they do not count as a fresh
+    /// log-in.
     mutating func stealToken() throws(Violation) {
         guard var owner = try newAccount(),
             try succeeds(.setAddress(newAddress(), by: owner.logIn)),
@@ -25,13 +27,15 @@ extension Thefts {
         try race([.find(.identity(token.subject), by: stolen), .list(by: tablet)])
     }
 
-    /// Returns the secret, the step that has turned it on, and the recovery codes.
+    /// Turns the second factor on. Returns its secret, the TOTP time step whose code was used for
+    /// that, and the recovery codes.
     mutating func enableFactor(
         of owner: Account
     ) throws(Violation) -> (secret: Bytes, step: UInt64, codes: [String])? {
         let begun = try submit(.beginFactor(by: owner.logIn).proven(by: owner))
         guard let secret = begun?.body["secret"]?.string.map(Self.decodeBase32) else { return nil }
-        // The step before this one is valid too, which leaves two for later calls.
+        // The code of the previous time step is valid too. Using it leaves the codes of the present
+        // and the next step for later calls.
         let step = TOTP.step(at: world.wall) - 1
         let order = Order.enableFactor(by: owner.logIn).proven(by: owner)
         let codes = try submit(order.showing(step: step, of: secret))?.body["recovery_codes"]?.array
@@ -51,7 +55,8 @@ extension Thefts {
         return Bytes(bytes)
     }
 
-    /// Fewer than five codes in a row are wrong, so none has to wait.
+    /// Uses each one-time code in several calls at once. Fewer than five codes in a row are wrong,
+    /// so the limit on wrong codes delays no call.
     mutating func raceFactor() throws(Violation) {
         guard var owner = try newAccount(), let (secret, step, codes) = try enableFactor(of: owner)
         else { return }
@@ -62,14 +67,15 @@ extension Thefts {
         let recovery = logIn.showing(.recoveryCode(code), code, in: "otp")
         try race([recovery, recovery, recovery])
         try submit(recovery)
-        // A fresh log-in needs no code, and so would use none up.
+        // A fresh log-in is proof without a code, so the call below would not use one up.
         guard try refresh(&owner.logIn) else { return }
         let proof = Order.endOthers(by: owner.logIn).proven(by: owner)
         try race([logIn, proof].map { $0.showing(step: step + 2, of: secret) })
         try submit(.list(by: owner.logIn))
     }
 
-    /// The account leaves the state for which two codes were made, and may return to it.
+    /// Gets a confirmation code and a reset code, and then changes the address or the password,
+    /// which must invalidate both even if the old address returns. Then races for a new reset code.
     mutating func raceReset() throws(Violation) {
         let address = newAddress()
         guard var owner = try newAccount(), let confirmation = try enter(address, for: owner),
@@ -80,7 +86,8 @@ extension Thefts {
                 guard try succeeds(.setAddress(next, by: owner.logIn)) else { return }
             }
         } else {
-            // Simulated hashes have no salt, so the old password would bring its codes back.
+            // The old password is not set again: simulated hashes have no salt, so that would make
+            // its codes valid again.
             let next = newName("next password")
             guard try succeeds(.changePassword(of: owner, to: next)) else { return }
             owner.password = next
@@ -92,7 +99,8 @@ extension Thefts {
         try submit(.reset(owner, to: newName("next password"), with: code))
     }
 
-    /// The token creates its account, or opens one to which its identity was linked.
+    /// Logs in several times with one ID token. The token creates an account, or opens the account
+    /// to which its identity was linked.
     mutating func raceIDToken() throws(Violation) {
         let subject = newName("identity")
         if random.chance(0.5) {

@@ -5,10 +5,12 @@ import FaultTesting
 import HTTPWire
 import Settings
 
-/// Users and thieves who open, steal and end log-ins, and race for codes and keys. Each episode has
-/// new accounts, so a call with an unknown outcome blurs no later episode.
+/// Scripted owners and thieves of accounts. They open, steal and end log-ins, and race for one-time
+/// codes and for keys. A key is an identity or an email address that only one account may have.
 ///
-/// They only record what happens. `AccountsStaySafe` judges it.
+/// They play short scripts, called episodes. Each episode has new accounts, so a call with an
+/// unknown outcome cannot affect a later episode. This type only records what happens, and
+/// `AccountsStaySafe` judges the record.
 struct Thefts: Caller {
     /// The newest tokens of a log-in.
     struct LogIn {
@@ -27,7 +29,7 @@ struct Thefts: Caller {
         var user: UserID { logIn.user }
     }
 
-    /// A request, and how the history notes each attempt.
+    /// A request, and the `AccountCall` under which the history records each of its attempts.
     struct Order {
         var call: AccountCall
         let route: String
@@ -38,12 +40,13 @@ struct Thefts: Caller {
     struct Answer {
         let status: Int
         let body: JSONValue
-        /// What a log-in or a refresh has given.
+        /// The tokens in the answer to a log-in or a refresh.
         let logIn: LogIn?
 
         var isAccepted: Bool { status < 300 }
 
-        /// An account has one identity or address at most, which is that of its episode.
+        /// Whether the answer shows a confirmed address or an identity. An account has at most one
+        /// of them, so it is the key of the account's episode.
         var hasKey: Bool {
             body["email_confirmed"]?.bool == true || body["identities"]?.array?.isEmpty == false
         }
@@ -54,20 +57,21 @@ struct Thefts: Caller {
         case raceForIdentity, raceForAddress
     }
 
-    /// With the log-ins that lost answers may open, a device stays below its limit of 8.
+    /// Few attempts, because each unanswered one may open a log-in, and a device may have only 8.
     private static let attemptsMaximum = 3
-    /// Rounds after the faults, which try to reach the situations that are still missing.
+    /// The most rounds of episodes after the faults. They go on until the checker has seen each
+    /// situation that it must judge.
     private static let calmRoundsMaximum = 12
 
     var world: Simulation
     var random: SeededRandom
     /// The keys that `askForAllKeys` has yet to ask for.
     var keys: [AccountCall.Key] = []
-    /// Sends the messages that ended log-ins must not get.
+    /// The account that sends the messages which ended log-ins must not receive.
     var sender: Account?
     private var namesCount = 0
 
-    /// Shorter than that of other clients: the whole episode waits for one call.
+    /// Shorter than the timeout of other clients, because one slow call holds up the whole episode.
     let answerTimeout = 2 * Nanoseconds.second
 
     init(_ world: consuming Simulation) {
@@ -88,7 +92,7 @@ struct Thefts: Caller {
         for round in 1...Self.calmRoundsMaximum {
             for episode in Episode.allCases { try play(episode) }
             try askForAllKeys()
-            // The last notifications are on their way.
+            // Waits for the last notifications.
             pass(seconds: 6)
             let checker = AccountsStaySafe(cluster.thefts.history)
             if let violation = checker.violations.first { throw violation }
@@ -147,7 +151,7 @@ struct Thefts: Caller {
         return answers
     }
 
-    /// Repeats the order until its outcome is known. Nil if it stays unknown.
+    /// Retries the order until its outcome is known. Returns nil if it stays unknown.
     @discardableResult
     mutating func submit(_ order: Order) throws(Violation) -> Answer? {
         for _ in 0..<Self.attemptsMaximum {
@@ -184,26 +188,27 @@ struct Thefts: Caller {
 
     // MARK: Steps of several episodes
 
-    /// Nil if an answer was lost.
+    /// Registers an account and logs in to it. Returns nil if an answer was lost.
     mutating func newAccount() throws(Violation) -> Account? {
         let (name, password) = (newName("owner"), newName("first password"))
         let body: JSONValue = ["name": .text(name), "password": .text(password)]
         let response = try call(Request("POST", "/v1/users", body))
         guard response.status == 201 else { return nil }
-        // A log-in with an unknown outcome must be noted for its account.
+        // The history needs the user's id even for a log-in whose outcome stays unknown.
         let user = try decode(response, UserAnswer.init(decoding:)).user
         let logIn = try submit(.logIn(user, name: name, password: password))?.logIn
         return logIn.map { Account(name: name, password: password, logIn: $0) }
     }
 
-    /// After this the log-in is no proof any more.
+    /// Refreshes the log-in's tokens, and returns whether that has succeeded. The log-in is then no
+    /// longer fresh, so sensitive calls need the password as proof.
     mutating func refresh(_ logIn: inout LogIn) throws(Violation) -> Bool {
         guard let next = try submit(.refresh(logIn))?.logIn else { return false }
         logIn = next
         return true
     }
 
-    /// The code of the next mail of this kind, after the order that causes it. Nil if none comes.
+    /// Runs `cause`, and returns the code in the next mail of this kind; nil if no mail comes.
     mutating func awaitCode(
         _ kind: String, for account: Account, after cause: (inout Thefts) throws(Violation) -> Bool
     ) throws(Violation) -> String? {
@@ -226,14 +231,14 @@ struct Thefts: Caller {
         }
     }
 
-    /// Enters the address with proof, and returns the code that confirms it.
+    /// Sets the account's address, with the password as proof, and returns the confirmation code.
     mutating func enter(_ address: String, for account: Account) throws(Violation) -> String? {
         try awaitCode(HookSettings.emailConfirmation, for: account) { (thefts) throws(Violation) in
             try thefts.succeeds(.setAddress(address, by: account.logIn).proven(by: account))
         }
     }
 
-    /// The simulated worker takes every signature for valid.
+    /// An ID token for the subject. Its signature is fake: the simulated worker accepts any.
     mutating func idToken(of subject: String) -> IDToken {
         let name = newName("token")
         let claims: JSONValue = [
@@ -250,8 +255,8 @@ struct Thefts: Caller {
 }
 
 extension Thefts.LogIn {
-    /// Nil for an answer without tokens. Only the tokens name their log-in; `TokenSigner` describes
-    /// their bytes.
+    /// Nil for an answer without tokens. The answer has no id of the log-in, so this reads the id
+    /// from the refresh token, whose bytes `TokenSigner` describes.
     init?(answer: JSONValue) {
         guard let token = answer["token"]?.bytes, let refresh = answer["refresh"]?.string,
             let bytes = Base64URL.decode(refresh)?.array

@@ -5,7 +5,9 @@ import HTTPWire
 import Settings
 
 extension CheckedSenders {
-    /// - Parameter posts: of one sender, in the order in which they were sent.
+    /// Checks that the stored posts have kept their order in each chat.
+    ///
+    /// - Parameter posts: posts of one sender, in the order in which they were sent.
     mutating func checkOrder(of posts: [Int]) throws(Violation) {
         for chat in chats {
             let stored = posts.map { sent[$0] }.filter { $0.chat == chat && $0.seq != nil }
@@ -20,7 +22,8 @@ extension CheckedSenders {
         }
     }
 
-    /// Repeats a stored post over HTTP, at any node.
+    /// Sends a stored post again over HTTP, to any node. It must get the same acknowledgement, and
+    /// the app must not be asked again.
     mutating func checkRepeat(of index: Int) throws(Violation) {
         let post = sent[index]
         let askedCount = cluster.app.answers[post.text]?.count
@@ -68,7 +71,7 @@ extension CheckedSenders {
         }
     }
 
-    /// One of the app's answers must allow the entry as it is.
+    /// Checks that one of the app's answers allows the entry as it was published.
     private mutating func check(_ entry: EntryFrame, of post: Sent) throws(Violation) {
         let answers = cluster.app.answers[post.text] ?? []
         var allowed: [(text: String, isChanged: Bool, case: CheckedCase)] = []

@@ -38,7 +38,7 @@ struct CheckedSenders: Caller {
     /// The stored messages that nobody has tried to edit, as indexes into `sent`.
     private var editable: [Int] = []
 
-    /// Shorter than that of other clients: all senders wait for one burst.
+    /// Shorter than the timeout of other clients, because one slow burst holds up all senders.
     let answerTimeout = 2 * Nanoseconds.second
 
     init(_ world: consuming Simulation) {
@@ -61,7 +61,8 @@ struct CheckedSenders: Caller {
             try sendBurst()
             pass(nanoseconds: random.delay(around: 100 * Nanoseconds.millisecond))
         }
-        // So each run checks something, however little the faults have let through.
+        // Bursts after the faults, so that each run checks something even if the faults let nothing
+        // through.
         for _ in 0..<8 { try sendBurst() }
         for chat in chats { try checkLog(of: chat) }
     }
@@ -82,7 +83,7 @@ struct CheckedSenders: Caller {
             if usesFollows { chain(burst) }
             try attempt(burst.filter { sent[$0].fate == .open }, by: sender)
         }
-        // Without `follows`, a message that its sender has to repeat may be overtaken.
+        // Without `follows`, a message that its sender has to retry may be overtaken.
         try checkOrder(of: usesFollows ? burst : burst.filter { sent[$0].attemptsCount == 1 })
         let stored = burst.filter { sent[$0].seq != nil }
         editable += stored.filter { !sent[$0].isEdit }
@@ -104,13 +105,14 @@ struct CheckedSenders: Caller {
                 sender: sender, chat: message.chat,
                 draft: MessageDraft(clientID: id, edit, text: text))
         } else if random.chance(0.2) {
-            // Its look-up comes after the check, and must not let a later message pass.
+            // A mention needs a lookup after the check. A later message must not overtake
+            // meanwhile.
             post.draft.mentions = [random.choice(of: people).user]
         }
         sent.append(post)
     }
 
-    /// Lets each post follow the last one to its chat that is not dropped.
+    /// Sets each post's `follows` to the previous post to the same chat that was not dropped.
     private mutating func chain(_ burst: [Int]) {
         for index in burst {
             let previous = burst.last {

@@ -6,13 +6,14 @@ import Settings
 
 /// The app's server that checks messages, and the record of its answers.
 ///
-/// The first word of a text chooses the answer, so a repeat gets the same one. While the faults
+/// The first word of a text chooses the answer, so a retry gets the same one. While the faults
 /// last, the app also fails and is slow at random, for the workload's messages too.
 struct SimulatedApp: Sendable {
     enum Answer: String, CaseIterable, Sendable {
         case accept, change, refuse, fail
 
-        /// The workload's texts have none of these words.
+        /// Reads the answer from the text's first word. Other texts, such as the workload's, are
+        /// accepted.
         init(to text: String) {
             self = Self.allCases.first { text.hasPrefix($0.rawValue + " ") } ?? .accept
         }
@@ -22,12 +23,12 @@ struct SimulatedApp: Sendable {
     private static let timeout = 400 * Nanoseconds.millisecond
 
     private var random: SeededRandom
-    /// By the text that the app was asked about. Only for lookups.
+    /// The answers so far, by the text that the app was asked about. Never iterate over it.
     private(set) var answers: [String: [Answer]] = [:]
 
     init(_ chance: Chance) { random = chance.stream(.receivers, member: 1) }
 
-    /// The seed chooses `onFailure`.
+    /// The settings of the hook that checks messages. The seed chooses its `onFailure`.
     static func hooks(_ chance: Chance) -> [HookSettings] {
         var (check, random) = (CheckSettings(), chance.stream(.receivers, member: 2))
         check.timeout = .nanoseconds(timeout)

@@ -10,29 +10,32 @@ import Raft
 import Replication
 import Settings
 
-/// What the checkers of the bucket remember of one cluster. The sets are only for lookups.
+/// What the checkers of the bucket remember of one cluster. The order of its sets differs between
+/// runs, so no result may depend on it.
 struct BucketWatch: Sendable {
-    /// The simulator tells clusters apart without their ids.
+    /// Which cluster this is. The checkers use it instead of the cluster id, which they test.
     enum ClusterIdentity: Sendable { case original, restored, stranger }
 
     var identity = ClusterIdentity.original
     /// The parts that a node has tried to write.
     var written: Set<AttachmentPart> = []
-    /// The parts that an applied command has doomed. A recovery may have revived them since.
+    /// The parts that an applied command has marked as pending deletion. A recovery may have undone
+    /// that command since.
     var pendingDeletion: Set<AttachmentPart> = []
     var firstDeletions: [AttachmentPart: WorldTime] = [:]
-    /// The parts that have been cold.
+    /// The parts that have been cold: in the bucket, with their local copies evicted.
     var cooled: Set<AttachmentPart> = []
-    /// The cold parts that a rule of the bucket has taken, until the operator puts them back.
+    /// The cold parts that a lifecycle rule of the bucket has deleted or archived, until the
+    /// operator repairs them.
     var taken: Set<AttachmentPart> = []
     var lastVoters = SortedMap<ReplicaGroupID, [RaftMember]>()
 }
 
-/// The attachments of a message group, as one replica has them.
+/// The attachment parts of a message group, as one replica has them.
 struct GroupParts {
     let group: ReplicaGroupID
     let bucket: BucketSummary?
-    /// The parts that the disks need. During `off`, these include the cold ones.
+    /// The parts that must be on the disks. During `bucket off`, these include the cold ones.
     let local: [AttachmentPart]
     let cold: [AttachmentPart]
 
@@ -46,8 +49,8 @@ struct GroupParts {
 
 /// The rules of <doc:Buckets> that hold at every moment.
 extension SimulatedCluster {
-    /// The serving groups of which a replica has applied all commits. After a loss of data, only
-    /// leaders count.
+    /// The parts of each message group, from a replica that has applied all commits. After a loss
+    /// of data the commits are unknown, so the leader is used.
     var currentParts: [GroupParts] {
         growth.messageGroups.compactMap { group in
             let node = nodes.indices.first { node in
@@ -61,9 +64,10 @@ extension SimulatedCluster {
         }
     }
 
-    /// *OnlyOwnerChangesPrefix* and *OnlyDoomedIsDeleted*.
+    /// Checks a node's request to the bucket: *OnlyOwnerChangesPrefix* and *OnlyDoomedIsDeleted*.
     mutating func check(_ request: ObjectRequest, from node: Int) {
-        // A batch begins with a request, and may outlast the replica that has chosen its parts.
+        // Remembers the parts that are pending deletion at every request, because a batch of
+        // deletions may outlast the replica that has chosen its parts.
         let pendingDeletion = nodes[node].process.readFirst { process in
             process.groups.flatMap { process.partsPendingDeletion(of: $0) }
         }
@@ -88,8 +92,9 @@ extension SimulatedCluster {
         violations.append(Violation("OnlyOwnerChangesPrefix", text))
     }
 
-    /// One turn can begin a batch and then finish `off`, which drops the list of doomed parts
-    /// before `check` has seen it.
+    /// Whether the group has left the bucket and no longer has the part. One turn can begin a batch
+    /// of deletions and then finish `bucket off`, which drops the list of parts that are pending
+    /// deletion before `check` has seen it.
     private func hasEndedBeforeOff(_ part: AttachmentPart, on node: Int) -> Bool {
         let group = growth.messageGroup(of: part.attachment.route)
         return nodes[node].process.contains { process in
@@ -98,7 +103,7 @@ extension SimulatedCluster {
         }
     }
 
-    /// *ColdPartsAreInBucket*. Call it several times a second.
+    /// Checks *ColdPartsAreInBucket*. Call it several times a second.
     mutating func watchBucket() {
         landLateChanges()
         // After a loss of data, `ColdFiles` checks this when the cluster is back.
@@ -133,7 +138,8 @@ extension SimulatedCluster {
 
     // MARK: Files that leave a disk
 
-    /// *SnapshotKeepsParts* and *LastCopyStays*. Call it before the node's disk gets the list.
+    /// Checks *SnapshotKeepsParts* and *LastCopyStays* for the parts that the list removes. Call it
+    /// before the node's disk gets the list.
     mutating func checkRemovedParts(in list: [StorageDirective], on node: Int) {
         var removed: [AttachmentPart] = []
         for case .remove(let file) in list {
@@ -156,7 +162,8 @@ extension SimulatedCluster {
         }
     }
 
-    /// Until a replica has written the run of the part's seal, the logs have the part's bytes.
+    /// Whether a replica has written the history file of the part's flush. Until then, the Raft
+    /// logs still have the part's bytes.
     private func isFlushWritten(of part: AttachmentPart) -> Bool {
         nodes.indices.flatMap { history(on: $0) }.compactMap(RunName.init).contains {
             $0.group == part.group && $0.flushes.contains(part.flush)
@@ -197,9 +204,9 @@ extension SimulatedCluster {
 
 extension SnapshotFile {
     fileprivate func neededParts() throws(DecodeFailure) -> [AttachmentPart] {
-        // A group's first snapshot may be older than its rules.
+        // A group's first snapshot may be older than its first rules entry, and then has no parts.
         guard format >= .oldestServed else { return [] }
-        // A captured state is a snapshot's body with a checksum.
+        // `StateImage` reads a backup's format: the snapshot's body, followed by a checksum.
         var writer = ByteWriter()
         writer.writeRaw(body[0])
         writer.write(CRC32C.checksum(of: body[0]))

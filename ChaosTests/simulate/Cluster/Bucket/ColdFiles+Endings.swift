@@ -34,7 +34,8 @@ extension ColdFiles {
         try downloadAll()
     }
 
-    /// *BucketCostsOnlyColdFiles*: users write while cold downloads wait, and after these fail.
+    /// Checks *BucketCostsOnlyColdFiles* in an outage of the bucket. Users must be able to write
+    /// while downloads of a cold file wait, and after those downloads have failed.
     private mutating func outlastOutage(asking file: File) throws(Violation) {
         setBucketFaults([random.choice(of: [.refuses, .hangs, .returnsWrongBytes])])
         let downloads = cluster.members.map { (download(of: file), $0) }
@@ -61,7 +62,8 @@ extension ColdFiles {
         try expectSuccess(of: Request(AdminRoutes.readiness(ReadinessQuery(wholeReplicas: false))))
     }
 
-    /// A call gets a second attempt, because the controller may be moving a leadership.
+    /// Makes a call that must succeed. It gets a second attempt, because the controller may be
+    /// moving a leadership.
     @discardableResult
     private mutating func expectSuccess(of request: Request) throws(Violation) -> HTTPResponse {
         cluster.tally.count("BucketCostsOnlyColdFiles")
@@ -86,7 +88,8 @@ extension ColdFiles {
         }
     }
 
-    /// The object `owner` is gone or another cluster's, while there is work to copy and to delete.
+    /// Deletes the object `owner`, or gives it to another cluster, while there are files to copy
+    /// and to delete. The cluster must report that, and must not claim the prefix again.
     private mutating func losePrefix(deleting file: Int) throws(Violation) {
         let (own, other) = (prefix, random.choice(of: [nil, BucketWatch.ClusterIdentity.stranger]))
         prefix.handOver(to: other)
@@ -102,7 +105,8 @@ extension ColdFiles {
         cluster.count(.prefixesOfOthers)
     }
 
-    /// Only a stopped node has a part. Other files turn cold meanwhile, and this one afterwards.
+    /// Leaves an attachment part only on a stopped node. Other files must turn cold meanwhile, and
+    /// this one when the node is back.
     private mutating func coolBesideLastCopy() throws(Violation) {
         setBucketFaults([.dropsWrite])
         let rare = try sendFile(by: 0)

@@ -7,14 +7,16 @@ import HTTPWire
 extension ColdFiles {
     private enum Rule: CaseIterable { case announcesExpiry, expires, archives }
 
-    /// *DoubtKeepsFiles*. The operator then removes the rule, and puts back what it has taken.
+    /// Checks *DoubtKeepsFiles*: no file may turn cold while a lifecycle rule endangers the
+    /// bucket's objects. The operator then removes the rule, and puts back the objects that it has
+    /// taken.
     mutating func outlastLifecycleRule() throws(Violation) {
         let (rule, before) = (random.choice(of: Rule.allCases), prefix)
         cluster.recordLine("bucket: a rule \(rule)")
         apply(rule)
         try expectProblem(rule == .archives ? nil : .critical)
         if random.chance(0.5) {
-            // The next leader knows nothing of the doubt.
+            // A new leader knows nothing of the failed probes, and must find the rule itself.
             let node = chooseNode()
             stop([node])
             start(node, after: 1)
@@ -23,7 +25,8 @@ extension ColdFiles {
         let sent = try [sendFile(by: 0), sendFile(by: 1)]
         pass(seconds: 5)
         for file in sent.map({ files[$0] }) {
-            // Only a group that has lost something itself is certain to notice a silent rule.
+            // A rule that answers do not announce is certain to be noticed only by a group that has
+            // lost an object to it.
             let group = cluster.growth.messageGroup(of: file.id.route)
             let hit = before.parts.map { cluster.growth.messageGroup(of: $0.attachment.route) }
             guard rule == .announcesExpiry || hit.contains(group) else { continue }

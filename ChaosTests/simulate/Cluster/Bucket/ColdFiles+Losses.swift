@@ -13,14 +13,16 @@ extension ColdFiles {
         case restoreOntoDisks, restoreIntoPrefix, recoverFromReplica, recoverFromBackup
     }
 
-    /// - Parameter file: a cold one, whose deletion the loss undoes.
+    /// Loses data in one of four ways, and brings the cluster back.
+    ///
+    /// - Parameter file: a cold file to delete. The loss undoes that deletion.
     mutating func goBack(deleting file: Int) throws(Violation) {
         let loss = random.choice(of: Loss.allCases)
         let group = cluster.growth.messageGroup(of: files[file].id.route)
         cluster.recordLine("ending: \(loss)")
         cluster.isRestored = true
         setBucketFaults(SimulatedBucket.Fault.allCases, probability: 0.1)
-        // So the saved state has a file that is still on its way into the bucket.
+        // A new file, so that the saved state has one that is still on its way into the bucket.
         try sendFile(by: 0)
         switch loss {
         case .restoreOntoDisks: try restoreBeside(into: nil, deleting: file)
@@ -47,7 +49,8 @@ extension ColdFiles {
 
     // MARK: Backups
 
-    /// *BackupsOpen*: nodes supply all cold parts, also of a file that ends after the capture.
+    /// Makes a backup and checks *BackupsOpen*: the nodes must supply all cold parts, even those of
+    /// a file that is deleted after the state was captured.
     private mutating func backUp(deleting file: Int) throws(Violation) -> SimulatedBackup {
         var backup = try rewinding { rewind throws(Violation) in
             for step in [BackupRequest.Step.begin, .captureMessages, .keep] {
@@ -67,7 +70,8 @@ extension ColdFiles {
         return backup
     }
 
-    /// Nodes pass on what the bucket returns, and `clusterctl` checks the hash.
+    /// Fetches a cold part for a backup. Nodes pass on whatever the bucket returns, so this checks
+    /// the hash and retries, as `clusterctl` does.
     private mutating func fetch(_ part: AttachmentPart, of group: ReplicaGroupID) throws(Violation)
         -> Bytes
     {
@@ -84,8 +88,9 @@ extension ColdFiles {
         return bytes
     }
 
-    /// The two clusters share only the bucket, so they can take turns. Each ends files that the
-    /// other must still serve.
+    /// Runs a restored copy of the cluster, and then goes on with the original. The two share only
+    /// the bucket, so they need not run at the same time. Each deletes files that the other must
+    /// still serve.
     private mutating func restoreBeside(into target: String?, deleting file: Int) throws(Violation)
     {
         let saved = files
@@ -133,8 +138,8 @@ extension ColdFiles {
 
     // MARK: Recoveries
 
-    /// Gives the bucket an object that the recovered group will not know, and the time to delete
-    /// one that it will miss.
+    /// Makes the bucket differ from the state that the group will be recovered to. The bucket gets
+    /// an object that this state does not know, and loses one that this state still has.
     private mutating func diverge(after deleted: Int) throws(Violation) {
         let added = try sendFile(by: 0)
         for file in [deleted, added] { files[file].state = .uncertain }

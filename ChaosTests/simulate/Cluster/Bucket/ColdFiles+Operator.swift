@@ -9,7 +9,8 @@ import Settings
 
 /// What the operator orders, and the state that the bucket must reach without faults.
 extension ColdFiles {
-    /// A node cools nothing for a minute after its downloads have got wrong bytes twice.
+    /// The time limit of a wait. A node evicts no local copy for a minute after two of its
+    /// downloads have got wrong bytes.
     static let waitSeconds: Int64 = 90
     /// Longer than a node works on one request.
     static let longTimeout = 12 * Nanoseconds.second
@@ -37,7 +38,8 @@ extension ColdFiles {
 
     mutating func turnOn() throws(Violation) { try repeatOrder(orderOn, until: .on) }
 
-    /// A refusal is no violation, because wrong bytes in `owner` cause one.
+    /// Repeats the order until the bucket is in that state. A refusal is no violation, because a
+    /// faulty read of the object `owner` causes one.
     private mutating func repeatOrder(_ order: Request, until state: BucketStatus.State)
         throws(Violation)
     {
@@ -58,8 +60,8 @@ extension ColdFiles {
         }
     }
 
-    /// After `off`, all files must be served without the bucket. The operator then goes on with
-    /// the prefix as it is, with an emptied one, or with another one.
+    /// Turns the bucket off, after which all files must be served without it. The operator then
+    /// turns it on again: with the same prefix, an emptied one, or another one.
     mutating func turnOffAndOn() throws(Violation) {
         setBucketFaults(SimulatedBucket.Fault.allCases, probability: 0.1)
         try awaitSettling()
@@ -164,7 +166,8 @@ extension ColdFiles {
     private func leftover(beside groups: [GroupParts]) -> Violation? {
         let ended = files.filter { $0.state == .ending || $0.state == .ended }.map(\.id)
         let left = prefix.parts.first { part in
-            // No check deletes an object of a lost history until the group has reached its seal.
+            // An object that was written in a lost history may stay. `bucket check` cannot call it
+            // a stray until the group has reached the number of the object's flush again.
             ended.contains(part.attachment)
                 || !groups.contains { $0.has(part) }
                     && !(cluster.isRestored && standing(of: part) == .unknown)
@@ -186,8 +189,8 @@ extension ColdFiles {
         cluster.nodes.indices.first { cluster.leads($0, group) }
     }
 
-    /// Makes the repairs of `clusterctl bucket check --accept-loss`. Only a revived part may lack
-    /// its object, so the loss of any other is not accepted.
+    /// Makes the repairs of `clusterctl bucket check --accept-loss`. It accepts the loss of a part
+    /// only if a recovery has undone the part's deletion, because no other object may be missing.
     private mutating func acceptLoss(in groups: [GroupParts]) {
         for part in groups.flatMap(cluster.missingObjects)
         where cluster.isRestored && cluster.bucketWatch.pendingDeletion.contains(part) {

@@ -4,18 +4,18 @@ import ChatWire
 import FaultTesting
 import HTTPWire
 
-/// Three users who upload, download and end attachments, and an operator with a bucket.
-/// <doc:Buckets> lists the rules.
+/// Three users who upload, download and delete attachments, and an operator who moves them into a
+/// bucket. A file is cold when only the bucket has it. <doc:Buckets> lists the rules.
 ///
-/// It runs twice: during the faults, and for the ending, once the usual checks have passed.
+/// `run` is called twice: during the faults, and for the ending, once the usual checks have passed.
 struct ColdFiles: Caller {
     struct File {
         enum State {
             case living
-            /// It expires, or its owner has been erased. Downloads may still succeed.
+            /// The file expires soon, or its owner has been erased. Downloads may still succeed.
             case ending
             case ended
-            /// A loss of data may have undone its upload or its end.
+            /// A loss of data may have undone its upload or its deletion.
             case uncertain
         }
 
@@ -32,17 +32,18 @@ struct ColdFiles: Caller {
 
     var world: Simulation
     var random: SeededRandom
-    /// The first one makes all downloads.
+    /// The three users. The first one makes all downloads.
     var people: [Person] = []
     var files: [File] = []
     var lastingChat = ChatID(0)
     private var expiringChat = ChatID(0)
     var address = "s3://simulated/first"
-    /// Whether the prefix may differ from the groups' states until `bucket check` repairs it.
+    /// Whether the bucket's objects may differ from what the groups expect, until `bucket check`
+    /// repairs them.
     var needsCheck = false
     private var hasOrderedOff = false
 
-    /// Shorter than that of other clients: all these users wait for one call.
+    /// Shorter than the timeout of other clients, because one slow call holds up all these users.
     let answerTimeout = Nanoseconds.second
 
     init(_ world: consuming Simulation) {
@@ -68,7 +69,8 @@ struct ColdFiles: Caller {
         setBucketFaults([])
     }
 
-    /// Nodes fail only afterwards, so that their faults meet files on their way into the bucket.
+    /// Creates the users, chats and first files, and turns the bucket on. Nodes fail only
+    /// afterwards, so that their faults meet files on their way into the bucket.
     private mutating func prepare() throws(Violation) {
         cluster.quietUntil = WorldTime(nanoseconds: .max)
         world.awaitUsers()
@@ -90,7 +92,8 @@ struct ColdFiles: Caller {
         // The first file lives through the whole run.
         let living = files.indices.dropFirst().filter { files[$0].state == .living }
         let late = cluster.bucket.lateChanges.compactMap(\.request.writtenPart?.attachment)
-        // Only the second deletion removes an object whose write lands after the first.
+        // Prefers to delete a file whose write will land late. Its object then reappears after the
+        // first deletion, which tests the second one.
         if let file = living.first(where: { late.contains(files[$0].id) }) {
             return try delete(file)
         }
@@ -106,7 +109,8 @@ struct ColdFiles: Caller {
         }
     }
 
-    /// The orders race with each other, and faults may leave them half done.
+    /// Orders `bucket on` or `off` without waiting, so the orders race with each other, and faults
+    /// may leave them half done.
     private mutating func toggleBucket() {
         let isOn = hasOrderedOff && random.chance(0.8)
         cluster.recordLine("operator orders bucket \(isOn ? "on" : "off")")
@@ -180,7 +184,8 @@ struct ColdFiles: Caller {
         let file = try upload(by: 0)
         let request = message(with: file, to: expiringChat).with(people[0].session.token)
         let (response, isUncertain) = try callUntilAnswered(request)
-        // A late attempt may claim the file after its expiry, which keeps it for a day.
+        // A late copy of an unanswered attempt may attach the file again after its expiry, which
+        // keeps the file for a day. So such a file is deleted instead.
         guard !isUncertain else { return try delete(file) }
         _ = try decode(response) { $0 }
         files[file].state = .ending
@@ -211,7 +216,7 @@ struct ColdFiles: Caller {
         cluster.bucketWatch.cooled.contains { $0.attachment == file.id }
     }
 
-    /// *FilesAreWhole*.
+    /// Checks *FilesAreWhole* for a download.
     ///
     /// - Parameter response: nil if it has not come, or has ended early.
     mutating func judge(_ response: HTTPResponse?, for file: File) throws(Violation) {

@@ -5,7 +5,7 @@ import FaultTesting
 struct SimulatedBucket: Sendable {
     enum Fault: CaseIterable, Sendable {
         case refuses, hangs, actsWithoutAnswer, landsLate, returnsWrongBytes, dropsWrite
-        /// The node repeats the request, so it succeeds only near the end of its time.
+        /// The node's S3 client would retry, so the request succeeds only at its timeout.
         case throttles
 
         var counted: CheckedCase {
@@ -35,11 +35,11 @@ struct SimulatedBucket: Sendable {
         var objects = SortedMap<String, Bytes>()
         /// The cluster that has written the object `owner`.
         var owner: BucketWatch.ClusterIdentity?
-        /// What answers say about a rule that deletes objects.
+        /// What the bucket's answers announce about a lifecycle rule that will delete objects.
         var expiry: String?
-        /// Whether that rule spares `owner`, as one for large objects does.
+        /// Whether that rule spares the object `owner`, as a rule for large objects would.
         var expiresOnlyParts = false
-        /// The keys that cannot be read until they are written again. Only for lookups.
+        /// The keys of archived objects, which cannot be read until they are written again.
         var archived: Set<String> = []
 
         var parts: [AttachmentPart] { objects.keys.compactMap(AttachmentPart.init(objectKey:)) }
@@ -53,7 +53,9 @@ struct SimulatedBucket: Sendable {
             return expiresOnlyParts && key == ObjectRequest.ownerKey ? nil : expiry
         }
 
-        /// - Parameter identity: nil to delete the object `owner`.
+        /// Replaces the object `owner`.
+        ///
+        /// - Parameter identity: the new owner; nil to delete the object.
         mutating func handOver(to identity: BucketWatch.ClusterIdentity?) {
             objects[ObjectRequest.ownerKey] = identity.map { Bytes("\($0)\n") }
             owner = identity

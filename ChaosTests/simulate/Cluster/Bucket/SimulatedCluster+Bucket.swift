@@ -6,9 +6,10 @@ import Settings
 
 extension SimulatedBucket {
     fileprivate static let requestTimeout: Duration = .milliseconds(500)
-    /// It stands for the product's day, so a change that is a second late is eight hours late.
+    /// The product waits a day between the two deletions of an object. At this scale, a write that
+    /// lands a second late is eight hours late.
     private static let secondDeletionDelay: Duration = .seconds(3)
-    /// The product assumes that no write is as late as the second deletion.
+    /// How late a write may land. The product assumes that none is as late as the second deletion.
     static let latenessMaximum = 2 * Nanoseconds.second
 
     /// Lets files turn cold, expire and lose their objects within seconds.
@@ -21,7 +22,8 @@ extension SimulatedBucket {
         settings.bucket.secondDeletionDelay = secondDeletionDelay
         settings.bucket.cacheBytesMaximum = random.choice(of: [0, 2 << 10, 1 << 20])
         settings.history.purgeDelay = .seconds(2)
-        // `ColdFiles` must know of each attachment that ends.
+        // Unused uploads keep their long default lifetime, because `ColdFiles` must know of each
+        // attachment that is deleted.
         settings.history.unusedAttachmentLifetime = HistorySettings().unusedAttachmentLifetime
     }
 }
@@ -86,7 +88,8 @@ extension SimulatedCluster {
 
     private mutating func land(_ request: ObjectRequest) -> ObjectResult {
         if let part = request.writtenPart, let deleted = bucketWatch.firstDeletions[part] {
-            // A pause of seconds would otherwise let an old leader write days late.
+            // Refuses a write that is too late. At the simulator's scale, a pause of seconds would
+            // otherwise let an old leader write days after the deletion.
             guard isRestored || now <= deleted.advanced(by: SimulatedBucket.latenessMaximum) else {
                 return .failure("403 RequestTimeTooSkewed")
             }

@@ -4,11 +4,11 @@ import ChatWire
 import FaultTesting
 import HTTPWire
 
-/// In a cluster at rest, the membership groups tell their users the same.
+/// In a cluster at rest, the membership groups do not contradict each other.
 ///
 /// - A name and an id belong to one user, and each leads to the other.
 /// - A chat is in the lists of exactly its members, and two users have one direct chat.
-/// - Both users see their friendship or request, and a block leaves neither.
+/// - Both users see their friendship or friend request, and a block ends both of these.
 /// - A user who is deleted or lost is no friend, and no member of a group chat.
 struct AccountsAgree {
     /// What one user is told.
@@ -57,7 +57,6 @@ struct AccountsAgree {
     }
 
     private var wrongChat: String? {
-        // Only for lookups.
         var directs: [[UserID]: ChatID] = [:]
         for (chat, (isDirect, members)) in chats {
             for view in views where view.chats.contains(chat) != members.contains(view.profile.user)
@@ -78,7 +77,7 @@ struct AccountsAgree {
 }
 
 extension Caller where World == Simulation {
-    /// Asks as each user, through the calls that apps make.
+    /// Checks `AccountsAgree` from each user's view, through the calls that apps make.
     ///
     /// - Parameter gone: users whose accounts are deleted or lost.
     mutating func checkAccounts(

@@ -4,11 +4,11 @@ import ChatWire
 import FaultTesting
 import HTTPWire
 
-/// Calls of `people[0]` that concern `people[1]`.
+/// Calls of `people[0]` that affect `people[1]`.
 extension Acquaintances {
     private var pair: Subject { .pair(people[0], people[1]) }
 
-    /// Returns whether the call has succeeded, and no earlier one can undo it.
+    /// Makes a call. Returns whether it has succeeded, and no unanswered earlier call can undo it.
     private mutating func change(
         _ subject: Subject, by request: Request, of index: Int = 0
     ) throws(Violation) -> Bool {
@@ -28,12 +28,15 @@ extension Acquaintances {
         if try change(pair, by: request) { try expectRelation(begins, after: request) }
     }
 
-    /// Asks for a friendship and withdraws the request, many times and without waiting. The calls
-    /// overlap, so batches of notes repeat those that are not removed yet. A receiver that applied
-    /// these again would go back and forth, and tell its user of changes that never were.
+    /// Asks for a friendship and withdraws the request, many times and without waiting.
+    ///
+    /// The calls overlap, so a batch of cross-partition commands includes again those that the
+    /// sender has not removed yet. A receiver that applied them twice would go back and forth, and
+    /// tell its user of changes that never happened.
     mutating func waver() throws(Violation) {
         guard !uncertain.contains(pair) else { return }
-        // The smaller user's group decides, so notes go to the larger one.
+        // The partition of the user with the smaller id decides. It sends cross-partition commands
+        // to the other user's partition, so that user must be the one who listens.
         if people[0].user > people[1].user { people.swapAt(0, 1) }
         let (other, node) = (people[1].user, chooseNode())
         guard let session = beginPolling(as: people[1], at: node) else { return }
@@ -59,7 +62,7 @@ extension Acquaintances {
             "\(other) is told of \(count) changes of a friendship after \(calls) calls")
     }
 
-    /// Returns the path of a new session; nil if the node has begun none.
+    /// Begins a long-polling session and returns its path; nil if the node has begun none.
     private mutating func beginPolling(as person: Person, at node: Int) -> String? {
         let hello = Request(APIRoute("POST", "/v1/poll"), body: #"{"op":"hello"}"#)
         guard let response = attempt([(hello.with(person.session.token), node)])[0],
@@ -68,7 +71,7 @@ extension Acquaintances {
         return objects(in: [response.body]).first?["session"]?.string.map { "/v1/poll/" + $0 }
     }
 
-    /// Returns the frames that the session has got.
+    /// Ends the session, and returns the frames that it has got.
     private mutating func endPolling(
         _ path: String, as person: Person, at node: Int
     ) throws(Violation) -> [JSONObject] {
@@ -90,7 +93,7 @@ extension Acquaintances {
         }
     }
 
-    /// Reads both sides, that of the other user first.
+    /// Checks that both users see the same friendship or friend request, or that neither does.
     private mutating func expectRelation(_ exists: Bool, after request: Request) throws(Violation) {
         let theirs = (try read(.friends, by: 1) as FriendsAnswer).relation(to: people[0].user)
         let own = (try read(.friends, by: 0) as FriendsAnswer).relation(to: people[1].user)
@@ -102,7 +105,7 @@ extension Acquaintances {
                 + " and \(people[1].user) sees \(theirs?.rawValue ?? "nothing")")
     }
 
-    /// Most blocks end at once, so that the two can go on.
+    /// Blocks the other user. Most blocks are lifted at once, so that the pair can go on acting.
     mutating func block() throws(Violation) {
         let (block, unblock) = (Request(.block(people[1].user)), Request(.unblock(people[1].user)))
         if try change(pair, by: block) {
@@ -125,7 +128,7 @@ extension Acquaintances {
 
     // MARK: Chats
 
-    /// Both ask at once.
+    /// Both users open their direct chat at once, and must get the same chat.
     mutating func openDirectChat() throws(Violation) {
         let requests = [0, 1].map {
             Request.openChat(with: people[1 - $0].user).with(people[$0].session.token)
@@ -148,7 +151,7 @@ extension Acquaintances {
         let members = Array(people.indices.dropFirst().prefix(3))
         let request = Request.createGroup(with: members.map { people[$0].user })
         let response = try call(request, by: 0)
-        // One of them may have blocked the creator.
+        // The call may be refused, because a member may have blocked the creator.
         guard response.status < 300 else { return }
         let chat = try decode(response, ConversationAnswer.init(decoding:)).chat
         groups.append((chat, people[0].user))

@@ -5,7 +5,8 @@ import HTTPWire
 
 /// Users who make friends, block each other, share chats and log out while the faults last. Only
 /// one of them acts at a time, so each answered call has one right effect, which the others look
-/// for at once. They lie in different membership groups, so most effects travel as notes.
+/// for at once. They lie in different membership groups, so most effects need a cross-partition
+/// command.
 ///
 /// - *AnsweredIsInForce*: all users and nodes see the effect of a call that is answered.
 /// - *KeysAreUnique*: of two calls at one moment, one gets a name, and both get one direct chat.
@@ -26,18 +27,18 @@ struct Acquaintances: Caller {
     var world: Simulation
     var random: SeededRandom
     var people: [Person] = []
-    /// Those whose accounts are deleted.
+    /// The users whose accounts are deleted.
     var gone: [UserID] = []
     var groups: [(chat: ChatID, owner: UserID)] = []
-    /// These four are only for lookups.
+    /// Never iterate over these four collections, because their order differs between runs.
     var cursors: [UserID: Bytes] = [:]
     var directs: [Subject: ChatID] = [:]
     /// How many calls have tried to change each subject.
     var callsCounts: [Subject: Int] = [:]
-    /// An attempt without an answer may still change these, at any time.
+    /// The subjects that an unanswered attempt may still change at any time.
     var uncertain: Set<Subject> = []
 
-    /// Shorter than that of other clients: all acquaintances wait for one call.
+    /// Shorter than the timeout of other clients, because one slow call holds up all acquaintances.
     let answerTimeout = 2 * Nanoseconds.second
 
     init(_ world: consuming Simulation) {
@@ -79,7 +80,7 @@ struct Acquaintances: Caller {
         }
     }
 
-    /// Calls as `people[index]`, who logs in again if her token has expired.
+    /// Calls as `people[index]`, who logs in again if the token has expired.
     ///
     /// - Parameter subject: what the call changes.
     mutating func call(
@@ -105,7 +106,7 @@ struct Acquaintances: Caller {
 
     // MARK: Accounts
 
-    /// Two nodes get the same name at once.
+    /// Adds a user, whose name is registered at two nodes at once. Only one call may succeed.
     private mutating func welcome() throws(Violation) {
         let name = "acquaintance-\(cluster.operatorsCount)"
         let request = Request(.register, name: name)
@@ -129,7 +130,7 @@ struct Acquaintances: Caller {
         people[0] = try logIn(old.name)
     }
 
-    /// The final audit looks for what is left of the account.
+    /// Deletes the first user's account. `FinalAudit` later checks that nothing of it is left.
     private mutating func deleteAccount() throws(Violation) {
         let old = people.removeFirst()
         groups.removeAll { $0.owner == old.user }
@@ -139,9 +140,9 @@ struct Acquaintances: Caller {
 
     // MARK: Lists
 
-    /// Reads a list to its end. `chats` is nil if a message group did not answer.
+    /// Reads a user's chat list to its end. `chats` is nil if a message group did not answer.
     ///
-    /// - Parameter continuing: whether it begins at the user's cursor, and moves that.
+    /// - Parameter continuing: whether to begin at the user's cursor, and to advance that cursor.
     mutating func list(
         of index: Int, continuing: Bool = false
     ) throws(Violation) -> (chats: [ChatID]?, changes: [UserChange], isReset: Bool) {
@@ -159,7 +160,8 @@ struct Acquaintances: Caller {
         )
     }
 
-    /// The cursor may be older than the user's membership group.
+    /// Changes the user's data, and checks that the chat list tells the change. The user's cursor
+    /// may be from before a split of the membership group.
     private mutating func synchronize() throws(Violation) {
         let (user, key) = (people[0].user, "k\(random.below(8))")
         let value = Request(.putValue(key: key, cluster.now.nanoseconds / 1_000))

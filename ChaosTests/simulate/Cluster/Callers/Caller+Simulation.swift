@@ -16,7 +16,8 @@ extension Caller where World == Simulation {
         cluster.growth.membershipGroup(of: PartitionID.inAccounts(user))
     }
 
-    /// Lets the run go on until a node serves, because a failed attempt leaves something uncertain.
+    /// Runs the simulation until a node serves, and returns such a node. A call to any other node
+    /// could stay unanswered, which would leave its outcome unknown.
     mutating func awaitServingNode() -> Int {
         while !cluster.nodes.indices.contains(where: world.serves), step() {}
         return chooseServingNode()
@@ -24,7 +25,7 @@ extension Caller where World == Simulation {
 
     // MARK: Processes
 
-    /// At times, makes the next leader crash that has notes on their way.
+    /// Now and then arms a crash of the next leader that has cross-partition commands in flight.
     mutating func aimAtCrossPartitionCommands() {
         guard cluster.plan.nemeses != [], cluster.growth.membershipGroups.count > 1,
             !cluster.aim.armed.contains(.notesInFlight), random.chance(0.06)
@@ -47,7 +48,7 @@ extension Caller where World == Simulation {
     mutating func startAll() throws(Violation) {
         for node in cluster.nodes.indices { start(node, after: 1) }
         try settle()
-        // The groups compare their chats.
+        // Gives the membership and message groups time to reconcile their chats.
         pass(seconds: 5)
     }
 
@@ -70,7 +71,8 @@ extension Caller where World == Simulation {
 }
 
 extension SimulatedCluster {
-    /// As the group's leader has them, ascending; nil without a leader or while they change.
+    /// The group's voters as its leader has them, ascending; nil if there is no leader or they are
+    /// changing.
     func voters(of group: ReplicaGroupID) -> [NodeID]? {
         guard let leader = nodes.first(where: { leads($0.index, group) }),
             let configuration = leader.process.first?.consensus(of: group)?.configuration,

@@ -4,10 +4,11 @@ import ClusterNode
 import FaultTesting
 import HTTPWire
 
-/// The upgrade of a cluster that `ClusterBlueprint` has begun in the previous format. Faults and
-/// the workload go on meanwhile. The previous program is this one with fewer `NodePlan.formats`.
+/// A rolling upgrade of a cluster that `ClusterBlueprint` has begun in the previous format. Faults
+/// and the workload go on meanwhile. To stand in for the previous release, a node runs the present
+/// code with fewer `NodePlan.formats`.
 extension Caller where World == Simulation {
-    /// Five a second, for longer than the faults last.
+    /// At five attempts a second, these last longer than the faults.
     private static var attemptsMaximum: Int { 300 }
 
     /// Whether the nodes still have the previous program.

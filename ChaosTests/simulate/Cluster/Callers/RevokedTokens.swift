@@ -4,10 +4,12 @@ import ClusterNode
 import FaultTesting
 import HTTPWire
 
-/// The tokens of acquaintances who have logged out, and those that `Revokers` have revoked.
+/// Revoked tokens, which are tried at each node the moment that it begins to serve. They come from
+/// the log-outs of `Acquaintances`, and from `Revokers`.
 ///
-/// A node reads the revocations of each membership group by itself, and serves when it has the
-/// first list. So it gets these tokens in the very turn in which it begins to serve.
+/// A node reads the revocations of each membership group separately, and serves as soon as it has
+/// the first group's list. A node that accepted the tokens of another group would do so only
+/// briefly, so the tokens are tried right after the turn in which it begins to serve.
 struct RevokedTokens: Sendable {
     private static let tokensMaximum = 6
 
@@ -16,14 +18,14 @@ struct RevokedTokens: Sendable {
     fileprivate var serving = SortedMap<Int, UInt32>()
     fileprivate var probes: [(connection: ConnectionID, node: Int, user: UserID)] = []
 
-    /// Call it when the log-out is answered.
+    /// Remembers a token. Call it when the token's revocation is answered.
     mutating func add(_ token: Bytes, of user: UserID) {
         tokens = tokens.suffix(Self.tokensMaximum - 1) + [(user, token)]
     }
 }
 
 extension SimulatedCluster {
-    /// Call it after each turn.
+    /// Tries the revoked tokens if the node has just begun to serve. Call it after each turn.
     mutating func tryRevokedTokens(on node: Int) {
         guard plan.acquaintances > 0 || plan.hasRevocations else { return }
         let serves = nodes[node].process.readFirst { $0.acceptsClients } == true
@@ -33,7 +35,7 @@ extension SimulatedCluster {
         if serves { offerRevokedTokens(to: node) }
     }
 
-    /// The call needs no group, so the node answers from what it knows.
+    /// Tries each revoked token with a call that the node answers without asking a replica group.
     mutating func offerRevokedTokens(to node: Int) {
         for (user, token) in revoked.tokens {
             let request = Request(.gateway).with(token)
@@ -42,7 +44,7 @@ extension SimulatedCluster {
         }
     }
 
-    /// Reads the responses that have come.
+    /// Checks that the nodes have refused the revoked tokens, as far as they have answered.
     mutating func checkRevokedTokens() {
         for probe in exchange(&revoked.probes, with: []) {
             let response = directCalls.removeValue(forKey: probe.connection)?.response

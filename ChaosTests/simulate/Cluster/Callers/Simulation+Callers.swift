@@ -7,7 +7,7 @@ import HistoryStorage
 import LogStorage
 import MessageWire
 
-/// The world of callers. Their requests reach a node without the network.
+/// Lets a `Caller` run the simulation. Its requests reach a node without the network.
 extension Simulation: CallerWorld {
     public var now: WorldTime { cluster.now }
     public var nodesCount: Int { cluster.nodes.count }
@@ -32,6 +32,8 @@ extension Simulation: CallerWorld {
         attempt(requests, within: timeout, spacing: 0)
     }
 
+    /// Sends the requests, and runs the simulation until each is answered or has timed out.
+    ///
     /// - Parameter spacing: the nanoseconds between two requests.
     mutating func attempt(
         _ requests: [(request: Request, node: Int)], within timeout: Int64, spacing: Int64
@@ -48,15 +50,16 @@ extension Simulation: CallerWorld {
         return calls.map { response(to: $0) }
     }
 
-    /// Returns false if the run is stuck or has failed. After a loss of data its checkers are void.
+    /// Handles one event. Returns false if the run is stuck or has failed. After a deliberate loss
+    /// of data, the violations of the usual checkers are ignored.
     public mutating func proceed() -> Bool { (cluster.isRestored || !hasViolations) && step() }
 
     public mutating func recordLine(_ text: @autoclosure () -> String) {
         cluster.recordLine(text())
     }
 
-    /// Call it before callers register: the workload's users get the first ids, if one group gives
-    /// them.
+    /// Runs until the workload's clients have logged in. Call it before a caller registers its
+    /// users, so that the workload's users get the first ids if there is only one membership group.
     mutating func awaitUsers() {
         while phase == .faults, !workload.hasAllUsers, proceed() {}
     }

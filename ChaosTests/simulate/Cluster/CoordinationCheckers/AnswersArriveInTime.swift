@@ -8,7 +8,7 @@ public import ZooKeeperWire
 public struct AnswersArriveInTime: Sendable {
     /// What a client waits for on one connection.
     public enum Awaited: Hashable, Sendable {
-        /// The answer to its oldest request. Later ones wait for their turn.
+        /// The answer to the client's oldest request. The wait for a later one has not begun.
         case answer(Xid, OperationCode)
         /// The event of a watch that was set after the change `since`. Some client has seen a state
         /// in which the znode has changed again.
@@ -37,14 +37,16 @@ public struct AnswersArriveInTime: Sendable {
         let since: WorldTime
     }
 
-    /// Those of each client at the last check.
+    /// What each client waited for at the last check.
     private var waits: [[Wait]]
 
     public init(clients: Int) { waits = Array(repeating: [], count: clients) }
 
-    /// Call it at short intervals. A wait counts from the first call that names it.
+    /// Reports each wait that has lasted too long. Call it at short intervals: a wait counts from
+    /// the first call that names it.
     ///
-    /// - Parameter excusedUntil: since then the client has been awake, and a majority sound.
+    /// - Parameter excusedUntil: the time since which the client has been awake and a majority
+    ///   sound. Earlier waiting does not count.
     public mutating func check(
         _ client: Client, excusedUntil: WorldTime, at now: WorldTime,
         into violations: inout [Violation]

@@ -3,7 +3,8 @@ public import FaultTesting
 /// The session of a client that keeps pinging and reading does not expire in a sound cluster,
 /// however long the client takes to read its answers.
 public struct BusySessionsLive: Sendable {
-    /// When each client began to read slowly. Nil if it has seen since that its session lives.
+    /// When each client began to read slowly. Nil once the client has seen that its session is
+    /// still alive.
     private var beganAt: [WorldTime?]
 
     public init(clients: Int) { beganAt = Array(repeating: nil, count: clients) }
@@ -15,7 +16,7 @@ public struct BusySessionsLive: Sendable {
 
     /// Call it when a node tells the client that its session has expired.
     ///
-    /// - Parameter soundSince: since then the cluster has had no other fault.
+    /// - Parameter soundSince: the time since which the cluster has had no other fault.
     public func expired(
         _ client: Int, soundSince: WorldTime, into violations: inout [Violation]
     ) {

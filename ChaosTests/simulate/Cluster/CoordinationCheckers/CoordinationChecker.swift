@@ -8,8 +8,8 @@ import Replication
 import Settings
 import ZooKeeperWire
 
-/// Checks the coordination service after each turn of a node: its committed log, the replicas of
-/// the tree, and the leaders' decisions.
+/// Checks the coordination service after each turn (iteration of the event loop) of a node: its
+/// committed log, the replicas of the tree, and the leaders' decisions.
 struct CoordinationChecker: Sendable {
     private(set) var model = CoordinationModel()
     private(set) var streams = StreamsAreWhole()

@@ -113,7 +113,7 @@ extension CoordinationModel {
 }
 
 extension ReplyBody {
-    /// Without timestamps, which come from the log's entries.
+    /// The same body without timestamps, which the model does not predict.
     var timeless: ReplyBody {
         switch self {
         case .created(let path, let stat): .created(path, stat.timeless)

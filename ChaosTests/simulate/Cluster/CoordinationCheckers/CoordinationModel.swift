@@ -16,7 +16,7 @@ public struct CoordinationModel: Sendable {
         var version: Int32 = 0
         var childrenCreated: Int32 = 0
         var children: [Bytes] = []
-        /// Of its ACL.
+        /// The size of the znode's ACL.
         var accessBytes = 0
     }
 
@@ -30,7 +30,7 @@ public struct CoordinationModel: Sendable {
     /// The result of a client's write or closing of its session.
     struct Decision: Sendable {
         let session: CoordinationSessionID
-        /// Nil for closing a session.
+        /// Nil if the client has closed its session.
         let operation: CoordinationOperation?
         let answer: Answer
     }
@@ -56,7 +56,7 @@ public struct CoordinationModel: Sendable {
     /// The session that the last entry opened or attached.
     private(set) var attached: CoordinationSessionID?
     private(set) var sessions = SortedMap<CoordinationSessionID, Session>()
-    /// By zxid; only for lookups.
+    /// The decision of each write, by its zxid. Never iterate over it: its order is random.
     private(set) var decisions: [Zxid: Decision] = [:]
     var nodes = SortedMap<ZnodePath, Node>()
     private var past: [ZnodePath: [Past]] = [:]
@@ -101,7 +101,8 @@ public struct CoordinationModel: Sendable {
 
     // MARK: The size of the tree
 
-    /// Of an ACL with so many entries for everyone: permissions, two lengths, `world`, `anyone`.
+    /// The size of an ACL with this many entries for everyone. Each entry has its permissions, two
+    /// lengths, `world` and `anyone`.
     static func bytes(ofAccess entries: Int) -> Int { entries * 23 }
 
     /// Throws if the tree has no space for that much more.
@@ -165,8 +166,8 @@ public struct CoordinationModel: Sendable {
             guard var node = nodes["/zookeeper/config"] else { return }
             node.set(data, by: zxid)
             put(node, at: "/zookeeper/config")
-        // A run has neither TTL nor container znodes, nor sessions with too many ephemerals for one
-        // entry.
+        // No run needs these commands. It has no TTL or container znodes to reap, and no session
+        // with so many ephemeral znodes that closing takes several entries.
         case .continueClosing, .reap: break
         }
     }

@@ -8,6 +8,8 @@ public import ZooKeeperWire
 /// An answer contains the zxid of its state. It must equal the model's answer for that zxid, and
 /// the zxid must not be lower than any reported to a client before the request was sent.
 public enum OperationsAreLinearizable {
+    /// Checks one answer.
+    ///
     /// - Parameter model: must have applied the log up to the answer's zxid.
     public static func check(
         _ received: AnsweredCoordinationRequest, from client: Int, _ model: CoordinationModel,

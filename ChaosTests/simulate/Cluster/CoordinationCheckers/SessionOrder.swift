@@ -8,6 +8,8 @@ public struct SessionOrder: Sendable {
 
     public init() {}
 
+    /// Checks the header of a response.
+    ///
     /// - Parameter sent: the oldest request without a response.
     public mutating func receive(
         _ header: ReplyHeader, answering sent: PendingCoordinationRequest?, from client: Int,

@@ -6,9 +6,12 @@ import Raft
 import Replication
 import ZooKeeperWire
 
-/// No session expires before its timeout has passed since the last contact known to the leader. A
-/// new leader gives every session a full timeout, unless the leader of the term before did so and
-/// never heard of it. It expires none without proof that it still leads after that time.
+/// No ZooKeeper session expires too early. A contact is a sign of life from the session's client.
+///
+/// - The session's timeout must have passed since the last contact that the leader knows of.
+/// - A new leader gives every session a full timeout. It may continue the count of the previous
+///   term's leader if that leader never heard from the session.
+/// - A leader expires a session only with proof that it still led after the timeout.
 ///
 /// The check runs when an expiry enters a leader's log, whether or not it is committed later.
 struct SessionsEndInTime: Sendable {
@@ -18,16 +21,16 @@ struct SessionsEndInTime: Sendable {
         let since: WorldTime
         /// The last checked index of its log.
         var checkedThrough: LogIndex
-        /// Contacts that it certainly knows; only for lookups.
+        /// When the leader has certainly learned of each session's last contact at other nodes.
         var received: [CoordinationSessionID: WorldTime] = [:]
-        /// Contacts received since its last turn or during it.
+        /// The sessions whose contacts other nodes have reported since the leader's last turn.
         var arrived: [CoordinationSessionID] = []
-        /// Contacts on its own connections, which it records once per tick.
+        /// The last contacts on the leader's own connections. It records these only once per tick.
         var contacts: [CoordinationSessionID: WorldTime] = [:]
     }
 
     private var leaderTerms: [LeaderTerm?]
-    /// Terms whose leaders stepped down; only for lookups.
+    /// The terms whose leaders have stepped down.
     private var endedTerms: [Term: LeaderTerm] = [:]
     /// When each node resumed after its last pause.
     private var resumedAt: [WorldTime]
@@ -36,7 +39,7 @@ struct SessionsEndInTime: Sendable {
     private var connections: [Endpoint: CoordinationSessionID] = [:]
     /// The longest tick that any node has had.
     private var tickNanoseconds: Int64
-    /// How fast any node's clock may have run.
+    /// By how much any node's clock may have run fast.
     private var driftPartsPerMillion: Int64 = 5_000
     private(set) var expiriesCount: Int = 0
 
@@ -74,7 +77,7 @@ struct SessionsEndInTime: Sendable {
         leaderTerms[node]?.contacts[session] = now
     }
 
-    /// Called when a frame reaches a node. It may contain contacts of other nodes.
+    /// Called when a frame reaches a node. It may report the contacts that another node has had.
     mutating func received(_ frame: Bytes, on node: Int) {
         guard leaderTerms[node] != nil, frame.count > PeerFrame.headerBytes,
             frame[5] == PeerFrame.Kind.sections.rawValue
@@ -89,7 +92,7 @@ struct SessionsEndInTime: Sendable {
                 leaderTerms[node]?.arrived += sessions
             }
         } catch {
-            // Part of a frame contains no complete list.
+            // The bytes are only a piece of a frame, which has no complete list of contacts.
             return
         }
     }
@@ -173,7 +176,8 @@ struct SessionsEndInTime: Sendable {
         for other in elected where other.term > leaderTerm.term && other.at < over {
             fault = "but \(other.term) had a leader before the timeout"
         }
-        // The proof is a round that began after the timeout. The node's clock may run fast.
+        // A quorum must have confirmed the leadership after the timeout. The node's clock may run
+        // fast.
         let elapsed = max(late, 0)
         let proof = Duration.nanoseconds(elapsed + gain(in: elapsed)) + .milliseconds(20)
         if !observation.raft.isQuorumResponding(within: proof, at: observation.clock) {

@@ -5,7 +5,7 @@ import ZooKeeperWire
 /// Commands of one connection enter the log once and in order, and none follows a lost one. Clients
 /// that pipeline requests rely on this.
 public struct StreamsAreWhole: Sendable {
-    /// Number of each connection's last command; only for lookups.
+    /// The number of each connection's last command.
     private var last: [CoordinationOwner: Int32] = [:]
     private(set) var commandsCount: Int = 0
 

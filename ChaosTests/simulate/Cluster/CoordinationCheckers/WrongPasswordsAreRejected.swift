@@ -3,10 +3,10 @@ import FaultTesting
 
 /// A client that knows a session's id but not its password cannot attach the session.
 struct WrongPasswordsAreRejected: Sendable {
-    /// Connections over which clients send wrong passwords; only for lookups.
+    /// The connections over which clients send wrong passwords.
     private var wrongPasswords: Set<CoordinationOwner> = []
 
-    /// A client is about to send a wrong password over this connection.
+    /// Records that a client is about to send a wrong password over this connection.
     mutating func expect(_ owner: CoordinationOwner) { wrongPasswords.insert(owner) }
 
     func record(_ command: CoordinationCommand, into violations: inout [Violation]) {

@@ -5,11 +5,11 @@ import FaultTesting
 struct DeletionEvents: Sendable {
     /// The positions of the `leave` entries with `chat_deleted` that the hook has accepted.
     private(set) var leaves = SortedMap<ChatID, Set<Int64>>()
-    /// The entries that came without their content beside such a `leave`.
+    /// The number of entries that came without their content, in a request with such a `leave`.
     private(set) var withheldCount = 0
 
-    /// The entries of one chat in one request were read together. So if its deletion is among them,
-    /// all were read after it.
+    /// Checks that a request with a chat's deletion has none of that chat's content. A node reads
+    /// all entries of one chat in a request together, so it has read them after the deletion.
     mutating func record(
         _ events: [JSONValue], outcome: ReceiverCall.Outcome, into violations: inout [Violation]
     ) {

@@ -5,12 +5,13 @@ import HTTPWire
 
 /// Looks for deleted chats in answers, in pushes, at the hook and on the disks.
 extension Deletions {
-    /// Several purges follow each other: of the texts, of the files, and of the logs.
+    /// The time limit for several purges in a row: of the texts, of the files, and of the logs.
     private static let purgeSecondsMaximum: Int64 = 40
 
     // MARK: Answers
 
-    /// Makes some of the calls that would have shown or changed the chat, and one that lists chats.
+    /// Makes some of the calls that would have shown or changed a deleted chat, and one call that
+    /// lists chats. None may find the chat.
     mutating func probe(_ chat: Chat, callsCount: Int) throws(Violation) {
         for (request, party) in random.shuffled(calls(for: chat)).prefix(callsCount) {
             let response = try ask(request, by: party).response
@@ -62,7 +63,8 @@ extension Deletions {
 
     // MARK: After the faults
 
-    /// Deletes a chat with content of each kind, whose pushes wait in a session by long polling.
+    /// Deletes a chat with content of each kind, while its pushes are still queued in a
+    /// long-polling session. The session must then get the removal, but none of the content.
     mutating func deleteFullChat() throws(Violation) {
         let hello = try perform(Request("POST", "/v1/poll", ["op": "hello"]), by: .person(1))
         try open(.group)
@@ -78,7 +80,7 @@ extension Deletions {
         pass(seconds: 1)
         let target = "/v1/poll/\(hello["session"]?.string ?? "")?ack=0&wait_ms=0"
         let response = try ask(Request("GET", target), by: .person(1)).response
-        // A fault that began before their end may still have taken the session's node.
+        // A late effect of a fault may still have ended the session's node.
         guard response.status != 404 else { return }
         let frames = try parse(response)["frames"]?.array ?? []
         cluster.tally.count("DeletionIsTold")
@@ -126,7 +128,7 @@ extension Deletions {
 
     // MARK: Disks
 
-    /// Nobody orders these purges.
+    /// Checks that the contents of deleted chats leave the disks, without an order to purge.
     mutating func checkDisks() throws(Violation) {
         try awaitPurge { ["history-", "attachment-"].contains(where: $0.hasPrefix) }
         // A node that has restarted during a purge keeps old bytes in its log until the next one.
@@ -158,8 +160,8 @@ extension Deletions {
         }
     }
 
-    /// Where each marker is, without the files that a node has set aside for the operator. Only for
-    /// lookups.
+    /// A file that has each marker. It ignores the files that a node has set aside for the
+    /// operator.
     private func places(in isWanted: (String) -> Bool) -> [ContentMarker: String] {
         var places: [ContentMarker: String] = [:]
         world.readFiles(where: {

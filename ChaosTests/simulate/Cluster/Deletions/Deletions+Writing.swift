@@ -41,7 +41,8 @@ extension Deletions {
         living[chat].messages.append((seq, author))
     }
 
-    /// A seal copies short replies into the chat's index.
+    /// Replies in a thread. Replies need their own test, because a flush copies short ones into the
+    /// chat's index.
     mutating func reply(in chat: Int) throws(Violation) {
         guard let first = living[chat].messages.last?.seq else { return try write(in: chat) }
         try add(["text": mark(chat), "thread": first.json], to: chat, by: 1)
@@ -52,14 +53,14 @@ extension Deletions {
         try add(["op": "edit", "seq": seq.json, "text": mark(chat)], to: chat, by: author)
     }
 
-    /// Each reaction gets a message of its own, so that no message reaches its limit.
+    /// Reacts to a new message, so that no message reaches its limit of reactions.
     mutating func react(in chat: Int) throws(Violation) {
         try write(in: chat)
         let seq = living[chat].messages[living[chat].messages.count - 1].seq
         try add(["op": "react", "seq": seq.json, "emoji": mark(chat), "on": true], to: chat, by: 1)
     }
 
-    /// Changes what the membership group knows of the chat, too.
+    /// Sets the chat's data, title and description, so that the membership group has markers too.
     mutating func describe(_ chat: Int) throws(Violation) {
         var fields: JSONObject = ["data": ["note": mark(chat)]]
         if living[chat].kind != .direct {
@@ -76,7 +77,9 @@ extension Deletions {
         living[chat].invite = try decode(answer, InviteAnswer.init(decoding:)).code
     }
 
-    /// - Parameter keeper: a chat that gets the file too, and outlasts the first one.
+    /// Uploads a file and sends it to the chat.
+    ///
+    /// - Parameter keeper: a second chat that gets the file too, and outlasts the first one.
     mutating func sendFile(to chat: Int, alsoTo keeper: Int? = nil) throws(Violation) {
         let content = newMarker()
         let upload: JSONValue = ["name": "file", "size": .integer(Int64(content.bytes.count))]
@@ -88,7 +91,7 @@ extension Deletions {
         living[keeper ?? chat].files.append(File(id: id, content: content))
     }
 
-    /// A new text of the chat.
+    /// Returns a new marker as a text, and records it as content of the chat.
     private mutating func mark(_ chat: Int) -> JSONValue {
         let marker = newMarker()
         living[chat].markers.append(marker)

@@ -11,7 +11,7 @@ struct Deletions: Caller {
     /// Who makes a call.
     enum Party { case person(Int), key }
 
-    /// The first person uploads all files.
+    /// An attachment. The first person uploads all of them.
     struct File {
         let id: String
         let content: ContentMarker
@@ -20,21 +20,21 @@ struct Deletions: Caller {
     /// What the model knows of a chat.
     struct Chat {
         enum Kind: Equatable {
-            /// The first person owns it.
+            /// A group chat that the first person owns.
             case group
-            /// Of the first two persons.
+            /// The direct chat of the first two persons.
             case direct
-            /// The key has created it under this external id.
+            /// A chat that the server key has created under this external id.
             case app(String)
         }
 
         let id: ChatID
         let kind: Kind
-        /// Of all its texts, also replaced ones.
+        /// The markers of all the chat's texts, including replaced ones.
         var markers: [ContentMarker] = []
         /// Its messages outside threads.
         var messages: [(seq: SequenceNumber, author: Int)] = []
-        /// Those that no other chat has.
+        /// The chat's attachments, without those that another chat has too.
         var files: [File] = []
         var invite: String?
 
@@ -49,14 +49,14 @@ struct Deletions: Caller {
     var world: Simulation
     var random: SeededRandom
     var people: [Person] = []
-    /// The first one is never deleted.
+    /// The chats that are not deleted yet. The first one never is.
     var living: [Chat] = []
     var deleted: [Chat] = []
-    /// The contents of `deleted`, with their chats. Only for lookups.
+    /// The chat of each marker in `deleted`.
     var gone: [ContentMarker: ChatID] = [:]
     private var markersCount = 0
 
-    /// Shorter than that of other clients: all these users wait for one call.
+    /// Shorter than the timeout of other clients, because one slow call holds up all these users.
     let answerTimeout = Nanoseconds.second
 
     init(_ world: consuming Simulation) {
@@ -75,7 +75,8 @@ struct Deletions: Caller {
             pass(nanoseconds: random.delay(around: 20 * Nanoseconds.millisecond))
         }
         repeat { pass(nanoseconds: 130 * Nanoseconds.millisecond) } while !world.isSettled && step()
-        // So each run checks something of each kind, however little the faults have let through.
+        // A deletion after the faults, so that each run checks each kind of content even if the
+        // faults let nothing through.
         try deleteFullChat()
         try checkDisks()
         try checkLastingChat()
@@ -91,7 +92,7 @@ struct Deletions: Caller {
             "may": ["chats", "read", "write", "members"],
         ]
         _ = try decode(try call(Request("POST", "/admin/v1/keys", key).toAdminPort())) { $0 }
-        // The hook gets only the entries from then on.
+        // Waits until the hook reads the groups, because it gets no earlier entries.
         while cluster.hook.record.since == nil, step() {}
         try open(.group)
         try write(in: 0)
@@ -128,7 +129,7 @@ struct Deletions: Caller {
         let chat = living.remove(at: place)
         var last = chat
         if random.chance(0.5) {
-            // It races with the deletion, and the hook may still wait for it.
+            // This message races with the deletion, and may still be queued for the hook then.
             last.markers.append(newMarker())
             send(post(last.markers[last.markers.count - 1].bytes, to: chat.id).with(token(of: 0)))
         }

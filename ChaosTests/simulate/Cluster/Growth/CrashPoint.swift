@@ -1,15 +1,19 @@
 import FaultTesting
 
-/// A moment of a change at which the simulator aims a fault.
+/// A short moment in a join, a removal or a split, at which the simulator aims a fault.
+///
+/// In a split, the parent group commits a last entry, its end. Each of its nodes then creates the
+/// two successor groups.
 enum CrashPoint: Sendable {
     /// The controller has just proposed a step of a change.
     case controller
-    /// The roster has a new record, and the seed has not answered yet.
+    /// The node list has just got a new node, whose seed has not answered it yet. `seed` crashes
+    /// the seed, and `newNode` the new node.
     case seed
     case newNode
-    /// The same, and the new node does not come back.
+    /// As `newNode`, but the node does not come back.
     case newNodeForGood
-    /// Another node creates a replica while this one leaves.
+    /// A node is leaving, and another node creates a replica to replace one of its own.
     case leavingNode
     /// A parent's leader has proposed the end, which is not committed.
     case endInFlight
@@ -17,13 +21,13 @@ enum CrashPoint: Sendable {
     case beforeSuccessors
     /// A node has the parent and its successors.
     case afterSuccessors
-    /// A follower stays away from before the end on.
+    /// A follower stops before the parent's end, and misses the split.
     case awayForSplit
     /// The disks of a parent's voters are full when they make the successors.
     case noSpaceForSuccessors
-    /// A node writes a trimmed run.
+    /// A node rewrites a parent's history file without the other successor's chats.
     case inTrim
-    /// The leader of a membership group has notes that it has not removed yet.
+    /// The leader of a membership group still has cross-partition commands in its queues.
     case notesInFlight
 
     static let ofJoins: [CrashPoint] = [.seed, .newNode, .newNodeForGood]

@@ -16,7 +16,8 @@ struct FeatureOperator: Sendable {
     /// nanoseconds of the plan's clock.
     private var installations: [(node: Int, at: Int64)] = []
     private var isUpgrading: Bool
-    /// Nil if no bucket is wanted, or when all groups have it.
+    /// When to turn the bucket on, by the plan's clock. Nil if no bucket is wanted, or when all
+    /// groups have it.
     private var bucketDueAt: Int64?
     private var nextOrder: WorldTime = .start
 
@@ -37,9 +38,9 @@ struct FeatureOperator: Sendable {
             ? " the upgrade is not finished;" : bucketDueAt.map { _ in " the bucket is off;" }
     }
 
-    /// Call it at short intervals.
+    /// Restarts the nodes whose upgrade is due with the new program. Call it at short intervals.
     ///
-    /// - Parameter isLastChance: the faults are over, so no restart may wait any longer.
+    /// - Parameter isLastChance: the faults are over, so all remaining nodes are upgraded now.
     mutating func install(_ cluster: inout SimulatedCluster, isLastChance: Bool = false) {
         for (node, time) in installations
         where isLastChance || cluster.planHasReached(time) && !cluster.forbidsFaults {

@@ -20,11 +20,11 @@ extension FaultPlan {
     }
 }
 
-/// The nodes and groups of the cluster, as the newest replica of the tree has them.
+/// The nodes and groups of the cluster, as the newest replica of the coordination tree has them.
 struct GrowthLedger: Sendable {
-    /// The groups of the new cluster.
+    /// The groups with which the cluster was founded.
     let founded: [GroupPlan]
-    /// Empty in a plan without growth.
+    /// Each group's assigned voters. Empty in a plan whose nodes and groups do not change.
     private(set) var assignments = SortedMap<ReplicaGroupID, GroupAssignment>()
     private(set) var roster = SortedMap<NodeID, NodeRecord.State>()
     private(set) var records = SortedMap<NodeID, NodeRecord>()
@@ -33,13 +33,13 @@ struct GrowthLedger: Sendable {
     var votersChangedAt = WorldTime.start
     /// The applied index of the replica that was read last.
     private(set) var index = LogIndex.zero
-    /// The ends that any replica has applied.
+    /// The last entry of each group that was split, once any replica has applied it.
     var ends = SortedMap<ReplicaGroupID, GroupEnd>()
-    /// Unanswered requests to replicas that had applied their end; only for lookups.
+    /// The unanswered requests to replicas that had applied their group's end already.
     var lateRequests: Set<RepliesAreUnambiguous.Request> = []
     /// The nodes that `changeMembers` has tried to make learners. The cluster keeps such learners.
     var orderedLearners: [(group: ReplicaGroupID, node: NodeID)] = []
-    /// Whether `setReplicas` has ordered so few replicas that each of them may be needed.
+    /// Whether `setReplicas` has ordered fewer than three replicas, so that no disk may be lost.
     var hasOrderedFewReplicas: Bool = false
 
     init(founded: [GroupPlan]) { self.founded = founded }
@@ -56,7 +56,7 @@ struct GrowthLedger: Sendable {
         }
     }
 
-    /// The groups of messages and of accounts that have not been told to end.
+    /// The message groups and membership groups that are not being split.
     var servingGroups: [ReplicaGroupID] {
         groups.map(\.id).filter {
             $0 != GroupNumbers.coordination && assignments[$0]?.successors.isEmpty != false
@@ -84,7 +84,7 @@ struct GrowthLedger: Sendable {
 
     func state(of node: Int) -> NodeRecord.State? { roster[NodeID(index: node)] }
 
-    /// Whether the group has ended, and its successors no longer need it.
+    /// Whether the group was split, and its successors no longer need it.
     func isRetired(_ group: ReplicaGroupID) -> Bool {
         ends[group] != nil && assignments[group] == nil
     }
@@ -102,7 +102,8 @@ struct GrowthLedger: Sendable {
                 let (id, record) = (NodeID(UInt16(number)), try NodeRecord(decoding: data))
                 (roster[id], records[id]) = (record.state, record)
             }
-            // The controller writes the settings before the roster.
+            // The controller writes the settings before the node list, so they exist once that
+            // does.
             guard !roster.isEmpty else { return }
             let settings = try tree.data(at: "/rookery/settings", for: []).data
             replicas = try settings.flatMap { try SettingsTable(decoding: $0).replicas }

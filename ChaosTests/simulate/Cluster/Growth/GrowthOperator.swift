@@ -5,10 +5,12 @@ import ClusterNode
 import FaultTesting
 import Placement
 
-/// Joins, drains and removes nodes, moves replicas and splits groups through the admin port, during
-/// all other faults. It draws from a stream of its own, so plans without growth run as before.
+/// An operator who joins, drains and removes nodes, moves replicas and splits groups through the
+/// admin port, during all other faults. It has a random stream of its own, so its draws change
+/// nothing else in a run.
 ///
-/// It reads no answer. It repeats an order, to any node, until the tree shows it.
+/// It reads no answer, because a crash can lose one. Instead it repeats an order, to any node,
+/// until the coordination tree shows its effect.
 struct GrowthOperator: Sendable {
     private enum Task: Equatable {
         case join(Int)
@@ -27,11 +29,11 @@ struct GrowthOperator: Sendable {
 
     /// The cluster may refuse an order for good, so the operator gives up after this time.
     private static let orderTimeout = 4 * Nanoseconds.second
-    /// The first split of accounts is due so long after the start of the run at most.
+    /// The latest time after the start of the run at which the first split of accounts is due.
     private static let firstSplitDelayMaximum: Int64 = 4 * Nanoseconds.second
 
     private var random: SeededRandom
-    /// Each is due at these nanoseconds of the plan's clock, or with nil at once.
+    /// The tasks, each with the time of the plan's clock at which it is due; nil means at once.
     private var tasks: [(at: Int64?, task: Task)] = []
     private var firstSplitAt: WorldTime?
     private var orders: [(until: WorldTime, order: Order)] = []
@@ -52,7 +54,8 @@ struct GrowthOperator: Sendable {
             let last = if case .join = task { span / 2 } else { span }
             tasks.append((random.within(0...last), task))
         }
-        // Most of the run has several membership groups. Some seeds split before anybody registers.
+        // The first split comes early, so that most of the run has several membership groups. Some
+        // seeds split before anybody registers.
         guard plan.accountSplits > 0 else { return }
         firstSplitAt = WorldTime(nanoseconds: random.within(0...Self.firstSplitDelayMaximum))
     }
@@ -80,7 +83,8 @@ struct GrowthOperator: Sendable {
         for (until, order) in exchange(&orders, with: []) {
             guard isTaken(order, cluster.growth) else {
                 guard cluster.now < until else {
-                    // Much of a run depends on this split, so it is ordered again.
+                    // The first split of accounts is never given up, because much of the run
+                    // depends on it.
                     if case .split(GroupNumbers.membership) = order {
                         tasks.insert((nil, .splitAccounts), at: 0)
                     }
@@ -105,7 +109,7 @@ struct GrowthOperator: Sendable {
             begin(tasks.remove(at: next).task, &cluster)
         case .split, .splitAccounts:
             arm(CrashPoint.ofSplits, &cluster)
-            // The newest groups make further generations.
+            // Prefers the newest groups, so that successors are split again.
             let groups =
                 task == .split ? cluster.growth.messageGroups : cluster.growth.membershipGroups
             let group = random.choice(of: random.chance(0.5) ? groups : Array(groups.suffix(2)))
@@ -130,7 +134,8 @@ struct GrowthOperator: Sendable {
             let drained = members.first { cluster.growth.state(of: $0) != .active }
             give(.node(drained ?? node, .undrain), at: cluster.now)
         case 2:
-            // With three replicas the cluster itself keeps three nodes, which other faults need.
+            // With three replicas, the cluster itself refuses to shrink below the three nodes that
+            // other faults need. With fewer replicas, the operator must hold back.
             guard mayShrink || !cluster.plan.mayHaveFewReplicas else { return }
             arm([.controller, .leavingNode], &cluster)
             give(.node(node, .remove), at: cluster.now)
@@ -150,7 +155,7 @@ struct GrowthOperator: Sendable {
         }
     }
 
-    /// Some changes meet no aimed crash, and some meet two.
+    /// Arms none, one or two of these crashes for the next change.
     private mutating func arm(_ points: [CrashPoint], _ cluster: inout SimulatedCluster) {
         for point in random.shuffled(points).prefix(random.below(3))
         where !cluster.aim.armed.contains(point) {
@@ -201,9 +206,10 @@ struct GrowthOperator: Sendable {
         guard !returned.contains(node) else { return }
         returned.append(node)
         cluster.admit(node)
-        // An empty node whose file names only itself has nobody to ask.
+        // The disk is wiped only if the node can then ask another node about the cluster. A sole
+        // founder cannot, because its configuration names only itself.
         guard node > 0 || !cluster.plan.hasOneFounder, random.chance(0.3) else { return }
-        // Neither has one whose file names only removed nodes.
+        // Nor can a node whose configuration names only removed nodes.
         let file = cluster.plans[node]
         let areAllGone = file.nodes.allSatisfy { cluster.growth.state(of: $0.id.index) == .gone }
         if areAllGone, file.seeds.isEmpty { return }

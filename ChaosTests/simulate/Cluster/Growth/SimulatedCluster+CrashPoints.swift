@@ -11,7 +11,7 @@ import Replication
 struct CrashAim: Sendable {
     var armed: [CrashPoint] = []
     var random: SeededRandom
-    /// The node whose record the roster has got in this turn.
+    /// The node that the node list has got in this turn.
     var joiner: Int?
     /// The seed that each new node has dialled last.
     var seeds = SortedMap<Int, Int>()
@@ -20,7 +20,8 @@ struct CrashAim: Sendable {
 }
 
 extension SimulatedCluster {
-    /// Call it after each turn, with the turn's directives.
+    /// Strikes if an armed crash point has come. Call it after each turn, with the turn's
+    /// directives.
     mutating func crashIfAimed(_ node: Int, after directives: [NodeDirective]) {
         defer { aim.joiner = nil }
         for point in aim.armed where nodes[node].isUp && !forbidsFaults {
@@ -30,7 +31,8 @@ extension SimulatedCluster {
         }
     }
 
-    /// Ends a process that is about to write or name a trimmed run. Returns whether it has.
+    /// Ends a process that is about to write, sync or rename a trimmed history file, if `inTrim` is
+    /// armed. Returns whether it has.
     mutating func crashesInTrim(_ node: Int, before directive: StorageDirective) -> Bool {
         guard aim.armed.contains(.inTrim), !forbidsFaults, let name = directive.writtenFile,
             name.text.hasPrefix("history-"), name.text.contains("-p"), aim.random.chance(0.3)
@@ -70,13 +72,14 @@ extension SimulatedCluster {
             return isDue && aim.random.chance(point == .afterSuccessors ? 0.02 : 0.1) ? node : nil
         case .inTrim: return nil
         case .notesInFlight:
-            // A note waits for several turns, so this meets each step of its way.
+            // A command stays queued for several turns. Striking only in some of them lets the
+            // crash meet each step of the command's way.
             let isDue = groupsWithQueuedCommands(on: node).contains { leads(node, $0) }
             return isDue && aim.random.chance(0.15) ? node : nil
         }
     }
 
-    /// An end that the node has proposed as a leader, and that is not committed.
+    /// The end of a parent that the node has proposed as its leader, and that is not committed yet.
     private mutating func proposedEnd(on node: Int) -> GroupEnd? {
         guard growth.isSplitting else { return nil }
         var payloads: [Bytes] = []
@@ -109,8 +112,8 @@ extension SimulatedCluster {
         end(victim, by: aim.random.chance(0.5) ? .kill : .powerLoss)
     }
 
-    /// The end still gets into their logs: a node learns of its full disk only from a failed write
-    /// or from its next measurement.
+    /// Fills the voters' disks. The parent's end still gets into their logs, because a node learns
+    /// of a full disk only from a failed write or from its next measurement.
     private mutating func fillDisks(of victims: ArraySlice<Int>) {
         let end = later(bySeconds: 1...4)
         for node in victims {

@@ -12,10 +12,13 @@ import Raft
 /// - *SuccessorsContinue*: a successor's log goes on from its parent's end.
 /// - *ParentsStay*: a voter keeps its replica of a parent as long as the tree assigns it.
 /// - *GoneStaysOut*: a removed node never serves again, and no other node is turned away.
-/// - *NeededVoterStays*: a node is not gone while a group has no majority without its replica.
-/// - *ShardsStay*: a node that serves clients routes by the cluster's groups, not by its file's.
+/// - *NeededVoterStays*: a node's removal does not finish while a group needs its replica for a
+///   majority.
+/// - *ShardsStay*: a node that serves clients routes by the cluster's groups, not by those in its
+///   configuration file.
 extension SimulatedCluster {
-    /// Call it after each turn, before the checks of Raft.
+    /// Follows the changes that the node knows of. Call it after each turn, before the checks of
+    /// Raft.
     mutating func followGrowth(on node: Int) {
         guard plan.grows else { return }
         followTree(on: node)
@@ -34,14 +37,14 @@ extension SimulatedCluster {
         }
     }
 
-    /// The ends that the node's replicas have applied.
+    /// The ends of split groups that the node's replicas have applied.
     mutating func ends(on node: Int) -> [GroupEnd] {
         nodes[node].process.readFirst { process in
             process.groups.compactMap { process.rules(of: $0)?.end }
         } ?? []
     }
 
-    /// The node's membership groups whose notes wait for their receivers.
+    /// The node's membership groups that have cross-partition commands queued.
     func groupsWithQueuedCommands(on node: Int) -> [ReplicaGroupID] {
         guard nodes[node].isUp else { return [] }
         return nodes[node].process.read(at: 0) { process in
@@ -49,7 +52,8 @@ extension SimulatedCluster {
         }
     }
 
-    /// After a loss of data a lower index can be the newer one, so then the leader's tree counts.
+    /// Reads the node's coordination tree if it is the newest one. After a loss of data a lower
+    /// index can be the newer one, so then only the leader's tree is read.
     private mutating func followTree(on node: Int) {
         let group = GroupNumbers.coordination
         guard let applied = nodes[node].process.readFirst({ $0.applied(of: group) }),
@@ -74,8 +78,9 @@ extension SimulatedCluster {
         }
     }
 
-    /// The cluster refuses the disk of a node that is gone, so nothing can undo this step. The
-    /// voters come from the replicas, because the tree may be behind them.
+    /// Checks *NeededVoterStays* for a node that has become `gone`. That step cannot be undone,
+    /// because the cluster refuses such a node's disk. The voters are taken from the replicas,
+    /// because the tree may lag behind them.
     private mutating func checkDeparture(of id: NodeID) {
         tally.count("NeededVoterStays")
         for group in growth.assignments.keys {
@@ -125,7 +130,7 @@ extension SimulatedCluster {
             Violation("ParentsStay", "n\(node + 1) removes \(group), which is not retired"))
     }
 
-    /// Call it once a second.
+    /// Checks *ShardsStay*. Call it once a second.
     mutating func checkShards(on node: Int) {
         guard !plan.grows, let process = nodes[node].process.first, process.isReadyForClients else {
             return
@@ -139,7 +144,7 @@ extension SimulatedCluster {
 
     // MARK: Nodes
 
-    /// Whether the roster has the node, or will have it soon.
+    /// Whether the cluster's node list has the node, or will have it soon.
     func isInCluster(_ node: Int) -> Bool {
         growth.state(of: node).map { $0 != .gone } ?? (nodes[node].status != .outside)
     }
@@ -147,7 +152,7 @@ extension SimulatedCluster {
     /// The nodes that are in the cluster now. Others have been removed, or join later.
     var members: [Int] { nodes.indices.filter(isInCluster) }
 
-    /// Ends the node's process. No other one starts until `admit`.
+    /// Ends the node's process, and keeps the node down until `admit` is called.
     mutating func lose(_ node: Int, by end: ProcessEnd = .kill) {
         self.end(node, by: end)
         nodes[node].status = .outside
@@ -191,7 +196,8 @@ extension SimulatedCluster {
         return nodes.indices.lazy.compactMap(leftover).first
     }
 
-    /// Names a replica, a run or a note that the node should have given up.
+    /// Names a replica, a history file or a cross-partition command that the node should no longer
+    /// have.
     private func leftover(on node: Int) -> String? {
         guard let process = nodes[node].process.first else { return nil }
         var needed: Set<FileName> = []

@@ -5,8 +5,9 @@ import MessageWire
 import Placement
 import Replication
 
-/// Checks on the wire how requests pass from a parent to its successors. Clients would see a
-/// breach only if two of their requests to one chat met these few milliseconds.
+/// Checks how requests pass from a split group (the parent) to its successors. It reads the nodes'
+/// frames, because clients would notice a fault only if two of their requests to one chat fell into
+/// the few milliseconds of the hand-over.
 ///
 /// - *EndedGroupsRefuse*: a replica that has applied the end carries out no later request.
 /// - *ParentAnswersFirst*: a node sends a message to a successor only after its router has handed

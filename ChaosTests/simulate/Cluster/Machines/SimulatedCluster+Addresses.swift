@@ -4,14 +4,14 @@ import FaultTesting
 import Peering
 import Settings
 
-/// Who listens at each peer address, and what the name of the seeds stands for.
+/// Which node listens at each peer address, and which addresses the seeds' host name has.
 struct AddressBook: Sendable {
     /// The only seed in a plan with `addresses`.
     static let seedsName = "seeds:7081"
 
-    /// Only for lookups.
+    /// The node that listens at each address. Never iterate over it: its order is random.
     var owners: [String: Int] = [:]
-    /// A dial to these gets no answer. Any other address without an owner refuses it.
+    /// Addresses at which a dial gets no answer. Any other address without an owner refuses it.
     var hanging: Set<String> = ["hanging:7081"]
     /// The addresses of `seedsName`: those of all nodes, a dead one and a hanging one.
     var seeds: [String] = []
@@ -25,7 +25,7 @@ struct AddressBook: Sendable {
 }
 
 extension NodePlan {
-    /// What the file says of its own node.
+    /// The entry for this node in its own configuration file.
     var own: NodeDescription {
         guard let own = nodes.first(where: { $0.id == node }) else {
             unreachable("the file of \(node) does not name it")
@@ -36,7 +36,8 @@ extension NodePlan {
 
 /// Does what the shell of a node does with addresses.
 extension SimulatedCluster {
-    /// As in the shell, an address in the node's file wins over the roster's.
+    /// As in the shell, an address in the node's configuration file takes precedence over the one
+    /// in the cluster's node list.
     mutating func dial(
         _ peer: NodeID, _ channel: PeerChannel, from node: Int, _ connection: ConnectionID
     ) {
@@ -70,8 +71,9 @@ extension SimulatedCluster {
         notify(node, .seedResolved(AddressBook.seedsName, addressesCount: addresses.seeds.count))
     }
 
-    /// Ends the node's process. The next one runs at another address. The operator corrects the
-    /// name of the seeds and each file that names the node, and running nodes read theirs again.
+    /// Ends the node's process, so that its next process runs at another address. Like an operator,
+    /// it corrects the addresses of the seeds' host name and each configuration file that names the
+    /// node. Running nodes see the corrections at once.
     mutating func relocate(_ moved: NodeDescription) {
         let (node, old) = (moved.id.index, plans[moved.id.index].own.peerAddress)
         end(node, by: .kill)

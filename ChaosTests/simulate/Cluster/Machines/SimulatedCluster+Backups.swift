@@ -6,12 +6,13 @@ import Settings
 
 /// Copies of all data directories, made at different times, are put back at the end of a run.
 ///
-/// What was written after a copy is lost, so the usual checks end there. One rule remains: nodes
-/// that say they are ready have one history.
+/// What was written after a copy is lost, so the usual checks end there. One rule remains: the
+/// nodes that say they are ready must agree on the state of each group.
 extension SimulatedCluster {
     var hasBackups: Bool { nodes.allSatisfy { $0.backup != nil } }
 
-    /// The nodes start together, or one of them after the others have gone on.
+    /// Replaces each node's disk with its copy. The nodes start together, or one of them starts 6 s
+    /// after the others.
     mutating func putBackBackups() {
         isRestored = true
         let late = processRandom.below(nodes.count + 1)
@@ -24,7 +25,8 @@ extension SimulatedCluster {
         }
     }
 
-    /// Compares the replicas of ready nodes, when clients have stopped writing.
+    /// The violation if a ready node's replica differs from its leader. Read it only when the
+    /// clients have stopped writing.
     var secondHistory: Violation? {
         let ready = nodes.filter { $0.process.first?.isReadyForClients == true }
         for group in growth.groups.map(\.id) {

@@ -74,13 +74,14 @@ extension SimulatedCluster {
         for node in nodes.indices { checkClientTime(of: node, errorMillisecondsMaximum: 1_000) }
     }
 
-    /// Checks the same during the faults, on the nodes that serve. Slow links make the clocks of
-    /// peers look late, so it allows the minute by which a message's id may be ahead.
+    /// Checks during the faults that the nodes that serve tell clients the right time. Slow links
+    /// make the clocks of peers look late, so the check allows an error of one minute. A message's
+    /// id may be ahead by that much.
     mutating func checkTimesOfServingNodes() {
         guard planClock.began != nil, !growth.hasOrderedFewReplicas else { return }
         for node in nodes.indices where nodes[node].isUp {
             let servesWithOthers = nodes[node].process.readFirst { process in
-                // An only voter also serves when it knows no clock but its own.
+                // A sole voter serves even if it knows only its own clock, which may be wrong.
                 let raft = process.consensus(of: GroupNumbers.coordination)
                 return process.acceptsClients && raft?.configuration.voters.count ?? 0 > 1
             }
@@ -115,8 +116,8 @@ extension SimulatedCluster {
                 let configuration = configurations[group]?.configuration
             else { continue }
             let sets = [configuration.voters, configuration.outgoing].filter { !$0.isEmpty }
-            // Each side of a joint configuration decides alone before the joint configuration is
-            // committed.
+            // Until a joint configuration is committed, entries may have been committed by one of
+            // its two sets of voters alone. So a majority of either set is enough.
             let isHeld = sets.contains { voters in
                 let replicas = voters.count { member in
                     guard let groups = recovered[Int(member.node.rawValue) - 1] else {
@@ -137,7 +138,8 @@ extension SimulatedCluster {
         }
     }
 
-    /// Called when this node is the first to report a commit: its configuration decided.
+    /// Records the configurations of a node that is the first to report a commit, because they say
+    /// which voters must hold the committed entries.
     private mutating func recordConfigurations(_ node: Int) {
         var seen: [(ReplicaGroupID, CommittedConfiguration)] = []
         nodes[node].forEachReplica { replica in
@@ -198,8 +200,8 @@ extension SimulatedCluster {
 
     /// Whether the cluster is stable: exactly the nodes that may run are running, registered and
     /// ready; all follow one ring, in which only registered nodes own arcs; all members of a group
-    /// have applied the same entries and have their runs, and no node has a replica that is no
-    /// member.
+    /// have applied the same entries and have their history files, and no node has a replica that
+    /// its group does not contain.
     var hasConverged: Bool {
         var applied = SortedMap<ReplicaMember, LogIndex>()
         let registrable = nodes.filter(\.mayRun).map { NodeID(index: $0.index) }

@@ -4,8 +4,8 @@ import FaultTesting
 import Placement
 import Raft
 
-/// The world of the chat clients. Their channel stands in the endpoint where nodes have their
-/// process number.
+/// Connects the chat clients to the cluster. A client has no process number, so that field of its
+/// `Endpoint` holds the channel of the connection.
 extension SimulatedCluster: ClientWorld {
     public var nodesCount: Int { nodes.count }
     public var adminToken: String { ClusterBlueprint.adminToken }
@@ -42,7 +42,8 @@ extension SimulatedCluster: ClientWorld {
         network.close(Endpoint(connection), at: now, into: &events)
     }
 
-    /// The latest time whose commits all running replicas of membership groups have applied.
+    /// Records the present commit indexes of the membership groups. Returns the latest recorded
+    /// time whose commits all running replicas of those groups have applied.
     private mutating func accountsApplied() -> WorldTime {
         var commits = SortedMap<ReplicaGroupID, LogIndex>()
         for (group, commit) in raft.commits where GroupNumbers.storesAccounts(group) {
@@ -79,7 +80,8 @@ extension SimulatedCluster: ClientWorld {
 }
 
 extension FaultPlan {
-    /// The index of the scenes' client: after the chat and ZooKeeper clients and a second process.
+    /// The index of the privacy scenes' client in the network. It follows the chat clients, the
+    /// ZooKeeper clients and the place of a `SecondProcess`.
     var stageClient: Int { clients + coordinationClients + 1 }
 }
 

@@ -16,7 +16,7 @@ extension SimulatedCluster {
         case .coordination:
             coordination.expiries.received(at: delivery.endpoint, on: node, now)
         case .peer(.bulk):
-            // The helper of a detour passes these bytes on without reading them.
+            // A node that relays for two others passes these bytes on without reading them.
             guard peer(of: node, over: delivery.endpoint.connection) != nil else {
                 return
             }
@@ -31,7 +31,7 @@ extension SimulatedCluster {
         coordination.expiries.attach(session, at: end)
     }
 
-    /// A client is about to send a wrong password over this connection.
+    /// Tells the checker that a client is about to send a wrong password over this connection.
     mutating func expectWrongPassword(at endpoint: Endpoint) {
         guard let end = network.otherEnd(than: endpoint), case .node(let node) = end.place,
             nodes[node].processNumber == end.processNumber

@@ -33,7 +33,8 @@ extension SimulatedCluster {
         directCalls[connection] = nil
     }
 
-    /// The caller removes the call from `directCalls`. Returns nil if the node is down.
+    /// Sends the request to the node, or returns nil if the node is down. The caller must remove
+    /// the call from `directCalls` when it has read the response.
     mutating func beginDirectCall(_ request: Request, to node: Int) -> ConnectionID? {
         guard let connection = connectDirectly(to: node, isAdmin: request.isAdmin) else {
             return nil
@@ -43,12 +44,12 @@ extension SimulatedCluster {
         return connection
     }
 
-    /// Returns nil if the node is down.
+    /// Opens a connection that bypasses the network. Returns nil if the node is down.
     mutating func connectDirectly(to node: Int, isAdmin: Bool) -> ConnectionID? {
         guard nodes[node].isUp else { return nil }
         operatorsCount += 1
         let connection = ConnectionID(rawValue: 1 << 62 + operatorsCount)
-        // Each call has its own address, so that no limit of an address applies.
+        // Each call has its own address, so that no limit per client address applies.
         let address = ClientAddress(host: "caller\(operatorsCount)")
         notify(node, .clientConnected(connection, isAdmin ? .admin : .chat(from: address)))
         return connection

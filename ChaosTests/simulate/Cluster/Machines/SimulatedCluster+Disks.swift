@@ -12,7 +12,8 @@ extension SimulatedCluster {
         if lane == .log, nodes[node].capacityBytes != nil || nodes[node].capacityFiles != nil {
             comparisons.logWritesToSmallDisks += 1
         }
-        // Earlier directives of the list may still wait for a sync.
+        // A file that this list removes counts as free space at once, although its removal may
+        // still wait for a sync.
         var freed = 0
         for directive in list {
             if case .remove(let name) = directive { freed += nodes[node].disk.byteCount(of: name) }
@@ -53,7 +54,8 @@ extension SimulatedCluster {
             at: max(time, nodes[node].lanes[lane.number].stalledUntil))
     }
 
-    /// The log writes to files that have their size. Snapshots grow.
+    /// Whether the disk has no room for the directive. The log's segments are created at their full
+    /// size, so writes to them need no space. Files of the bulk lane grow with each write.
     private func lacksSpace(
         for directive: StorageDirective, _ lane: StorageLane, _ node: Int, freed: Int
     ) -> Bool {
@@ -70,7 +72,8 @@ extension SimulatedCluster {
         }
     }
 
-    /// The rest of the list is given up. Only the log cannot do without, and has a reserve.
+    /// Refuses the rest of the list because the disk is full. A node survives that on the bulk
+    /// lane, but must halt if its log cannot write. The log's spare segments should prevent that.
     private mutating func refuseSpace(
         _ list: [StorageDirective], _ lane: StorageLane, _ node: Int
     ) {
@@ -87,16 +90,17 @@ extension SimulatedCluster {
         notify(node, .storageFailed("no space left on the simulated disk"))
     }
 
-    /// In smaller segments, what is in flight can fill the reserve. With one spare segment nothing
-    /// may be left for a restart. A node that starts for the first time has none yet.
+    /// Whether the log's spare segments must carry the node through a full disk. They need not if
+    /// they are so small that the writes in flight can fill them, or if there is only one, which a
+    /// restart may need. A node that starts for the first time has none yet.
     private func hasReserve(_ node: Int) -> Bool {
         let settings = plans[node].settings.log
         return settings.segmentBytes >= 64 << 10 && settings.spareSegments > 1
             && nodes[node].disk.usedBytes > 0
     }
 
-    /// A node that starts with a damaged log copies all that it can save. The reserve covers only
-    /// a copy that fits into one segment.
+    /// Whether the node is starting with a damaged log, and copies more intact records than fit
+    /// into one segment. The spare segments do not cover such a copy.
     private func isLargeSalvage(_ list: [StorageDirective], _ node: Int) -> Bool {
         guard nodes[node].hasLostData, nodes[node].startedAt == now else { return false }
         let segmentBytes = plans[node].settings.log.segmentBytes
@@ -139,12 +143,14 @@ extension SimulatedCluster {
             violations.append(
                 Violation("DiskIsUsedRightly", "n\(node + 1): \(failure.description)"))
         }
-        // As the real worker does, so that a list of several slow syncs is no stall.
+        // Reports progress as the real worker does, so that the node does not take a list of
+        // several slow syncs for a stalled disk.
         if nodes[node].slowSync > 0 { notify(node, .diskProgressed(.lane(lane))) }
         proceed(lane, node)
     }
 
-    /// Returns whether a power cut that has waited for this sync has struck.
+    /// Cuts the power during this sync of the log, if a fault is waiting to tear a write. Returns
+    /// whether it has done so.
     private mutating func tearsLog(of node: Int) -> Bool {
         for (index, fault) in triggeredFaults.enumerated() {
             guard case .logWrite(let cutsAll) = fault else { continue }

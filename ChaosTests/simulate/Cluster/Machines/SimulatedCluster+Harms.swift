@@ -3,14 +3,16 @@ import FaultTesting
 import Placement
 import Raft
 
-/// Until when faults have harmed the nodes. It follows what was done to machines and links, and
-/// never asks a node how it is.
+/// Records until when each node was affected by a fault, so that checkers of deadlines know when
+/// they may demand an answer. It follows what was done to machines and links, and never relies on a
+/// node's own view.
 public struct HarmLedger: Sendable {
     /// After a fault, a node needs this long to connect again and to catch up.
     private static let recovery: Int64 = 2 * Nanoseconds.second
 
     private var harmedUntil: [WorldTime]
-    /// The same for the last nemesis. Some leave no trace, such as a broken connection.
+    /// The time of the last fault of any kind, plus `recovery`. Some faults, such as a broken
+    /// connection, leave no state that `recordHarms` could find.
     private var disturbedUntil: WorldTime = .start
 
     public init(nodes: Int) { harmedUntil = Array(repeating: .start, count: nodes) }
@@ -43,10 +45,11 @@ extension SimulatedCluster {
         } ?? []
     }
 
-    /// Call it at short intervals.
+    /// Records which nodes are affected by a fault now. Call it at short intervals.
     mutating func recordHarms() {
         let voters: [Int] = coordinators
-        // A slow or lossy link delays all that passes it, also if a majority does not need it.
+        // A slow or lossy link counts against all nodes. It delays every request that passes it,
+        // even if a majority does not need that link.
         var isSlow: Bool =
             network.hasStall(at: now) || !slow.spells.isEmpty || now < lag.lagsUntil
             || now < heldLink?.endsAt ?? .start

@@ -8,7 +8,8 @@ extension SimulatedCluster {
     /// What a machine's disk contained at a moment.
     struct DiskImage: Sendable {
         var disk: VirtualDisk
-        /// The processes of all nodes then. One that restarts forgets what it has not saved.
+        /// The process numbers of all nodes when the image was taken. A peer that has restarted
+        /// since may have forgotten how far this node's log reached.
         var processNumbers: [UInt32]
     }
 
@@ -17,8 +18,8 @@ extension SimulatedCluster {
             disk: nodes[node].disk, processNumbers: nodes.map(\.processNumber))
     }
 
-    /// Whether all others have heard how far the node's log reached, and will live long enough to
-    /// tell it. Without that, no node could notice the rollback.
+    /// Whether all other nodes have heard how far the node's log reached, and will live long enough
+    /// to tell the node. Otherwise the rollback could not be noticed.
     func canPutBackImage(of node: Int) -> Bool {
         guard let image = nodes[node].image, nodes[node].status == .running, canLoseDisk(node),
             let own = nodes[node].process.first, own.takesPart, triggeredFaults.isEmpty,
@@ -44,14 +45,16 @@ extension SimulatedCluster {
         nodes[node].disk.losePower(random: &diskRandom)
         nodes[node].isRolledBack = true
         recordLostData(node)
-        // Until the node has started and asked the others.
+        // No fault may begin until the node has started and has asked its peers about its log.
         quietUntil = now.advanced(by: 6 * Nanoseconds.second)
         noChangesBefore = max(noChangesBefore, now.advanced(by: 10 * Nanoseconds.second))
     }
 
-    /// The node leaves its log and starts again.
+    /// Ends the process of a node that has set its log aside and asks for a restart. A node may
+    /// give up its log only after a rollback.
     mutating func restart(_ node: Int) {
-        // A log without any term holds nothing, and cannot be told from an early image of itself.
+        // A log without any term is empty. A node cannot tell it from an early image of that log,
+        // and so may give it up.
         let hasTerms = nodes[node].process.allSatisfy { process in
             process.groups.contains { process.consensus(of: $0)?.term != .zero }
         }

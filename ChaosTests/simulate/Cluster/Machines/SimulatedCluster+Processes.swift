@@ -96,10 +96,10 @@ extension SimulatedCluster {
         }
     }
 
-    /// A node that discards an intact replica weakens the group's quorum, so a wrong report is a
-    /// violation.
+    /// Checks that a node with an intact disk reports no damage. It would discard intact replicas,
+    /// which weakens their groups' quorums.
     private mutating func checkNoDamageReport(_ node: Int, _ directives: [NodeDirective]) {
-        // A node killed before it recorded its first report repeats it.
+        // A node that was killed before it had recorded earlier damage reports that damage again.
         guard !nodes[node].hasLostData else { return }
         tally.count("DamageIsReal")
         for directive in directives {
@@ -109,8 +109,8 @@ extension SimulatedCluster {
         }
     }
 
-    /// A node may start with a damaged disk if it reports the damage. Then the others fill its new
-    /// replicas.
+    /// Checks that a node that starts with a damaged disk reports the damage. It then continues
+    /// with new replicas, which the other nodes fill.
     private mutating func checkDamageReport(_ node: Int, _ directives: [NodeDirective]) {
         guard let damage = nodes[node].damage else { return checkNoDamageReport(node, directives) }
         let isReported = directives.contains { directive in
@@ -170,8 +170,8 @@ extension SimulatedCluster {
         scheduleTurn(node, at: now)
     }
 
-    /// The configuration names more nodes. Those that run already read it one after the other, the
-    /// new ones start at last and together.
+    /// Schedules the addition of the late nodes to the configuration files. The running nodes
+    /// restart with the new file one after the other, and then the late nodes start together.
     mutating func growLater() {
         let firstCount: Int = plan.nodes - plan.lateNodes
         // The last restart must come before the end of the faults.

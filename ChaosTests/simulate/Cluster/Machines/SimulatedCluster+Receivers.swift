@@ -7,12 +7,13 @@ import Placement
 import PushWire
 import Settings
 
-/// The operator's server that gets all events. `SimulatedReceivers` decides its answers.
+/// The operator's webhook server, which gets all events. `SimulatedReceivers` decides its answers.
 struct SimulatedHook: Sendable {
-    /// Codes and notices have a queue of their own, to which the rules of the other events do not
-    /// apply. Only `Thefts` ask for them.
+    /// The hook's settings. They leave out account codes and notices, which have a queue and rules
+    /// of their own, and which only `Thefts` needs.
     ///
-    /// Only a plan with `push` lists invitations, so the others try a hook that knows none.
+    /// They list invitations only in a plan with `push`, so the other plans test a hook that does
+    /// not subscribe to them.
     static func settings(in plan: FaultPlan) -> [HookSettings] {
         let invitations = [HookSettings.added, HookSettings.friendRequest]
         let unlisted = HookSettings.accountKinds + (plan.hasPush ? [] : invitations)
@@ -24,16 +25,16 @@ struct SimulatedHook: Sendable {
             ?? []
     }
 
-    /// It also has the notifications that push services have taken.
+    /// What the hook has accepted, and the notifications that push services have accepted.
     var record = HookRecord()
-    /// In a plan that tries privacy, the requests that the stage has not taken yet.
+    /// In a plan with privacy scenes, the requests to the hook that `Stage` has not seen yet.
     var unseenBodies: [HookBody] = []
     var deletions = DeletionEvents()
 }
 
 /// The requests of nodes to the hook and to push services.
 extension SimulatedCluster {
-    /// Does a worker's work at once, and returns when the node gets the result.
+    /// Does a worker's work at once. Returns the result, and the time at which the node gets it.
     mutating func work(on request: WorkRequest, for node: Int) -> (WorkResult, at: WorldTime) {
         if case .post(let wanted) = request { return post(wanted.body, from: node) }
         if case .bucket(let wanted) = request { return askBucket(wanted, from: node) }
@@ -102,9 +103,10 @@ extension SimulatedCluster {
         }
     }
 
-    /// In how many readers events wait; nil if a group has no leader or no positions.
+    /// The number of readers of message groups (the hook and the push services) for which events
+    /// still wait. It is nil if a group has no leader, or does not know a reader yet.
     ///
-    /// - Parameter held: the chats whose notifications never end.
+    /// - Parameter held: chats to ignore, because a device of theirs fails for ever.
     func busyReadersCount(except held: [ChatID] = []) -> Int? {
         var readers: [(name: Bytes, except: [ChatID])] = [
             ("app/entries", []), ("app/notifications", held),
@@ -143,7 +145,7 @@ extension Receiver {
 }
 
 extension ReceiverCall.Notice {
-    /// Nil for a test, which no simulated operator asks for.
+    /// Nil for a test notification, which no simulated operator asks for.
     fileprivate init?(_ push: PushNotice) {
         let (chat, seq): (ChatID?, Int64)
         switch push.content {

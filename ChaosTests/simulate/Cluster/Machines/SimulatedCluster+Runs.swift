@@ -4,25 +4,27 @@ import FaultTesting
 import HistoryStorage
 import LogStorage
 
-/// What is known of the runs on all disks.
+/// What is known of the history files (sorted runs) on all disks.
 struct RunLedger: Sendable {
-    /// The hash of each run that any node had.
+    /// The hash of each history file that any node has had.
     var hashes = SortedMap<FileName, UInt64>()
-    /// The only node whose runs are harmed, so that the others can repair them.
+    /// The only node whose history files are damaged, so that the others can repair them.
     var victim: Int?
-    /// The files of that node that were harmed.
+    /// The files of `victim` that were damaged or removed.
     var harmed: [FileName] = []
-    /// The files that were harmed on all nodes but one, with the hashes of their intact bytes.
+    /// The files that were damaged or removed on all nodes but one, with the hashes of their intact
+    /// bytes.
     var rareFiles = SortedMap<FileName, UInt64>()
-    /// The runs of a history that a restore has given up.
+    /// The history files whose contents a restore has discarded.
     var abandoned: [FileName] = []
 }
 
-/// Faults and checks of the runs.
+/// Faults and checks of history files and attachment parts.
 extension SimulatedCluster {
-    /// Flips a bit in a run or a part or removes it, also while the node runs.
+    /// Damages or removes a history file or an attachment part, even while the node runs.
     ///
-    /// - Parameter value: that of a step: 0 flips a bit, 1 writes zeros, 2 cuts the file off.
+    /// - Parameter value: the `value` of a plan's step: 0 flips a bit, 1 writes zeros, and 2 cuts
+    ///   the file off. Nil draws a flipped bit or a removal.
     mutating func harmRun(on node: Int, as value: Int64? = nil, random: inout SeededRandom) {
         let victim = runs.victim ?? node
         let names = nodes[victim].disk.contents.keys.filter {
@@ -31,7 +33,7 @@ extension SimulatedCluster {
         guard nodes.count >= 3, !names.isEmpty else { return }
         checkRuns(on: victim)
         let name = random.choice(of: names)
-        // After the loss of a disk, or with few voters, it may be the last copy.
+        // After the loss of a disk, or with few voters, the file may be the last copy.
         let mayBeLast: Bool =
             nodes.contains(where: \.hasLostData) || plan.mayHaveFewReplicas
             || plan.has(.changeMembers)
@@ -56,7 +58,7 @@ extension SimulatedCluster {
         }
     }
 
-    /// Runs of the same name have the same bytes on all nodes.
+    /// Checks that history files of the same name have the same bytes on all nodes.
     mutating func checkRuns(on node: Int) {
         for (name, bytes) in nodes[node].disk.contents(where: { RunName($0) != nil })
         where runs.rareFiles[name] == nil && (node != runs.victim || !runs.harmed.contains(name)) {
@@ -70,7 +72,7 @@ extension SimulatedCluster {
         }
     }
 
-    /// A part that the replicas of this process need, and that is not intact on its disk.
+    /// An attachment part that this process's replicas need, and that is not intact on its disk.
     private func missingPart(of process: NodeInstance, on node: Int) -> AttachmentPart? {
         let parts = process.groups.flatMap(process.parts(of:))
         guard !parts.isEmpty else { return nil }
@@ -82,12 +84,13 @@ extension SimulatedCluster {
         process.groups.contains { process.parts(of: $0).contains(part) }
     }
 
-    /// A process finds the runs and parts of all seals that its snapshots count.
+    /// Checks that a starting process has the history files and attachment parts of all flushes
+    /// that its snapshots include.
     mutating func checkCoverage(of process: NodeInstance, on node: Int) {
-        // `LastCopies` judges the replicas that begin without lost files.
+        // In this case files were lost on purpose, and `LastCopies` judges the replicas.
         guard runs.rareFiles.isEmpty else { return }
-        // A part that a later command has removed is not fetched, and no snapshot waits for one
-        // that is in the bucket.
+        // A part may be missing if a later command has removed it, because it is then not fetched,
+        // or if it is in the bucket, because no snapshot then waits for it.
         if node != runs.victim, let part = missingPart(of: process, on: node),
             !bucketWatch.written.contains(part),
             nodes.allSatisfy({
@@ -108,7 +111,8 @@ extension SimulatedCluster {
         }
     }
 
-    /// Whether each replica has intact runs of all its seals, and all its parts.
+    /// Whether each replica has intact history files for all its flushes, and all its attachment
+    /// parts.
     func hasAllRuns(_ node: Int) -> Bool {
         guard let process = nodes[node].process.first, missingPart(of: process, on: node) == nil
         else { return false }

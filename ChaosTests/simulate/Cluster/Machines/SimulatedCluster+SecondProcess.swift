@@ -4,20 +4,20 @@ import FaultTesting
 import LogStorage
 import Peering
 
-/// A process on another machine that uses the id of a running node. Nobody knows its address, so
-/// only its own dials connect it. Its disk takes no time.
+/// A process on another machine that uses the id of a running node. No node knows its address, so
+/// it has only the connections that it dials. Its disk completes each write at once.
 struct SecondProcess: Sendable {
     var machine: SimulatedNode
-    /// The number of the node's own process.
+    /// The process number of the node's legitimate process.
     let first: UInt32
     /// Whether it has logged why it is turned away.
     var hasSaidWhy = false
 }
 
-/// One identity twice. While the first process lives, no node that takes part may send Raft
-/// messages to the second.
+/// Runs a node twice under one id, as an operator might by mistake. While the first process lives,
+/// no node that takes part in the cluster may send Raft messages to the second.
 extension SimulatedCluster {
-    /// The second machine follows the clients in the network.
+    /// The second machine's place in the network, which follows those of the clients.
     var secondPlace: Place { .client(plan.clients + plan.coordinationClients) }
 
     /// Whether all nodes know each other's processes, and no fault is about to end one.
@@ -50,7 +50,8 @@ extension SimulatedCluster {
         performForSecond(directives)
     }
 
-    /// The operator notices the mistake.
+    /// Stops the second process, as an operator would who notices the mistake. By then the process
+    /// must have logged why it is turned away.
     mutating func endSecondProcess() {
         if second != nil { tally.count("OneProcessTakesPart") }
         if second?.hasSaidWhy == false { reportSecond("has not said why it is turned away") }
@@ -79,7 +80,7 @@ extension SimulatedCluster {
         }
     }
 
-    /// It takes a turn every few milliseconds.
+    /// Lets the second process take a turn, which it does every few milliseconds.
     mutating func takeSecondTurn() {
         guard let node = second?.machine.index, let inbox = second?.machine.inbox else { return }
         guard nodes[node].status == .running, nodes[node].processNumber == second?.first else {

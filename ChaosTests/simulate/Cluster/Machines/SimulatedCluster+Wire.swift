@@ -12,11 +12,11 @@ enum TriggeredFault: Hashable, Sendable {
     case voter(ProcessEnd)
     /// Isolates the next new leader.
     case newLeader
-    /// Kills the next node whose log names a new snapshot before that is durable, and cuts the
-    /// power while the next process recovers.
+    /// Kills the next node whose log has written, but not yet synced, the record of a new snapshot.
+    /// It then cuts the power while the node's next process recovers.
     case snapshotRecord
-    /// Cuts the power of the next node that syncs several sectors of its log, and keeps only some.
-    /// The other nodes may lose power with it.
+    /// Cuts the power of the next node that syncs several sectors of its log, so that only some of
+    /// them reach the disk. With `cutsAll`, the other nodes lose power too.
     case logWrite(cutsAll: Bool)
 }
 

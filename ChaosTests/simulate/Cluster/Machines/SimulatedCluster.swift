@@ -11,10 +11,14 @@ import Settings
 
 /// A cluster on one thread: the nodes' real code in a simulated environment.
 ///
-/// `events` decides what happens next, so equal seeds give equal runs.
+/// This type does for each node what the shell of `chatnode` does. It passes events to the node,
+/// and performs the node's directives on virtual disks and a virtual network. A turn is one
+/// iteration of a node's event loop. Nodes are known by their index, so node 0 is `n1`.
+///
+/// Only `events` decides what happens next, so equal seeds give equal runs.
 public struct SimulatedCluster: Sendable {
     var plans: [NodePlan]
-    /// Plans with which nodes start from now on, because nodes were added.
+    /// The configurations that name the late nodes too. `grow` gives each node its own.
     var nextPlans: [NodePlan] = []
     public var now = WorldTime.start
     var events = EventQueue<WorldEvent>()
@@ -25,7 +29,7 @@ public struct SimulatedCluster: Sendable {
     var tally: Tally = Tally()
     var comparisons: FrequentComparisons = FrequentComparisons()
     var planClock: PlanClock
-    /// Reused in every turn.
+    /// The buffer for a turn's directives, kept to save allocations.
     private var directives: [NodeDirective] = []
     var deliveries: [Delivery] = []
     /// Deliveries for clients. The workload takes them.
@@ -34,7 +38,8 @@ public struct SimulatedCluster: Sendable {
     var coordinationDeliveries: [Delivery] = []
     let plan: FaultPlan
     var coordination: CoordinationChecker
-    /// The ZooKeeper clients that `slowReader` has chosen, until they begin; only for lookups.
+    /// The ZooKeeper clients that the nemesis `slowReader` has chosen, until they begin to read
+    /// slowly. Never iterate over this set, because its order differs between runs.
     var slowReaders: Set<Int> = []
     var ring: RingChecker
     var raft: RaftChecker
@@ -48,9 +53,9 @@ public struct SimulatedCluster: Sendable {
     private let chance: Chance
     var triggeredFaults: [TriggeredFault] = []
     var configurations = SortedMap<ReplicaGroupID, CommittedConfiguration>()
-    /// Number of operators' connections so far.
+    /// The number of connections that `connectDirectly` has opened.
     var operatorsCount: UInt64 = 0
-    /// Those whose responses somebody waits for.
+    /// The requests that bypass the network, and whose responses somebody waits for.
     var directCalls = SortedMap<ConnectionID, DirectCall>()
     var revoked = RevokedTokens()
     var lag: LagLedger = LagLedger()
@@ -66,7 +71,7 @@ public struct SimulatedCluster: Sendable {
     var badDay: BadDay?
     /// Whether the first two nodes cannot reach each other.
     var hasBrokenLink: Bool
-    /// That of the last `holdLink`.
+    /// The link that the nemesis `holdLink` has held last.
     var heldLink: HeldLink?
     /// The new leader that the nemesis must isolate.
     var leaderToIsolate: Int?
@@ -85,12 +90,13 @@ public struct SimulatedCluster: Sendable {
     var bucketWatch = BucketWatch()
     var hook = SimulatedHook()
     var receivers: SimulatedReceivers
-    /// How far the membership groups had committed when scenes connected, the earliest first.
+    /// For each time at which a privacy scene connected, the commit indexes of the membership
+    /// groups. The earliest comes first.
     var accountCommits: [(at: WorldTime, indexes: SortedMap<ReplicaGroupID, LogIndex>)] = []
     /// Whether the cluster may have gone back in time, which ends the checks of Raft.
     var isRestored = false
 
-    /// Maximum number of turns without events in ten milliseconds.
+    /// A node that takes more idle turns than this in a tenth of a second is in a busy loop.
     private static let idleTurnsMaximum = 2_000
 
     init(plans: [NodePlan], plan: FaultPlan, chance: Chance, detail: Transcript.Detail) {
@@ -141,7 +147,7 @@ public struct SimulatedCluster: Sendable {
         network.changePaths { from, to, path in path.distance = places[from].delay(to: places[to]) }
     }
 
-    /// Two nodes never reach each other, if the plan says so.
+    /// Blocks the link between the first two nodes, if the plan has a permanently broken link.
     mutating func breakFirstLink() {
         guard hasBrokenLink else { return }
         network[from: .node(0), to: .node(1)].isBlocked = true
@@ -150,7 +156,8 @@ public struct SimulatedCluster: Sendable {
 
     mutating func count(_ met: CheckedCase) { tally.count(met) }
 
-    /// A fault that must be over before the cluster heals may last until then.
+    /// The earliest time at which the phase of faults can end. A fault that must be over before
+    /// healing begins may last until then.
     var earliestEndOfFaults: WorldTime { planClock.earliestEnd(at: now) }
 
     func planHasReached(_ nanoseconds: Int64) -> Bool {
@@ -261,7 +268,7 @@ public struct SimulatedCluster: Sendable {
         }
     }
 
-    /// Breaks one stream at any byte.
+    /// Breaks a connection at an arbitrary byte of its streams.
     mutating func breakConnection(_ number: Int) {
         network.breakConnection(number, at: now, into: &events, deliveries: &deliveries)
         dispatchDeliveries()
@@ -312,8 +319,8 @@ public struct SimulatedCluster: Sendable {
         scheduleTurn(node, at: time)
     }
 
-    /// Reports a node that takes turn after turn without doing anything, since it would occupy a
-    /// processor.
+    /// Reports a node that takes turn after turn without any event, since a real node in such a
+    /// busy loop would occupy a processor.
     private mutating func checkIdleTurns(_ node: Int) {
         guard nodes[node].inbox.isEmpty else {
             nodes[node].idleTurns = 0
@@ -369,12 +376,12 @@ public struct SimulatedCluster: Sendable {
         case .dialSeed(let connection, let seed, let index):
             dial(seed: seed, index: index, from: node, connection)
         case .locatePeers(let located): nodes[node].locatedPeers = located
-        // Only the name of the seeds has several addresses.
+        // Only the seeds' host name has several addresses, so a peer has no next one.
         case .tryNextAddress: break
         case .refuse(let refusal): turnedAway(node, refusal)
         case .storage(let lane, let list): enqueue(list, lane, node)
         case .work(let id, .history(let step)):
-            // It reads the disk later, when a run may be gone.
+            // The worker reads the disk later, when the history file may be gone already.
             events.schedule(
                 .history(node: node, processNumber: nodes[node].processNumber, id, step),
                 at: now.advanced(by: processRandom.delay(around: 2 * Nanoseconds.millisecond)))

@@ -28,7 +28,8 @@ struct SimulatedNode: Sendable {
     /// Average duration of a sync in nanoseconds.
     var syncMean: Int64
 
-    /// What a `SlowSpell` adds to each sync and puts between two turns, in nanoseconds.
+    /// Set by a `SlowSpell`, in nanoseconds: the extra time of each sync, and the least time
+    /// between two turns.
     var slowSync: Int64 = 0
     var turnGap: Int64 = 0
     /// The process gets no processor before this time.
@@ -42,30 +43,32 @@ struct SimulatedNode: Sendable {
     /// When its process last started or resumed, and when one last ended or was paused.
     var runsSince = WorldTime.start
     var stoppedAt = WorldTime.start
-    /// The addresses that its process has from the roster.
+    /// The peers' addresses that the process has learned from the cluster's node list.
     var locatedPeers = SortedMap<NodeID, String>()
     /// Why its last process was turned away.
     var refusal: NodeRefusal?
-    /// The number under which it has last held back or left a log.
+    /// The number of the node's last verdict that its log must be held back or given up. An
+    /// operator's `--keep-log` must name it.
     var verdict: UInt64?
-    /// Whether its disk is from another life of the cluster than those of the other nodes.
+    /// Whether its disk has another cluster id than those of the other nodes, as after a restore.
     var isOfOtherCluster = false
     /// Whether the node had been removed when its process started.
     var startedGone = false
     /// The node's instance while its process runs, otherwise empty.
     var process: [NodeInstance] = []
     var inbox: [NodeEvent] = []
-    /// Only in a plan with overloads. Without it, work takes no time.
+    /// Makes the node's work take time. Only plans with the nemesis `overload` have one.
     var shell: LimitedShell?
     /// When the process takes its next turn.
     var turnAt: WorldTime?
-    /// Consecutive turns that only the node's own deadline has caused, and their start.
+    /// The number of consecutive turns that only the node's own deadline has caused, and the time
+    /// of the first one.
     var idleTurns = 0
     var idleSince = WorldTime.start
     /// What the node has sent to its peers.
     var sent = (frames: 0, sections: 0, bytes: 0)
 
-    /// No process starts before.
+    /// No process starts before this time.
     var awayUntil = WorldTime.start
     /// Kills the process after this number of further storage directives.
     var killAfterDirectives: Int?
@@ -73,7 +76,7 @@ struct SimulatedNode: Sendable {
     var startsFailUntil: WorldTime = .start
     /// The size of the disk; nil if it is never full.
     var capacityBytes: Int?
-    /// Its inodes; nil if there is no limit.
+    /// The number of the disk's inodes; nil if there is no limit.
     var capacityFiles: Int?
     /// When the process measures its disk again.
     var nextMeasurement = WorldTime.start
@@ -83,18 +86,19 @@ struct SimulatedNode: Sendable {
     var hasLostData = false
     /// An older state of the disk, which a fault puts back later.
     var image: SimulatedCluster.DiskImage?
-    /// Whether the others may remember more of the node than its disk, which is older or new.
+    /// Whether the disk was replaced by an older or an empty one, so that peers may remember more
+    /// of the node's log than the disk has.
     var isRolledBack = false
     /// A copy of the data directory, which is put back at the end of the run.
     var backup: VirtualDisk?
     var failsNextSync = false
-    /// So many syncs still succeed before that one.
+    /// With `failsNextSync`, the number of syncs that succeed before the one that fails.
     var syncsBeforeFailure: Int = 0
-    /// What to start with after the present plan, which names another number of shards.
+    /// The correct configuration, while the node is given one with another number of shards.
     var rightPlan: NodePlan?
     /// No sync of the log completes before this time, also for later processes.
     var logStalledUntil = WorldTime.start
-    /// The same for its other files, in processes that start before then.
+    /// No sync of the other files completes before this time, in processes that start before it.
     var filesStalledUntil = WorldTime.start
     /// Whether a sync has failed, so that the process must end.
     var isDiskBroken = false
@@ -122,7 +126,7 @@ struct SimulatedNode: Sendable {
             if case .storageFailed = event { true } else { false }
         }
     }
-    /// Mutating, so that the machine is not copied.
+    /// The getter is mutating only so that Swift does not copy the whole node to call it.
     var nextDeadline: Instant? {
         mutating get { process.readFirst { $0.nextDeadline } }
     }

@@ -6,8 +6,8 @@ import Settings
 
 /// Decides how the push services and the hook answer, and records their calls.
 ///
-/// While faults last, they fail at random. A token with a `PushToken.Health` of its own gets its
-/// answer after the faults as well.
+/// While faults last, they fail at random. A device token whose `PushToken.Health` is not `sound`
+/// keeps failing in its own way after the faults as well.
 struct SimulatedReceivers: Sendable {
     enum Reaction: Sendable {
         case accepts, rejects, callsDead, isUnreachable
@@ -30,7 +30,8 @@ struct SimulatedReceivers: Sendable {
         }
     }
 
-    /// All three services. The simulator answers in their place, so no address is ever called.
+    /// Settings for all three push services. The simulator answers in their place, so no address is
+    /// ever called.
     static var settings: PushSettings {
         var settings = PushSettings()
         let address = HookAddress("http://push.invalid")
@@ -45,15 +46,16 @@ struct SimulatedReceivers: Sendable {
     }
 
     var isReliable = false
-    /// Only in a plan with `push`.
+    /// All calls so far. They are recorded only in a plan with `push`.
     private(set) var calls: [ReceiverCall] = []
     private let hasPush: Bool
     private var random: SeededRandom
-    /// The calls whose `Retry-After` no turn has taken yet.
+    /// The indexes in `calls` of the answers with `Retry-After` that their node has not read yet.
     private var unheard: [Int] = []
-    /// The hook is gone once in a run. Twice in quick succession could cost a token.
+    /// Until when the hook answers 410 to everything. That happens only once in a run, because two
+    /// such outages in quick succession could make a node take a valid device token for dead.
     private var goneUntil: WorldTime?
-    // All four are only for lookups.
+    // Never iterate over these four collections, because their order differs between runs.
     private var meanDelays: [Receiver: Int64] = [:]
     private var downUntil: [Receiver: WorldTime] = [:]
     private var failedOnce: Set<ReceiverCall.Notice> = []
@@ -66,6 +68,8 @@ struct SimulatedReceivers: Sendable {
         }
     }
 
+    /// Returns the receiver's reaction to a request, and the time at which the node gets it.
+    ///
     /// - Parameter isAlone: whether the request has only one event.
     mutating func answer(
         _ notices: [ReceiverCall.Notice], isAlone: Bool, from caller: ReceiverCall.Caller,
@@ -89,7 +93,7 @@ struct SimulatedReceivers: Sendable {
         return (reaction, end)
     }
 
-    /// A turn takes all answers that have arrived.
+    /// Records that the node has taken a turn, in which it has read all answers that had arrived.
     mutating func recordTurn(of caller: ReceiverCall.Caller, at now: WorldTime) {
         for index in unheard
         where calls[index].caller == caller && calls[index].times.upperBound < now {
@@ -109,13 +113,14 @@ struct SimulatedReceivers: Sendable {
         case 1, 2: return .failsDevice(retrySeconds: random.within(0...2))
         case 3: return .isOverloaded(retrySeconds: random.within(0...4))
         case 4: return .hangs(hasAccepted: random.chance(0.5))
-        // A hook has no such answer.
+        // Only push services can reject a single notification.
         case 5 where receiver != .hook: return .rejects
         default: return nil
         }
     }
 
-    /// The first token that is not sound spoils the whole request.
+    /// The reaction that the tokens' health causes. The first token that fails decides for the
+    /// whole request.
     private mutating func reaction(to notices: [ReceiverCall.Notice]) -> Reaction {
         for notice in notices {
             switch PushToken.Health(ofToken: notice.token) {
@@ -123,10 +128,10 @@ struct SimulatedReceivers: Sendable {
             case .flaky:
                 if failedOnce.insert(notice).inserted { return .failsNotice(retrySeconds: 0) }
             case .picky:
-                // As APNs demands it after a status 500.
+                // APNs demands this wait of 15 minutes after a status 500.
                 if notice.isMessage, notice.seq == 2 { return .failsNotice(retrySeconds: 900) }
             case .busy:
-                // Longer than the second that a node waits by itself.
+                // The wait is longer than the one second that a node waits anyway.
                 if overloadedOnce.insert(notice.token).inserted {
                     return .isOverloaded(retrySeconds: 2)
                 }
@@ -137,7 +142,7 @@ struct SimulatedReceivers: Sendable {
         return .accepts
     }
 
-    /// A plan without `push` does not wait for a slow hook.
+    /// How long the answer takes. In a plan without `push`, the hook always answers quickly.
     private mutating func delay(of reaction: Reaction, at receiver: Receiver) -> Int64 {
         let quick = 5 * Nanoseconds.millisecond
         guard hasPush else { return random.delay(around: quick) }

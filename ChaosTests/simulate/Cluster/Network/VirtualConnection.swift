@@ -36,9 +36,10 @@ struct VirtualConnection: Sendable {
         var isUnread = false
         /// How fast the other end reads; nil if it reads all at once.
         var readBytesPerSecond: Int?
-        /// When the first packet did not pass of those that were sent since the last one passed.
+        /// The time of the first lost packet since the last one that passed; nil if the last one
+        /// passed.
         var silentSince: WorldTime?
-        /// How often it was sent again.
+        /// How often that packet was sent again.
         var retries = 0
         /// The last backlog reported to the process.
         var reportedBacklog = 0

@@ -14,7 +14,8 @@ public struct VirtualNetwork: Sendable {
     /// What a slow reader takes at once.
     static let slowReadBytes: Int = 4 << 10
     /// As with TCP, a sender whose packets are not acknowledged tries again after this time, then
-    /// after twice as long each time. A link that passes packets again stays silent for a while.
+    /// after twice as long each time. So a connection stays silent for a while after its link has
+    /// healed.
     static let firstRetry = 200 * Nanoseconds.millisecond
     static let firstDialRetry = 1_000 * Nanoseconds.millisecond
     static let retryMaximum = 120_000 * Nanoseconds.millisecond
@@ -27,12 +28,13 @@ public struct VirtualNetwork: Sendable {
     private let nodesCount: Int
     private let placesCount: Int
     private var conditions: [LinkCondition]
-    /// In the order of `conditions`. The end of a nemesis does not reset them.
+    /// The slowness of each link, in the order of `conditions`. It outlasts the end of a link
+    /// fault, which resets only `conditions`.
     private var paths: [SlowPath]
     /// When the last bytes arrive that a `SlowSpell` has delayed.
     private var delayedUntil = WorldTime.start
     var connections: [VirtualConnection] = []
-    /// Index of each endpoint's connection; only for lookups.
+    /// The index in `connections` of each endpoint's connection.
     private var numbers: [Endpoint: Int] = [:]
     /// Number of each node's listening process; nil if none listens.
     private var listening: [UInt32?]
@@ -192,8 +194,9 @@ public struct VirtualNetwork: Sendable {
         connections[number].acceptor.stalledUntil = time
     }
 
-    /// What one node sends over its open connections to another arrives in order, but not before
-    /// `time`. As behind a proxy, the sender's packets are acknowledged meanwhile.
+    /// Holds back what `sender` sends to `receiver` over their open connections. It arrives in
+    /// order, but not before `time`. As behind a proxy, the sender's packets are acknowledged
+    /// meanwhile.
     public mutating func hold(from sender: Int, to receiver: Int, until time: WorldTime) {
         for number in peerConnections(of: receiver) {
             for side in [Side.dialler, .acceptor]
@@ -204,7 +207,8 @@ public struct VirtualNetwork: Sendable {
         delayedUntil = max(delayedUntil, time)
     }
 
-    /// A stall runs its course, also after the other faults have ended.
+    /// Whether bytes are still stalled or delayed. A stall lasts its full time, even after the
+    /// faults have ended.
     func hasStall(at now: WorldTime) -> Bool {
         delayedUntil > now
             || connections.contains { $0.state == .open && $0.dialler.stalledUntil > now }
@@ -275,8 +279,8 @@ public struct VirtualNetwork: Sendable {
         schedule(number, event.step, at: now.advanced(by: wait), &events)
     }
 
-    /// Whether nothing has passed from this side for so long that nodes close the connection. Notes
-    /// the first packet that did not pass.
+    /// Whether nothing has passed from this side for so long that nodes close the connection.
+    /// Records the first packet that did not pass.
     private mutating func isSilentForLong(_ number: Int, _ side: Side, at now: WorldTime) -> Bool {
         guard let since = connections[number][side].silentSince else {
             connections[number][side].silentSince = now
@@ -476,7 +480,7 @@ public struct VirtualNetwork: Sendable {
         connections[number][side.other].isUnread = !isReading
     }
 
-    /// Lets an endpoint read only so fast what is sent from now on; nil ends the limit.
+    /// Limits how fast an endpoint reads the bytes that are sent from now on; nil ends the limit.
     public mutating func limitReading(_ endpoint: Endpoint, bytesPerSecond: Int?) {
         guard let (number, side) = find(endpoint) else { return }
         connections[number][side.other].readBytesPerSecond = bytesPerSecond

@@ -13,10 +13,11 @@ import Settings
 /// - *OperatorIsTold*: `problems` names the fault, and `--may-stop` keeps the sound nodes running.
 ///   `problems` accuses no sound node.
 enum BadDayChecks {
-    /// The nodes' longest deadline, an election, and an attempt that a client gives up.
+    /// The longest that a request may take: the nodes' longest deadline, plus an election, plus one
+    /// attempt that a client gives up.
     static let timeout = 27 * Nanoseconds.second
 
-    /// Call it once a second.
+    /// Checks the rules during a bad day. Call it once a second.
     static func sweep(_ cluster: inout SimulatedCluster, _ workload: Workload) {
         for node in cluster.nodes.indices { checkInodes(of: node, &cluster) }
         guard var day = cluster.badDay else { return }
@@ -48,7 +49,7 @@ enum BadDayChecks {
     private static func failureToStepBack(
         _ day: BadDay, _ cluster: SimulatedCluster, _ workload: Workload
     ) -> String? {
-        // A follower passes a download on before its client gives up.
+        // A follower whose reads hang must forward a download before the client gives up.
         if day.kind == .readsHang, !day.ledMessages, let last = workload.lastTimeout,
             last.isDownload, last.at > day.began
         {
@@ -76,14 +77,16 @@ enum BadDayChecks {
             Violation("OperatorIsTold", "n\(node + 1) has no inodes, and calls its disk ample"))
     }
 
-    /// Call it before each turn. A node may refuse entries and then find space in the same turn.
+    /// Records the node's report of its space. Call it before each turn, because a node may refuse
+    /// entries and then find space in the same turn.
     static func recordSpace(of node: Int, _ cluster: inout SimulatedCluster) {
         guard cluster.badDay?.kind == .filesRefused, cluster.badDay?.node == node else { return }
         let level = cluster.nodes[node].process.first?.spaceLevel
         cluster.badDay?.space.turnBegins(with: level)
     }
 
-    /// Call it when a node has told its leader that it has no space for entries.
+    /// Checks that the node reports a full disk. Call it when the node has told its leader that it
+    /// has no space for entries.
     static func checkRefusal(of node: Int, _ cluster: inout SimulatedCluster) {
         guard let day = cluster.badDay, day.kind == .filesRefused, day.node == node else { return }
         cluster.tally.count("OperatorIsTold")
@@ -93,7 +96,9 @@ enum BadDayChecks {
             Violation("OperatorIsTold", "n\(node + 1) refuses entries, and reports no full disk"))
     }
 
-    /// Call it after each turn. A replica that has installed a snapshot needs the log behind it.
+    /// Checks that the leader still has the log entries after a snapshot that the node has
+    /// installed. Otherwise the node would need another snapshot, and might never catch up. Call it
+    /// after each turn.
     static func checkInstalledSnapshots(on node: Int, _ cluster: inout SimulatedCluster) {
         guard cluster.badDay?.kind == .fallBehind, cluster.badDay?.node == node,
             cluster.plans[node].settings.replica.keptBytesMaximum >= 1 << 20
@@ -116,7 +121,8 @@ enum BadDayChecks {
         }
     }
 
-    /// A replica that needs another snapshot is further behind than this.
+    /// Whether each replica is within five entries of its group's commit index. A replica that
+    /// needs another snapshot is further behind.
     private static func isNearItsLeaders(_ node: Int, _ cluster: SimulatedCluster) -> Bool {
         guard let process = cluster.nodes[node].process.first else { return false }
         return process.groups.allSatisfy {

@@ -14,7 +14,8 @@ struct CommittedLog: Sendable {
     private let group: ReplicaGroupID
     private var entries: [Entry] = []
 
-    /// The index before the first entry: the parent's end, or zero.
+    /// The index before the first entry. It is zero, or in a successor the index of its parent's
+    /// end.
     let base: LogIndex
 
     init(group: ReplicaGroupID, after base: LogIndex = .zero) {

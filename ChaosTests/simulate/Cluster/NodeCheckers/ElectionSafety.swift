@@ -9,7 +9,6 @@ struct ElectionSafety: Sendable {
         let term: Term
     }
 
-    /// Only for lookups.
     private var leaders: [LeaderTerm: RaftMember] = [:]
     private(set) var electionsCount = 0
 

@@ -17,7 +17,7 @@ struct ElectionsAreRare: Sendable {
     /// few. Each fault allows one more, since some plans order several transfers a second.
     private static let electionsMaximum: Int = 30
 
-    /// Those of the window that ends with each group's last election, the oldest first.
+    /// Each group's elections in the window that ends with its last election, the oldest first.
     private var recent: SortedMap<ReplicaGroupID, [Election]> = SortedMap()
     private var faults: [WorldTime] = []
 

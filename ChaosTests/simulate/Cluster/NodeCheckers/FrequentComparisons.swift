@@ -8,7 +8,7 @@ struct FrequentComparisons: Sendable {
     var logWritesToSmallDisks: Int = 0
     /// Answers to ZooKeeper clients that have set a watch.
     var answersToWatchers: Int = 0
-    /// How often the roster and the assignments of groups were decoded.
+    /// How often the node list and the assignments of groups were decoded.
     var tables: Int = 0
     /// Turns of nodes that have started after their removal.
     var turnsOfGoneNodes: Int = 0

@@ -3,11 +3,12 @@ import Base
 /// Values by log index.
 ///
 /// A Raft run looks up every entry that a replica writes or applies, and sees all indexes in order.
-/// These are in an array, which needs no hashing. A cluster run also sees indexes with gaps.
+/// So consecutive indexes are kept in an array, which needs no hashing. A cluster run also sees
+/// indexes after gaps, which go into a dictionary.
 struct IndexTable<Value: Sendable>: Sendable {
     /// The values from index 1 up to the first gap.
     private var consecutive: [Value] = []
-    /// Only for lookups.
+    /// The values after the first gap.
     private var others: [LogIndex: Value] = [:]
 
     subscript(index: LogIndex) -> Value? {

@@ -12,7 +12,7 @@ struct LogsMatch: Sendable {
     private let group: ReplicaGroupID
     /// The first entry that any replica had at each index, with the hash of the log up to it.
     private var first = IndexTable<(term: Term, prefix: UInt64)>()
-    /// The hashes up to entries of other terms, which are rare. Only for lookups.
+    /// The hashes up to entries whose term differs from that in `first`. Such entries are rare.
     private var others: [Position: UInt64] = [:]
     private(set) var comparisonsCount: Int = 0
 

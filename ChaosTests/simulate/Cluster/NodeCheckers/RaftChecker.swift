@@ -3,8 +3,8 @@ import ClusterNode
 import FaultTesting
 import Raft
 
-/// Checks the rules of Raft for all replicas of all groups, after each turn of a node and only for
-/// changed replicas.
+/// Checks the rules of Raft for all replicas of all groups. It runs after each turn (iteration of
+/// the event loop) of a node, and looks only at replicas that have changed.
 public struct RaftChecker: Sendable {
     private var trails: [SortedMap<ReplicaGroupID, ReplicaTrail>]
     private var committed = SortedMap<ReplicaGroupID, CommittedLog>()
@@ -42,7 +42,8 @@ public struct RaftChecker: Sendable {
         }
     }
 
-    /// Called when a parent has ended, before any replica has an entry of this successor.
+    /// Lets a successor's log begin after its parent's end. Call it before any replica has an entry
+    /// of the successor.
     public mutating func begin(_ successor: ReplicaGroupID, after end: LogIndex) {
         committed[successor] = CommittedLog(group: successor, after: end)
     }

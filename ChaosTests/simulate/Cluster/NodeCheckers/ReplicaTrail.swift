@@ -29,7 +29,8 @@ struct ReplicaTrail: Sendable {
     mutating func forgetProcess() {
         lastSeen = nil
         role = .follower
-        // A term known from a message may not be durable.
+        // The term is reset too, because a term that the process had from a message may not be
+        // durable.
         term = .zero
         commit = .zero
         applied = .zero

@@ -1,10 +1,11 @@
 import Base
 import FaultTesting
 
-/// No process sends a request with a number for which the receiver still owes a reply to an earlier
-/// process of that node. It could take that reply for its own.
+/// No restarted node can mistake a reply to its earlier process for a reply to itself.
 ///
-/// The wrong reply itself is too rare to wait for: it must outlast a whole restart.
+/// That mix-up is too rare to wait for, because the reply must outlast a whole restart. So this
+/// checks its cause: no process may send a request with a number for which the receiver still owes
+/// a reply to an earlier process of the same node.
 struct RepliesAreUnambiguous: Sendable {
     struct Request: Hashable {
         let id: RequestID
@@ -14,7 +15,7 @@ struct RepliesAreUnambiguous: Sendable {
         let receivingProcess: UInt32
     }
 
-    /// The sending process of each. Only for lookups.
+    /// The number of the process that has sent each unanswered request.
     private var unanswered: [Request: UInt32] = [:]
     private(set) var requestsCount: Int = 0
 

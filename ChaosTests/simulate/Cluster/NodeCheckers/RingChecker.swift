@@ -3,7 +3,8 @@ import ClusterNode
 import FaultTesting
 import Placement
 
-/// Checks the ring and fencing after each turn of a node.
+/// Checks the ring and fencing after each turn (iteration of the event loop) of a node. A node is
+/// fenced while it cannot confirm its registration, and must then reject clients.
 ///
 /// - *OneOwnerPerArc*: nodes with the same epoch follow the same ring, and no process returns to an
 ///   earlier epoch.
@@ -51,7 +52,8 @@ struct RingChecker: Sendable {
             violations.append(
                 Violation("OneOwnerPerArc", "n\(node + 1) returns from \(before) to \(ring.epoch)"))
         }
-        // The ring of a configuration file, which no node follows once it has read the tree.
+        // Epoch 0 is the ring of a configuration file, which no node follows once it has read the
+        // tree.
         guard ring.epoch > RingEpoch(0) else { return }
         if let known = rings[ring.epoch] {
             guard known.owners != ring.owners else { return }

@@ -11,7 +11,6 @@ public struct VotesOnce: Sendable {
         let voter: RaftMember
     }
 
-    /// Only for lookups.
     private var candidates: [Vote: RaftMember] = [:]
 
     public init() {}

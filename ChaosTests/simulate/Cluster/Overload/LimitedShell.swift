@@ -3,17 +3,17 @@ import ClusterNode
 import FaultTesting
 import Peering
 
-/// The shell of a node whose work takes time: see <doc:Overload>.
+/// Makes a node's work take simulated time, so that requests can queue; see <doc:Overload>.
 ///
 /// The bytes of chat clients and of peers' bulk connections wait here, as in a socket, until the
-/// node has time for them. All other events bypass it.
+/// node has time for them. All other events bypass the queue.
 struct LimitedShell: Sendable {
     private struct Socket: Sendable {
         let connection: ConnectionID
         /// Received bytes, and at last the close.
         var unread: FirstInFirstOut<(event: NodeEvent, since: WorldTime)> = FirstInFirstOut()
 
-        /// Reads whole events until they have `bytes`, but none that came after `latest`.
+        /// Reads whole events until it has `bytes` bytes, but none that arrived after `latest`.
         ///
         /// - Returns: how many bytes it has read.
         mutating func read(bytes: Int, until latest: WorldTime, into events: inout [NodeEvent])
@@ -35,27 +35,29 @@ struct LimitedShell: Sendable {
 
     /// What a leader can append to its logs in a second, if it does nothing else.
     static let entriesPerSecond: Int64 = 500
-    /// A frame is handled at once, so it must have only a few requests.
+    /// Frames are kept small, because a node handles all requests of a frame in one turn.
     static let frameBytesMaximum: Int = 1 << 10
 
-    /// So reading and refusing a message costs about a twentieth of storing it.
+    /// The cost of reading a byte. Reading and refusing a message then costs about a twentieth of
+    /// storing it.
     private static let byteNanoseconds: Int64 = 800
-    /// What a turn reads of all clients together.
+    /// How many bytes a turn reads from all clients together.
     private static let readBytes: Int = 512
-    /// A real turn also reads far more of a peer than of a waiting client. With less, a leader's
-    /// own clients would starve its peers.
+    /// How many bytes a turn reads from each peer. As on a real node, that is far more than from
+    /// clients. Otherwise a leader's own clients would starve its peers.
     private static let peerReadBytes: Int = 4 << 10
     private static let overdueBytesPerTurn: Int = 8 << 10
     private static let overdueWait: Int64 = 200 * Nanoseconds.millisecond
-    /// How long heartbeats, timers and the disk's reports wait for a turn that has work.
+    /// The bounds of how long a turn with work delays heartbeats, timers and the disk's reports.
     private static let turnMinimum: Int64 = Nanoseconds.millisecond
     private static let turnMaximum: Int64 = 20 * Nanoseconds.millisecond
-    /// A new leader appends at once all that has waited in its own router. A real node does that
-    /// in a fraction of a second, whatever the count.
+    /// The most work that a node can have ahead of it. A new leader appends at once all requests
+    /// that have waited in its router, which takes a real node less than a second whatever their
+    /// number.
     static let workMaximum: Int64 = Nanoseconds.second
 
     private var peers: [Socket] = []
-    /// The first one is read next.
+    /// The clients with unread bytes. The first one is read next.
     private var clients: [Socket] = []
     private var isOverloaded: Bool = false
     /// When the work that the node has taken on is done.
@@ -65,7 +67,8 @@ struct LimitedShell: Sendable {
     /// When the node can read again; nil if nothing waits.
     var nextRead: WorldTime? { peers.isEmpty && clients.isEmpty ? nil : workEnds }
 
-    /// Returns false for an event that does not wait.
+    /// Queues the event until the node has time. Returns false for an event that bypasses the
+    /// queue.
     mutating func hold(_ event: NodeEvent, from port: VirtualPort, at now: WorldTime) -> Bool {
         switch (port, event) {
         case (.chat, .clientReceived(let connection, let bytes)):
@@ -92,7 +95,7 @@ struct LimitedShell: Sendable {
         sockets[index].unread.append((event, now))
     }
 
-    /// The node has closed the connection.
+    /// Drops the unread bytes of a connection that the node has closed.
     mutating func discard(_ connection: ConnectionID) {
         peers.removeAll { $0.connection == connection }
         clients.removeAll { $0.connection == connection }
@@ -114,8 +117,9 @@ struct LimitedShell: Sendable {
         }
     }
 
-    /// The node is overloaded from two overdue clients on, until no client waits. One alone may
-    /// be sending a long text, and no repeat of that could succeed.
+    /// Tells the node whether it is overloaded, and lets it refuse the clients that have waited too
+    /// long. Overload begins with two such clients, and ends when no client waits. One is not
+    /// enough: it may be sending a long text, and each retry of that text would be refused too.
     private mutating func shed(before limit: WorldTime, into events: inout [NodeEvent]) {
         if isOverloaded ? clients.isEmpty : clients.count(where: { $0.hasBytes(since: limit) }) > 1
         {

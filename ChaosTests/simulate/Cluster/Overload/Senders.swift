@@ -8,17 +8,18 @@ struct Senders: Caller {
     /// Messages a second, of all clients together.
     private static let steadyRate: Int64 = LimitedShell.entriesPerSecond / 10
     private static let overloadRate: Int64 = 3 * LimitedShell.entriesPerSecond
-    /// An overload adds no message to a client with so many waiting. That bounds the backlog, so
-    /// that a sound cluster can work it off in the time that `GoodputReturns` allows.
+    /// During an overload, a client with this many unacknowledged messages sends no new one. That
+    /// bounds the backlog, so that a sound cluster can work it off in the time that
+    /// `GoodputReturns` allows.
     private static let backlogMaximum: Int = 200
-    /// What the disks add to each sync. More could cause an election without any load.
+    /// The seed adds one of these to each sync. More could cause an election without any load.
     private static let syncMilliseconds: [Int64] = [0, 0, 30, 80]
 
     var world: Simulation
     var random: SeededRandom
     private var nextSend: WorldTime = .start
     private var firstBegan: WorldTime?
-    /// Nil between overloads.
+    /// When the present overload ends; nil between overloads.
     private var overloadEnds: WorldTime?
 
     init(_ world: consuming Simulation) {
@@ -56,7 +57,7 @@ struct Senders: Caller {
         }
     }
 
-    /// Returns false if the run cannot go on.
+    /// Waits until the next message is due, and sends it. Returns false if the run cannot go on.
     private mutating func sendNext() -> Bool {
         let rate: Int64 = overloadEnds == nil ? Self.steadyRate : Self.overloadRate
         nextSend = nextSend.advanced(by: random.within(1...2 * Nanoseconds.second / rate))
@@ -89,8 +90,9 @@ struct Senders: Caller {
         disconnectClients()
     }
 
-    /// The leader, all nodes, all others, or most often those without a replica. Only these
-    /// never become the leader, which could shed their clients' messages.
+    /// The nodes to overload: the leader, all nodes, all but the leader, or most often those
+    /// without a replica. The last case is the hardest, because these nodes never become the
+    /// leader, which could refuse their clients' messages itself.
     private mutating func drawNodes() -> [Int] {
         let group: ReplicaGroupID = GroupNumbers.messages(of: ShardID(0))
         let all: [Int] = Array(cluster.nodes.indices)
@@ -101,14 +103,15 @@ struct Senders: Caller {
         return random.choice(of: [leaders, all, others, gateways, gateways].filter { !$0.isEmpty })
     }
 
-    /// The clients stay where they are, and go on repeating.
+    /// Returns to the steady rate. The clients stay at their nodes, and go on retrying.
     private mutating func endOverload() {
         world.recordLine("overload: ends")
         overloadEnds = nil
         if random.chance(0.5) { disconnectClients() }
     }
 
-    /// All clients connect again at once, and repeat all that waits.
+    /// Breaks all clients' connections. They reconnect at once, and resend all unacknowledged
+    /// messages.
     private mutating func disconnectClients() {
         for number in cluster.network.openConnections()
         where cluster.network.connections[number].port == .chat {
@@ -118,7 +121,8 @@ struct Senders: Caller {
 
     // MARK: Checks
 
-    /// All faults of the run count as one overload, which ends now.
+    /// Keeps up the steady load until `GoodputReturns` can judge. It treats all faults of the run
+    /// as one overload, which ends now.
     private mutating func awaitGoodput(after began: WorldTime) {
         var overload: FaultLog.Fault = FaultLog.Fault(
             PlanStep(.overload, atMilliseconds: 0), isPlanned: true, began: began)

@@ -3,19 +3,22 @@ import ClusterNode
 import FaultTesting
 import Raft
 
-/// What the nemesis asks of the `Senders`, and what these need to know of the nodes.
+/// The overload that the nemesis asks of the `Senders`, and the elections and fences that they
+/// check.
 struct OverloadLedger: Sendable {
     struct Order: Sendable {
         /// Where the clients connect; nil lets the seed choose.
         let nodes: [Int]?
         let nanoseconds: Int64
-        /// A step must take effect, but a random fault may come too late.
+        /// Whether a step of the plan has ordered it. A step must take effect, but a random fault
+        /// may come too late.
         let isStep: Bool
     }
 
     /// The overload that begins as soon as the cluster carries the steady load.
     var order: Order?
-    /// The first election without a transfer, and the first fence, since this was last emptied.
+    /// The violations for the first election without a transfer and for the first fenced node,
+    /// since this list was last emptied.
     var disturbances: [Violation] = []
     /// The node to which each group's leader has begun to transfer.
     private var successors: SortedMap<ReplicaGroupID, NodeID> = SortedMap()
@@ -76,7 +79,7 @@ extension SimulatedCluster {
     }
 }
 
-/// The functions are mutating, so that the machine is not copied.
+/// These functions are mutating only so that Swift does not copy the whole node to call them.
 extension SimulatedNode {
     mutating func readSockets(at now: WorldTime) { shell?.beginTurn(at: now, into: &inbox) }
 

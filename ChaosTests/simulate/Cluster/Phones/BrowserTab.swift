@@ -1,8 +1,9 @@
 import Base
 import FaultTesting
 
-/// An open tab of the web client, whose user has touched it once. Like the real page, it says
-/// `front` for two more minutes, and connects again when it loses its node.
+/// An open tab of the web client, whose user has touched it once and walked away. Like the real
+/// page, it reports for two more minutes that it is in the foreground (`front`), and connects again
+/// when it loses its node.
 struct BrowserTab {
     /// As in `page/attention.js` and `client/front.js`.
     private static let idleTime = 120 * Nanoseconds.second
@@ -23,7 +24,9 @@ struct BrowserTab {
         connect(to: node, in: &cluster)
     }
 
-    /// - Parameter node: where to go if the connection has ended.
+    /// Sends the frames that are due.
+    ///
+    /// - Parameter node: the node to connect to if the connection has ended.
     mutating func advance(in cluster: inout SimulatedCluster, fallingBackOn node: Int) {
         let now = cluster.now
         if isInFront, idleAt <= now {

@@ -1,13 +1,15 @@
 import Base
 import FaultTesting
 
-/// The model of one chat of the `Phones`: what is unread, what counts and what must ring, by the
-/// rules of the manual. Users are named by their places in `Phones.users`.
+/// The model of one chat of the `Phones`. By the rules of the manual, it says which messages are
+/// unread, which count for the badge, and which must ring (cause a notification). Users are named
+/// by their indexes in `Phones.users`.
 struct PhoneChat {
-    /// Why a message concerns a member.
+    /// Whether a message is relevant to a member, and so can be unread and can ring.
     enum Concern: Equatable {
         case never, always
-        /// The first message of its thread names the member.
+        /// Relevant unless the member has blocked this user, who mentioned the member in the
+        /// thread's first message.
         case unlessBlocking(Int)
     }
 
@@ -22,7 +24,7 @@ struct PhoneChat {
         /// From the first attempt to the answer.
         let times: ClosedRange<WorldTime>
         var isDeleted = false
-        /// Whether `named` had not blocked the author.
+        /// Whether the mention of `named` counts, because that user had not blocked the author.
         var isMention = false
         var concerns = [Concern](repeating: .never, count: Phones.count)
         var duties = [Duty](repeating: .never, count: Phones.count)
@@ -61,9 +63,10 @@ struct PhoneChat {
     var members = [Member?](repeating: nil, count: Phones.count)
     var messages: [Message] = []
     var head = SequenceNumber(1)
-    /// When the last call returned that may have brought the chat back from an archive.
+    /// When the last call returned that may have taken the chat out of a member's archive.
     var activeAt = WorldTime.start
-    /// Whether a late copy of a call may still arrive. It changes nothing while nobody acts here.
+    /// Whether a late copy of an unanswered call may still arrive. Nobody acts in the chat
+    /// meanwhile, so that the copy changes nothing.
     var isFrozen = false
 
     var path: String { "/v1/chats/\(id.rawValue)" }
@@ -100,6 +103,8 @@ struct PhoneChat {
             ? .unlessBlocking(first.author) : .never
     }
 
+    /// Whether the message counts as unread for the user.
+    ///
     /// - Parameter blocks: whether the user has blocked each user.
     func isUnread(_ message: Message, for user: Int, blocks: [Bool]) -> Bool {
         guard let member = members[user], !message.isDeleted, !blocks[message.author],

@@ -7,7 +7,8 @@ struct PhoneLedger: Sendable {
     struct Push: Sendable {
         let id: String
         let chat: String
-        /// Of the message. In a silent event, the position up to which notifications are removed.
+        /// The message's `seq`. In a silent update, the position up to which notifications are
+        /// removed.
         let seq: SequenceNumber
         let isSilent: Bool
         let badge: UInt64?
@@ -21,11 +22,12 @@ struct PhoneLedger: Sendable {
         var isWelcomed = false
     }
 
-    /// By the user's id, the oldest first. Only for lookups, as are the laptops.
+    /// The pushes for each user's id, the oldest first. Never iterate over this or `laptops`,
+    /// because their order differs between runs.
     private(set) var pushes: [String: [Push]] = [:]
     var laptops: [ConnectionID: Laptop] = [:]
 
-    /// Takes events that the hook has accepted. Like a careful receiver, it drops repeated ids.
+    /// Records the events that the hook has accepted. Like a careful receiver, it drops duplicates.
     mutating func record(_ events: [JSONValue], at now: WorldTime) {
         for event in events where event["token"] != nil {
             let (user, place) = (event["user"]?.string ?? "", event["entry"] ?? event)
@@ -42,7 +44,7 @@ struct PhoneLedger: Sendable {
 }
 
 extension SimulatedCluster {
-    /// Returns nil if the node is down.
+    /// Opens a laptop's WebSocket. Returns nil if the node is down.
     mutating func openLaptop(with token: Bytes, at node: Int) -> ConnectionID? {
         guard let connection = connectDirectly(to: node, isAdmin: false) else { return nil }
         phones.laptops[connection] = PhoneLedger.Laptop(

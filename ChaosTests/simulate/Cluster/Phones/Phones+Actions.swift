@@ -8,7 +8,7 @@ import HTTPWire
 extension Phones {
     mutating func act(times: Int) throws(Violation) {
         for _ in 0..<times {
-            // Most happens in the groups.
+            // Most actions happen in the two group chats.
             let chat = random.below(random.chance(0.5) ? 2 : chats.count)
             let user = random.choice(of: chats[chat].users)
             guard !chats[chat].isFrozen else { continue }
@@ -25,7 +25,7 @@ extension Phones {
         }
     }
 
-    /// Each user deals with one chat that has unread messages.
+    /// Each user does one thing that may lower the count of a chat with unread messages.
     mutating func tidyUp() throws(Violation) {
         for user in users.indices {
             let waiting = chats.indices.filter {
@@ -39,11 +39,12 @@ extension Phones {
 
     private mutating func finishAction() {
         excuseRings()
-        // Clocks are 20 ms off, and the end of an archiving depends on the times of entries.
+        // Clocks differ by 20 ms, and whether a message ends an archiving depends on its time. So
+        // actions must lie further apart than that.
         idle(milliseconds: random.within(45...90))
     }
 
-    /// Something that may lower the user's total.
+    /// Does something in the chat that may lower the user's unread total.
     private mutating func dealWith(_ chat: Int, as user: Int) throws(Violation) {
         switch random.below(100) {
         case 0..<32: try mark(chat, as: user)
@@ -57,7 +58,7 @@ extension Phones {
 
     // MARK: Presence
 
-    /// A user who has come may also just walk away, and leave the laptop open.
+    /// Opens or closes the user's laptop. If it stays open, the user walks away from it.
     private mutating func comeOrGo(_ user: Int) {
         let goes = users[user].tab != nil && random.chance(0.7)
         closeLaptop(of: user)
@@ -91,7 +92,8 @@ extension Phones {
         else { return }
         var named = random.chance(first == nil ? 0.5 : 0.15) ? random.choice(of: members) : nil
         let isHeard = named.map { !users[$0].blocks[user] } == true
-        // A node whose question about blocks gets no answer lets the mention count.
+        // During the faults, nobody mentions a user who has blocked the author. A node lets such a
+        // mention count if its query about blocks gets no answer.
         if !isHeard, world.phase == .faults { named = nil }
         var body: JSONObject = ["text": "text"]
         if let first { body.set("thread", to: .number(of: first.seq)) }
@@ -159,7 +161,7 @@ extension Phones {
         var thread = chats[chat].members[user]?.threads[first] ?? PhoneChat.Thread()
         let isFollowing = random.chance(0.5)
         thread.isFollowing = isFollowing
-        // Unfollowing reads the thread, unless nothing has come since its first message.
+        // Unfollowing marks the thread as read, unless nothing has come since its first message.
         if !isFollowing, chats[chat].head > first { thread.read = chats[chat].head }
         try put(
             ["following": .bool(isFollowing)], to: "threads/\(first.rawValue)", of: chat, as: user)
@@ -202,7 +204,8 @@ extension Phones {
         chats[chat].members[user] = member
     }
 
-    /// Without this, little would ring or count late in a run.
+    /// Undoes a block, or else the chat's muting and archiving. Without this, few messages would
+    /// ring or count late in a run.
     private mutating func restoreDefaults(of chat: Int, for user: Int) throws(Violation) {
         if let other = users[user].blocks.firstIndex(of: true) {
             return try changeBlock(of: other, by: user)
@@ -230,13 +233,13 @@ extension Phones {
         let (response, isUncertain) = try perform(
             joins ? Request("PUT", target, ["role": "member"]) : Request("DELETE", target),
             by: joins || random.chance(0.3) ? Self.owner : user)
-        // A repeat finds the user gone, perhaps before the chat has the entry.
+        // The retry of a removal may be refused, because the first attempt has removed the user.
         if joins || !isUncertain { _ = try decode(response) { $0 } }
         let seq = chats[chat].head.next
         (chats[chat].head, chats[chat].activeAt) = (seq, world.now)
         chats[chat].members[user] = joins ? PhoneChat.Member(joined: seq) : nil
         chats[chat].isFrozen = isUncertain
-        // A request would ring only once.
+        // The user accepts the chat request, because a chat request would ring only once.
         if joins { try expect(Request("POST", path + "/accept"), by: user) }
     }
 }

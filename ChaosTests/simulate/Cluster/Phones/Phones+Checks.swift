@@ -4,15 +4,18 @@ import ChatWire
 import FaultTesting
 import HTTPWire
 
-/// Compares notifications, badges and receipts with the model.
+/// Compares notifications, badges and read receipts with the model. A message "rings" if it causes
+/// a notification.
 extension Phones {
     /// Pushes that arrive within this time may have overtaken each other, or a message.
     private static let overtakingTime = 200 * Nanoseconds.millisecond
-    /// Between two checks of a postponed member: a minute, and the time to read.
+    /// The longest time between two checks of whether a member, whose notification was postponed,
+    /// is still present: a minute, plus the time to read.
     private static let checkInterval = 62 * Nanoseconds.second
-    /// Shorter than that, so a push that is postponed once too often comes too late.
+    /// How long a due push may take. It is shorter than `checkInterval`, so that a push that is
+    /// postponed once too often fails the run.
     private static let pushTimeout = 40 * Nanoseconds.second
-    /// How long a node may believe the answer to a ping.
+    /// How long after the answer to a ping a node may take the user for present.
     private static let probeLifetime = 5 * Nanoseconds.second
 
     func unread(in chat: Int, for user: Int) -> [PhoneChat.Message] {
@@ -25,6 +28,8 @@ extension Phones {
         cluster.phones.pushes[users[user].id] ?? []
     }
 
+    /// Checks all rules while nobody acts.
+    ///
     /// - Parameter isFinal: whether to wait for the notifications that presence has postponed.
     mutating func checkAtRest(isFinal: Bool) throws(Violation) {
         idle(milliseconds: 1_300)
@@ -58,7 +63,8 @@ extension Phones {
 
     // MARK: Notifications
 
-    /// A message need not ring if there was a time when it should not.
+    /// Drops the duty to ring for each message that should not ring now, such as a read or muted
+    /// one. The duty does not return if that changes again.
     mutating func excuseRings() {
         for (index, chat) in chats.enumerated() {
             for (place, message) in chat.messages.enumerated() {
@@ -70,7 +76,8 @@ extension Phones {
         }
     }
 
-    /// Presence postpones a notification, and never excuses it.
+    /// Marks the messages whose recipient may be present. Presence only postpones a notification:
+    /// the message must still ring afterwards.
     mutating func recordPresence() {
         for user in users.indices {
             if users[user].tab?.isInFront == true {
@@ -87,7 +94,8 @@ extension Phones {
         }
     }
 
-    /// By then a node has found the user absent, in each chat in which the user waits.
+    /// The time by which the nodes have found the user absent, in each chat with a postponed
+    /// notification.
     private func lastCheck(of user: Int) -> WorldTime {
         users[user].presentUntil.advanced(by: Self.checkInterval)
     }
@@ -111,11 +119,13 @@ extension Phones {
         return nil
     }
 
-    /// Only a message for the user rings, and no silent event removes an unread one's notification.
+    /// Checks that only messages that are relevant to the user have rung, and that no silent update
+    /// has removed the notification of an unread message.
     private mutating func checkNewPushes(for user: Int) throws(Violation) {
         for push in pushes(for: user).dropFirst(users[user].checkedPushesCount) {
             users[user].checkedPushesCount += 1
-            // An attempt without an answer may have created a further group.
+            // An unanswered attempt may have created a further group chat, which the model does not
+            // know.
             guard let chat = chats.first(where: { $0.id.digits == push.chat }) else { continue }
             if push.isSilent {
                 guard push.seq <= chat.members[user].map({ max($0.read, $0.joined) }) ?? chat.head
@@ -135,7 +145,7 @@ extension Phones {
 
     // MARK: Badges
 
-    /// Returns the chats that count for the user.
+    /// Checks the user's `unread_total`, and returns the chats that count towards it.
     private mutating func checkTotal(of user: Int) throws(Violation) -> [Int] {
         let request = Request(.chats(cursor: nil, limit: 100))
         var page: ConversationPage = try ask(request, by: user)
@@ -150,7 +160,8 @@ extension Phones {
                 return member.archiving == .off
             }
             if unread(in: chat, for: user).contains(where: { $0.seq > seq }) { return true }
-            // Some other entries bring a chat back too, such as a join. The row says whether.
+            // Some other entries, such as a join, end the archiving too. The model takes the answer
+            // from the chat's row.
             let row = page.chats.first { $0.chat == chats[chat].id }
             return chats[chat].head > seq && row?.settings.isArchived == false
         }
@@ -167,8 +178,8 @@ extension Phones {
         return counted
     }
 
-    /// A badge is the total, except that it may lack what has come since the last push. Nil if a
-    /// fault since that push may have cost a silent event.
+    /// The bounds of the user's badge. It is the unread total, but may lack what has come since the
+    /// last push. Nil if a fault since that push may have lost a silent update.
     private func badgeBounds(of user: Int, counting counted: [Int]) -> CountBounds? {
         guard let last = pushes(for: user).last, last.badge != nil else { return nil }
         let countedAt = last.time.advanced(by: -Self.overtakingTime)
@@ -200,7 +211,8 @@ extension Phones {
 
     // MARK: Receipts
 
-    /// A receipt is the position of the member's own last mark, or else covers no message.
+    /// Checks that each read receipt is the position of the member's own last mark. Without a mark,
+    /// it must cover no message.
     private mutating func checkReceipts(of index: Int) throws(Violation) {
         let chat = chats[index]
         let viewer = chat.users[0]

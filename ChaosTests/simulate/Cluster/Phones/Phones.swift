@@ -6,10 +6,12 @@ import FaultTesting
 import HTTPWire
 
 /// Four users with a phone and a laptop each, who act at random in four chats, one at a time. At
-/// rest their notifications, badges and receipts must be true. <doc:PhoneModel> has the rules.
+/// rest their notifications, badges and read receipts must agree with the model, `PhoneChat`.
+/// <doc:PhoneModel> has the rules.
 struct Phones: Caller {
     struct User {
-        /// The log-in with the push token. It makes the calls, which make nobody present.
+        /// The log-in that has the push token. It makes all calls, over HTTP, which does not make
+        /// the user present.
         let phone: Person
         let laptop: Person
         var tab: BrowserTab?
@@ -24,7 +26,7 @@ struct Phones: Caller {
     }
 
     static let count = 4
-    /// Creates the groups, adds their members, and never leaves.
+    /// The user who creates the group chats, adds their members, and never leaves.
     static let owner = 0
     private static let roundsCount = 14
 
@@ -38,7 +40,7 @@ struct Phones: Caller {
     private var electionsCount = 0
     private var fallbackNode = 0
 
-    /// Shorter than that of other clients: all users wait for one call.
+    /// Shorter than the timeout of other clients, because one slow call holds up all users.
     let answerTimeout = Nanoseconds.second
 
     init(_ world: consuming Simulation) {
@@ -62,7 +64,8 @@ struct Phones: Caller {
             world.renewTimeLimit()
             if round == 4 { try upgradeIfNeeded() }
             try awaitCalm()
-            // Any push corrects a badge, so a missing one shows best if little else happens.
+            // Any push corrects the badge, and so would hide a missing update. Every second round
+            // is therefore quiet.
             if round % 2 == 0 { try act(times: 16) } else { try tidyUp() }
             try checkAtRest(isFinal: false)
         }
@@ -126,7 +129,7 @@ struct Phones: Caller {
         throw Violation("WorkCompletes", "the phones wait for \(what):" + world.unfinished)
     }
 
-    /// Afterwards no copy of a call is under way.
+    /// Waits until the cluster is calm, so that no late copy of a call is under way any more.
     private mutating func awaitCalm() throws(Violation) {
         guard calmAt != disturbedAt else { return }
         for _ in 0..<2 {

@@ -8,15 +8,15 @@ import Placement
 import Raft
 import Settings
 
-/// The plan of every node in a run: the shape from the simulation plan, settings drawn from the
-/// seed.
+/// The configuration (`NodePlan`) of every node in a run. The fault plan gives the nodes and
+/// groups, and the settings are drawn from the seed.
 ///
 /// Small limits make rare code paths frequent: segments of a few pages, a snapshot after a few
 /// entries, one entry per append.
 struct ClusterBlueprint: Sendable {
     static let adminToken = "the-admin-token-of-a-simulated-run"
     let plans: [NodePlan]
-    /// Those of the first nodes, before the others are in the configuration.
+    /// The configurations of the founding nodes, which do not name the late nodes yet.
     let firstPlans: [NodePlan]
     let hasSmallLimits: Bool
 
@@ -30,12 +30,13 @@ struct ClusterBlueprint: Sendable {
         // At one entry for each round trip of 220 ms, a follower could never catch up.
         if hasSmallLimits, plan.hasRegions { settings.replica.raft.windowAppendsMaximum = 8 }
         if hasSmallLimits { Self.shrinkHistory(&settings, chance) }
-        // Scenes and phones expect exact counts after any mark or clearing.
+        // Plans with scenes or phones keep the default limits. Their checkers expect exact unread
+        // counts, and beyond these limits the counts are only bounds.
         if plan.hasReaders || hasSmallLimits && plan.scenes == 0 && !plan.hasPhones {
             settings.limits.recentMessagesCount = Readers.recentMessagesCount
             settings.limits.threadPositionsMaximum = Readers.threadPositionsMaximum
         }
-        // Only a scrub finds the harm to a file that nobody reads on its node.
+        // Only a scrub finds the damage in a file that its node never reads.
         if !hasSmallLimits, plan.has(.harmRun) {
             settings.history.scrubInterval = .seconds(10)
         }
@@ -49,7 +50,8 @@ struct ClusterBlueprint: Sendable {
         if plan.amendPercent > 0 || plan.hasCorrespondents || plan.hasDeletions {
             settings.history.purgeDelay = .seconds(2)
         }
-        // Faults may keep scripted users from sending their uploads within so short a time.
+        // Plans with scripted users keep the default lifetime of unused uploads, because faults may
+        // delay the message that uses an upload for longer than the short one.
         if plan.filePercent > 0, !plan.hasCorrespondents, !plan.hasDeletions, plan.scenes == 0 {
             settings.history.unusedAttachmentLifetime = FilesAreWhole.unusedLifetime
         }
@@ -73,7 +75,7 @@ struct ClusterBlueprint: Sendable {
         let all = Self.plans(plan, of: nodes, settings, formats)
         plans = plan.joinsFromSeeds ? all.map { Self.joining($0, plan) } : all
         var first = Self.plans(plan, of: nodes.dropLast(plan.lateNodes), settings, formats)
-        // Otherwise the cluster would keep the one replica with which it begins.
+        // Otherwise a cluster with one founder would keep one replica of each group for ever.
         if plan.hasOneFounder { first[0].replicasCount = 3 }
         firstPlans = first
     }
@@ -87,8 +89,8 @@ struct ClusterBlueprint: Sendable {
         return random.choice(of: [.oldestServed, .newest, .newest])
     }
 
-    /// The file of a node that names only itself. All other nodes are its seeds, also those that do
-    /// not run.
+    /// The configuration of a node that joins from seeds, and so names only itself. All other nodes
+    /// are its seeds, even those that do not run.
     static func joining(_ full: NodePlan, _ plan: FaultPlan) -> NodePlan {
         var own = full
         own.nodes = [full.own]
@@ -100,13 +102,14 @@ struct ClusterBlueprint: Sendable {
         return own
     }
 
-    /// The plan's values replace the drawn ones. If it sets the log's, the drawn ones may not fit
-    /// them, so the log begins with its defaults.
+    /// Replaces drawn settings with the plan's values. If the plan sets any key of the log, the
+    /// log's other keys return to their defaults, because the drawn ones may not fit.
     static func apply(_ values: [FaultPlan.Setting], to settings: inout NodeSettings) {
         var all = ClusterSettings()
         all.node = settings
         if values.contains(where: { $0.key.section == "log" }) { all.node.log = NodeSettings().log }
-        // `PlanReader` has checked the relations. The drawn limits may lie outside their ranges.
+        // Errors are ignored. `PlanReader` has checked the plan's values, and the drawn small
+        // limits may lie outside the ranges that operators are allowed.
         _ = all.set(values.map { ($0.key, $0.value) })
         settings = all.node
     }
@@ -131,7 +134,7 @@ struct ClusterBlueprint: Sendable {
     }
 
     private static func settings(_ shared: NodeSettings, of node: NodeID) -> NodeSettings {
-        // The fault shows only where configuration files differ.
+        // This planted fault shows only if the nodes' configuration files differ.
         if isPlanted(.limitsTakenFromFile) {
             var own = shared
             own.limits.textScalarsMaximum = 3 * Int(node.rawValue)
@@ -170,25 +173,27 @@ struct ClusterBlueprint: Sendable {
         settings.gateway.messagesPerSecond = 0
         settings.gateway.heartbeat = .seconds(5)
         settings.drainTimeout = .milliseconds(300)
-        // Simulated consensus frames are lost silently, which no TCP connection would do.
+        // The simulator loses consensus frames silently, which no TCP connection would do. So a
+        // leader must give up waiting for an answer sooner.
         settings.replica.snapshotAnswerTimeout = .seconds(2)
         return settings
     }
 
-    /// Delays that end within a run.
+    /// Shortens the controller's delays, so that they end within a run.
     private static func hurryController(_ settings: inout NodeSettings) {
         settings.controller.orderedVotersInterval = .seconds(6)
         settings.controller.moveStallTimeout = .seconds(12)
         settings.controller.flapDelay = .seconds(5)
     }
 
-    /// Each move needs a snapshot, which a disk can hold up, and takes the only place for moves.
+    /// Makes moves easy to obstruct. Each move needs a snapshot, which a slow disk can hold up, and
+    /// only one move may run at a time.
     private static func slowMoves(_ settings: inout NodeSettings) {
         settings.controller.groupsMovingMaximum = 1
         (settings.replica.snapshotLogEntries, settings.replica.keptEntries) = (10, 2)
     }
 
-    /// Small frames, and clients that stay at the nodes which an overload has chosen.
+    /// Makes frames small, and keeps clients at the nodes that an overload has chosen.
     private static func prepareOverload(_ settings: inout NodeSettings) {
         settings.frameBytesMaximum = LimitedShell.frameBytesMaximum
         settings.gateway.relocationDelay = .seconds(3_600)
@@ -196,7 +201,7 @@ struct ClusterBlueprint: Sendable {
         settings.router.requestTimeout = .seconds(4)
     }
 
-    /// Sessions that expire within a run, and queues that fill up.
+    /// Makes ZooKeeper sessions expire within a run, and queues small enough to fill up.
     private static func hurryCoordination(_ settings: inout NodeSettings, _ chance: Chance) {
         var random = chance.stream(.coordination)
         let tick = random.choice(of: [200, 200, 400, 1_000])
@@ -204,16 +209,17 @@ struct ClusterBlueprint: Sendable {
         settings.coordination.sessionTimeoutMinimum = .milliseconds(max(tick, 500))
         settings.coordination.outstandingMaximum = random.choice(of: [3, 16, 1_000])
         settings.coordination.barriersMaximum = random.choice(of: [1, 4])
-        // Leaders that reject proposals at their limit.
+        // In some runs, leaders reach their limit of uncommitted entries and reject proposals.
         if random.chance(0.4) {
             settings.replica.raft.uncommittedEntriesMaximum = random.choice(of: [2, 6])
         }
-        // A tree that is full at times. The cluster's own znodes count, too.
+        // In some runs, the tree becomes full. The cluster's own znodes count, too.
         if random.chance(0.3) { settings.limits.znodesMaximum = random.within(20...60) }
         if random.chance(0.1) { settings.limits.treeBytesMaximum = random.within(1_000...20_000) }
     }
 
-    /// A seal after a few entries, so that every run has lookups, merges and fetches.
+    /// Makes groups flush their history after a few entries, so that every run has lookups, merges
+    /// and fetches.
     private static func shrinkHistory(_ settings: inout NodeSettings, _ chance: Chance) {
         var random = chance.stream(.settings).stream(1)
         settings.replica.sealBytes = random.choice(of: [400, 1 << 10, 2 << 10])

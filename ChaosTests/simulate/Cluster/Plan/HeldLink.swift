@@ -7,12 +7,16 @@ import Raft
 import Replication
 import Settings
 
-/// One direction between a leader and a follower, which holds back what it carries. Meanwhile an
-/// operator transfers the group to a third voter and back.
+/// One direction of the link between a leader and a follower, which delays all its messages.
+///
+/// Meanwhile an operator transfers the leadership to a third voter and back. When the link
+/// delivers, messages of the leader's old term therefore arrive in its new term.
 struct HeldLink: Sendable {
-    /// A leader refuses a transfer until the target has responded in its term, so orders repeat.
+    /// Orders are repeated, because a leader refuses a transfer until the target has responded in
+    /// the leader's term.
     fileprivate static let orderInterval: Int64 = 50 * Nanoseconds.millisecond
-    /// The link first holds some heartbeats of the old term, or their responses.
+    /// The first order waits, so that the link holds some heartbeats of the old term, or their
+    /// responses.
     fileprivate static let firstOrderDelay: Int64 = 150 * Nanoseconds.millisecond
 
     let group: ReplicaGroupID
@@ -27,7 +31,8 @@ struct HeldLink: Sendable {
 }
 
 extension Nemesis {
-    /// Nodes give up a link after five silent seconds, so it usually holds for less.
+    /// Begins a `HeldLink`. It usually lasts less than the five silent seconds after which nodes
+    /// give up a link.
     mutating func holdLink(_ cluster: inout SimulatedCluster) {
         let group: ReplicaGroupID = step?.on?.group ?? random.choice(of: cluster.growth.groups).id
         guard cluster.heldLink?.endsAt ?? .start <= cluster.now,

@@ -17,14 +17,14 @@ struct BadDay: Sendable {
     let began: WorldTime
     /// The only peer whose link has the fault; nil if all have it.
     var peer: Int?
-    /// When the fault first held something up. Until then the node cannot know of it.
+    /// When the fault first delayed an operation. Until then the node cannot know of the fault.
     var firstWait: WorldTime?
     var lastLostLink = WorldTime.start
-    /// Whether only readings hang, while the node goes on sealing and merging.
+    /// Whether only reads for clients hang, while the node goes on flushing and merging.
     var sparesMaintenance = false
     /// Whether the node led a message group when the day began.
     var ledMessages = false
-    /// Of the node's replicas after its last turn.
+    /// The last log index of each of the node's replicas, after its last turn.
     var lastIndexes = SortedMap<ReplicaGroupID, LogIndex>()
     /// Whether the node that fell behind has caught up.
     var hasCaughtUp = false
@@ -43,7 +43,7 @@ extension Nemesis {
         guard day.ends < cluster.earliestEndOfFaults, cluster.badDay == nil, cluster.isSound,
             cluster.aim.fullUntil.isEmpty
         else { return }
-        // A step would be another fault beside it.
+        // A bad day must be the only fault, so a random one must not overlap a step of the plan.
         guard step != nil || !cluster.hasStep(in: day.began...day.ends) else { return }
         cluster.badDay = day
         let led = cluster.growth.groups.filter { cluster.leads(node, $0.id) }
@@ -64,7 +64,8 @@ extension Nemesis {
         }
         if kind == .fallBehind {
             cluster.nodes[node].awayUntil = cluster.now.advanced(by: BadDay.absence)
-            // Its leaders take many snapshots while it saves the one that it has got.
+            // A stalled disk lets the leaders take many new snapshots while the node is still
+            // saving the one that it has received.
             let stall = random.choice(of: [0, 6]) * Nanoseconds.second
             cluster.nodes[node].filesStalledUntil = cluster.nodes[node].awayUntil.advanced(
                 by: stall)
@@ -80,7 +81,8 @@ extension Nemesis {
         clearLinks(&cluster)
     }
 
-    /// All of the node's connections, or some of them; in both directions, or in one.
+    /// Makes all or some of the node's connections stop delivering without closing, in both
+    /// directions or in one.
     private mutating func stickLinks(of node: Int, _ cluster: inout SimulatedCluster) {
         let share = random.choice(of: [0.3, 1])
         let sides: [Side] = random.choice(of: [[.dialler], [.acceptor], [.dialler, .acceptor]])
@@ -116,7 +118,7 @@ extension SimulatedCluster {
         return list.contains { if case .write = $0 { true } else { false } }
     }
 
-    /// When a read of the node's runs or parts can return, if a bad day holds it up.
+    /// When a read of the node's history files or attachment parts returns, if a bad day delays it.
     mutating func endOfHanging(_ step: HistoryWork, on node: Int) -> WorldTime? {
         guard let day = badDay, day.kind == .readsHang, day.node == node, now < day.ends,
             step.urgency == .reading || !day.sparesMaintenance

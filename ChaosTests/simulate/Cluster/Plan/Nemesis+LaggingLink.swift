@@ -10,7 +10,8 @@ struct LagLedger: Sendable {
 }
 
 extension Nemesis {
-    /// One link lags at a time. It has caught up when the faults end.
+    /// Lets a link fall behind. Only one link lags at a time, and it has caught up when the faults
+    /// end.
     mutating func lagLink(_ node: Int, to other: Int? = nil, _ cluster: inout SimulatedCluster) {
         let endsAt: WorldTime = cluster.earliestEndOfFaults
         guard cluster.nodes.count > 1, cluster.lag.lagsUntil <= cluster.now, cluster.now < endsAt
@@ -35,8 +36,9 @@ extension Nemesis {
                 + " until \(ends)")
     }
 
-    /// Mostly the link over which a node gets revocations, but not the confirmations of its
-    /// registration. Such a node has no reason to fence itself.
+    /// Chooses the two ends of a lagging link. Mostly it is a link over which a node gets token
+    /// revocations, but not the confirmations of its registration. That is the dangerous case,
+    /// because such a node has no reason to fence itself.
     private mutating func drawLaggingLink(_ node: Int, _ cluster: SimulatedCluster) -> (Int, Int) {
         let order: [Int] = random.shuffled(Array(cluster.nodes.indices))
         let group: ReplicaGroupID = random.choice(of: cluster.growth.membershipGroups)

@@ -17,7 +17,8 @@ extension Nemesis {
 }
 
 extension SimulatedCluster {
-    /// No configuration changes when a node has just lost its data: the others may not know yet.
+    /// Whether the order may be given now. Voters must not change just after a node has lost its
+    /// data, because the other nodes may not know of the loss yet.
     fileprivate func allows(_ action: GroupChange.Action) -> Bool {
         now >= noChangesBefore || action == .transfer
     }
@@ -33,7 +34,8 @@ extension SimulatedCluster {
         }
     }
 
-    /// Afterwards any learner is one that a move has left behind.
+    /// Removes the learners that the nemesis has asked for. Any learner that remains afterwards was
+    /// left behind by a move.
     mutating func removeOrderedLearners() {
         for (group, node) in growth.orderedLearners
         where growth.assignments[group]?.voters.contains(node) == false {
@@ -52,7 +54,7 @@ extension Nemesis {
         cluster.notify(node, .shutdownRequested)
     }
 
-    /// A node that is down gets the settings at its next start.
+    /// Restarts the node with settings of its own. A node that is down gets them at its next start.
     mutating func restartWithOwnSettings(
         _ node: Int, by kind: NemesisKind, _ cluster: inout SimulatedCluster
     ) {
@@ -75,8 +77,8 @@ extension Nemesis {
 }
 
 extension SimulatedCluster {
-    /// Ends the process of a node whose log knows the number of shards, and starts it with another
-    /// one in its configuration.
+    /// Restarts the node with a wrong number of shards in its configuration. It does so only if the
+    /// node's log already has the right number, which the node must then follow.
     mutating func startWithOtherShards(_ node: Int) {
         guard nodes[node].isUp, nodes[node].damage == nil, nodes[node].rightPlan == nil,
             let log = recoverDurableLog(of: node)?[GroupNumbers.coordination],
@@ -91,7 +93,8 @@ extension SimulatedCluster {
         end(node, by: .kill)
     }
 
-    /// The node starts with the right number of shards again; false if it has it.
+    /// Gives the node's configuration the right number of shards again. Returns false if the number
+    /// was right already.
     mutating func correctPlan(of node: Int) -> Bool {
         guard let right = nodes[node].rightPlan else { return false }
         plans[node] = right
@@ -113,7 +116,7 @@ extension SimulatedCluster {
         guard nodes[node].status == .down else { return }
         transcript.record(now, "n\(node + 1) has an empty disk")
         transcript.mix(0x317E, UInt64(node))
-        // With an empty disk it learns the number of shards from the others.
+        // A node with an empty disk has no log that could correct a wrong number of shards.
         _ = correctPlan(of: node)
         nodes[node].disk = VirtualDisk()
         nodes[node].damage = nil
@@ -129,8 +132,8 @@ extension SimulatedCluster {
     }
 
     /// Whether every group can recover without `node`'s disk: no other node has lost data or a
-    /// run, and the other voters form a quorum. So recovery is always possible, and the run may
-    /// require it.
+    /// history file, and the other voters form a quorum. So recovery is always possible, and the
+    /// run may require it.
     func canLoseDisk(_ node: Int) -> Bool {
         guard nodes.count >= 3, !growth.hasOrderedFewReplicas, growth.replicas ?? 3 >= 3,
             nodes.allSatisfy({

@@ -7,7 +7,8 @@ import Settings
 
 /// Faults and orders that make the controller move voters, or disturb it meanwhile.
 extension Nemesis {
-    /// Some absences are shorter than `replicaGrace`, and some longer. They do not overlap.
+    /// Cuts the power of the node's host or zone. Some such outages are shorter than
+    /// `replicaGrace`, and some longer. Random ones do not overlap.
     mutating func loseDomain(around node: Int, _ cluster: inout SimulatedCluster) {
         guard step != nil || cluster.nodes.allSatisfy({ $0.awayUntil <= cluster.now }) else {
             return
@@ -23,7 +24,8 @@ extension Nemesis {
         }
     }
 
-    /// The disk is low, or has no room for a further replica, or has room for one.
+    /// Leaves the disk little free space: so little that it counts as low, or too little for a
+    /// further replica, or just enough for one.
     mutating func shrinkDisk(_ node: Int, _ cluster: inout SimulatedCluster) {
         let segment = cluster.plans[node].settings.log.segmentBytes
         let usual: [Int] = [3 * segment, 7 * segment, 7 * segment + (3 << 19)]
@@ -36,14 +38,16 @@ extension Nemesis {
     mutating func setReplicas(_ node: Int, _ cluster: inout SimulatedCluster) {
         let count: Int = step?.value.map(Int.init) ?? random.choice(of: [1, 2, 3, 3, 3, 4, 5])
         if count < 3 {
-            // The controller may not know of a lost disk yet, and keep just that voter.
+            // The controller may not know of a lost disk yet, and could keep only that disk's
+            // voter.
             guard step != nil || cluster.noChangesBefore <= cluster.now else { return }
             cluster.growth.hasOrderedFewReplicas = true
         }
         cluster.orderReplicas(count, at: node)
     }
 
-    /// The target's disk is slow, so that the cancellation meets each step of the move.
+    /// Orders a move and cancels it later. The target's disk is made slow, so that in different
+    /// seeds the cancellation meets each step of the move.
     mutating func moveAndCancel(_ node: Int, _ cluster: inout SimulatedCluster) {
         let named = cluster.growth.groups.first { $0.id == step?.on?.group }
         let group = named ?? random.choice(of: cluster.growth.groups)
@@ -62,7 +66,8 @@ extension Nemesis {
     mutating func changeAddresses(
         of node: Int, with named: [Int]? = nil, _ cluster: inout SimulatedCluster
     ) {
-        // The first node has no seeds. Nobody could find it if it moved with an outdated roster.
+        // The first node has no seeds. If it moved while its node list was outdated, it could find
+        // no peer, and no peer could find it.
         guard !cluster.plan.joinsFromSeeds || cluster.isSound && cluster.isRosterCurrent else {
             return
         }
@@ -73,7 +78,7 @@ extension Nemesis {
             if random.chance(0.5) { cluster.addresses.hanging.insert(moved.peerAddress) }
             cluster.addresses.movesCount += 1
             moved.peerAddress = "\(moved.id)-\(cluster.addresses.movesCount):7081"
-            // The distances between regions stay as they are, so their nodes keep their zones.
+            // With regions, a node keeps its zone, because the delays of its links do not change.
             if cluster.plan.isUneven, !cluster.plan.hasRegions, mover == node {
                 let neighbour = random.choice(of: cluster.plans).own
                 let host = random.chance(0.5) ? neighbour.host : "m\(cluster.addresses.movesCount)"
@@ -92,7 +97,7 @@ extension SimulatedCluster {
         sendAdminRequest(AdminRoutes.changeSetting(setting), to: node)
     }
 
-    /// Whether the roster has the present address and place of each node in it.
+    /// Whether the cluster's node list has the present address, host and zone of each node.
     var isRosterCurrent: Bool {
         growth.records.allSatisfy { id, record in
             let own = plans[id.index].own

@@ -3,20 +3,23 @@ import Base
 import FaultTesting
 import Settings
 
-/// Steps that say more than a random fault of their kind draws: both ends of a link, a strength, or
-/// a group. The keys mean the same as in `chaos`.
+/// Steps whose keys fix what a random fault of their kind would draw: the two ends of a link, the
+/// strength of the fault, or a group. The keys mean the same as in `chaos`.
 extension Nemesis {
-    /// These wait for their moment, and a step's `seconds` limit the wait.
+    /// These faults wait for a trigger, and a step's `seconds` limit the wait.
     private static let waitingKinds: [NemesisKind] = [
         .killMidWrite, .failSync, .killVoter, .isolateNextLeader,
     ]
 
-    /// At random, these choose their own links. So does a step without keys.
+    /// These faults choose their own links, unless a step has keys that name the links.
     private static let linkKinds: [NemesisKind] = [
         .linksStick, .largeFramesLost, .noise, .breakConnections, .stallConnections,
     ]
 
-    /// - Returns: false if the step is like a random fault on each of its nodes.
+    /// Injects the step's fault as its keys demand.
+    ///
+    /// - Returns: false if the keys need no special handling. The caller then injects the fault on
+    ///   each of the step's nodes, as it would a random one.
     mutating func follow(
         _ step: PlanStep, on victims: [Int], to others: [Int]?, _ cluster: inout SimulatedCluster
     ) -> Bool {
@@ -87,7 +90,7 @@ extension Nemesis {
                 cluster.network.connections[number].acceptor.isStuck = true
             }
         }
-        // No link shows such a fault, so the checkers of deadlines would not know of it.
+        // Such a fault changes no `LinkCondition`, so `recordHarms` would not find it.
         for node in cluster.nodes.indices {
             cluster.coordination.harms.recordHarm(to: node, at: end)
         }
@@ -102,7 +105,7 @@ extension Nemesis {
             cluster.nodes[node].awayUntil = cluster.now.advanced(by: stepLength ?? 0)
         }
         guard step.value == 1 else { return changeAddresses(of: movers[0], with: movers, &cluster) }
-        // The nodes take each other's addresses, so the seeds' name keeps its own.
+        // The nodes take each other's addresses, so the seeds' host name keeps the same ones.
         let seeds: [String] = cluster.addresses.seeds
         let old: [String] = movers.map { cluster.plans[$0].own.peerAddress }
         for (node, address) in zip(movers, old.suffix(1) + old.dropLast()) {
@@ -128,7 +131,7 @@ extension Nemesis {
         if value == 0 { return cluster.request(.remove, of: node, in: group) }
         let isDemoted: Bool = value == 1 && voters.contains(node)
         cluster.request(isDemoted ? .demote : .addLearner, of: node, in: group)
-        // Only a learner that has caught up can become a voter.
+        // The promotion comes later, because only a learner that has caught up can become a voter.
         if value == 2 {
             endLater(.promotion(group, node: node), milliseconds: 1_000...1_000, &cluster)
         }

@@ -6,16 +6,18 @@ import Raft
 
 /// The steps of a plan: faults at fixed times, on named nodes, and of any length.
 extension Nemesis {
-    /// These hold their nodes down for the step's `seconds`.
+    /// These faults end processes, and keep their nodes down for the step's `seconds`.
     private static let ends: [NemesisKind] = [
         .killOne, .killLeader, .killSeveral, .killAll, .stayAway, .powerOffOne, .powerOffAll,
         .gracefulRestart,
     ]
 
-    /// In nanoseconds; nil unless a step with `seconds` is being taken.
+    /// The `seconds` of the step that is being taken, in nanoseconds; nil if there are none.
     var stepLength: Int64? { step?.milliseconds.map { $0 * Nanoseconds.millisecond } }
 
-    /// - Returns: false if the step's nodes do not exist now, such as the leader of a group.
+    /// Takes a step of the plan.
+    ///
+    /// - Returns: false if the step's nodes do not exist now, as when a group has no leader.
     mutating func take(_ planned: PlanStep, _ cluster: inout SimulatedCluster) -> Bool {
         let (named, others) = (nodes(of: planned.on, cluster), nodes(of: planned.to, cluster))
         guard named?.isEmpty != true, others?.isEmpty != true else { return false }
@@ -66,7 +68,7 @@ extension Nemesis {
         of kind: NemesisKind, sparing others: [Int], _ cluster: SimulatedCluster
     ) -> [Int] {
         let all: [Int] = random.shuffled(Array(cluster.nodes.indices))
-        // With "all" in `to`, no node can be spared.
+        // Nodes that `to` names come last. They cannot be left out, because `to` may be "all".
         let order: [Int] = all.filter { !others.contains($0) } + all.filter(others.contains)
         if kind == .killAll || kind == .powerOffAll { return order }
         if kind == .killLeader, let leader = order.first(where: cluster.leaders.contains) {

@@ -20,7 +20,8 @@ extension Nemesis {
         }
     }
 
-    /// Refuses in both directions, since the node would otherwise dial some of its peers again.
+    /// Makes the node's links refuse connections. Both directions refuse, since the node would
+    /// otherwise dial some of its peers again.
     mutating func refuseConnections(of node: Int, _ cluster: inout SimulatedCluster) {
         changeLinks(&cluster) { from, to, link in
             if from == node || to == node { link.isRefusing = true }
@@ -106,7 +107,7 @@ extension Nemesis {
         cluster.wallOffsetMilliseconds = weekOffset
     }
 
-    /// Moves up to all wall clocks one to eight weeks ahead, for a while.
+    /// Moves the wall clocks of some or all nodes one to eight weeks ahead, for a while.
     mutating func moveClocksAhead(of named: [Int]? = nil, _ cluster: inout SimulatedCluster) {
         let days = step?.value ?? random.within(7...56 as ClosedRange<Int64>)
         let count = random.within(1...cluster.nodes.count)
@@ -116,8 +117,9 @@ extension Nemesis {
         }
     }
 
-    /// Prefers the leader of a message group. Nodes remember a peer's clock for some seconds, so
-    /// a second node would make two wrong clocks.
+    /// Moves one node's wall clock ahead, preferably that of a message group's leader. It is the
+    /// same node throughout the run: nodes remember a peer's clock for some seconds, so a second
+    /// node would make them see two wrong clocks.
     mutating func moveOneClockAhead(_ cluster: inout SimulatedCluster) {
         let order = random.shuffled(Array(cluster.nodes.indices))
         let groups = cluster.growth.messageGroups
@@ -145,7 +147,8 @@ extension Nemesis {
         cluster.nodes[node].lanes[StorageLane.log.number].stalledUntil = end
     }
 
-    /// Something else takes the disk, all of it or all but some segments, or all its inodes.
+    /// Fills the disk as another program might: all its space, all but a few segments, or all its
+    /// inodes.
     mutating func fillDisk(_ node: Int, _ cluster: inout SimulatedCluster) {
         let segment = cluster.plans[node].settings.log.segmentBytes
         let free = random.choice(of: [0, segment / 4, segment, 3 * segment])

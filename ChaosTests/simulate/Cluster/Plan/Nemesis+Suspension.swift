@@ -2,8 +2,8 @@ import Base
 import FaultTesting
 
 extension Nemesis {
-    /// The peers' bytes reach the node so long after it goes on. Otherwise it would know its
-    /// successor before any client asks.
+    /// The peers' messages reach a resumed node with this delay. Otherwise a deposed leader would
+    /// learn of its successor before any client could read from it.
     private static let wakingDelay: Int64 = 100 * Nanoseconds.millisecond
 
     /// Pauses a node and its monotonic clock, mostly for longer than an election takes.
@@ -19,7 +19,7 @@ extension Nemesis {
 }
 
 extension SimulatedCluster {
-    /// Whether a client's connection leads to a node that is paused with its clock.
+    /// Whether a client's connection leads to a node that `suspend` has paused.
     func isSuspended(behind endpoint: Endpoint) -> Bool {
         guard case .node(let node)? = network.otherPlace(than: endpoint) else { return false }
         return nodes[node].status == .paused && nodes[node].stoppedClock != nil

@@ -23,7 +23,7 @@ struct Nemesis: Sendable {
         case move(ReplicaGroupID, orderedAt: Int)
     }
 
-    /// Short enough that some messages are refused.
+    /// Values for `chats.textScalarsMaximum`. Some are so low that messages are refused.
     static let textLimits = [500, 2_000, 20_000, 100_000]
 
     private static let memberChanges: [GroupChange.Action] = [
@@ -43,7 +43,7 @@ struct Nemesis: Sendable {
     /// The node whose clock `oneClockAhead` moves.
     var wrongClockNode: Int?
     var ownSettings: OwnSettings
-    /// For the report. A random fault is a step without keys.
+    /// All faults so far, for the report. A random fault is recorded as a step without keys.
     var faults: [(at: WorldTime, step: PlanStep)] = []
     /// The step of the plan that is being taken.
     var step: PlanStep?
@@ -70,7 +70,9 @@ struct Nemesis: Sendable {
         nextNanoseconds = 0
     }
 
-    /// - Parameter burst: nanoseconds of the plan's clock, which begin now.
+    /// Schedules the random faults of one burst.
+    ///
+    /// - Parameter burst: the range of the plan's clock, in nanoseconds, that begins now.
     mutating func scheduleFaults(in burst: Range<Int64>, _ cluster: inout SimulatedCluster) {
         while !kinds.isEmpty, nextNanoseconds < burst.upperBound {
             let time: WorldTime = cluster.now.advanced(by: nextNanoseconds - burst.lowerBound)
@@ -79,7 +81,7 @@ struct Nemesis: Sendable {
         }
     }
 
-    /// Returns the kind of the fault; nil if none may begin now.
+    /// Injects a random fault and returns its kind; nil if no fault may begin now.
     mutating func injectFault(_ cluster: inout SimulatedCluster) -> NemesisKind? {
         guard cluster.quietUntil <= cluster.now else { return nil }
         let kind = random.choice(of: kinds)
@@ -153,7 +155,7 @@ struct Nemesis: Sendable {
         case .setReplicas: setReplicas(node, &cluster)
         case .cancelMove: moveAndCancel(node, &cluster)
         case .addresses: changeAddresses(of: node, &cluster)
-        // The run ends with these.
+        // These lose data, so `Simulation` injects them only at the end of a run.
         case .otherLife, .wipeGroup: break
         case .blockedLog, .flap, .narrowLinks, .flippedByte, .readStall, .readError, .lyingSync,
             .badClients, .addNode, .removeNode, .upgrade, .downgrade, .finishUpgrade,
@@ -253,7 +255,7 @@ struct Nemesis: Sendable {
         weekOffset + (node == 0 ? cluster.plan.wrongClockMinutes * 60_000 : 0)
     }
 
-    /// Returns when the fault ends.
+    /// Schedules the end of a fault, and returns its time. A step's `seconds` replace the range.
     @discardableResult
     mutating func endLater(
         _ fault: ActiveFault, milliseconds: ClosedRange<Int64>, _ cluster: inout SimulatedCluster
@@ -268,7 +270,7 @@ struct Nemesis: Sendable {
 
     // MARK: Processes
 
-    /// How many calls pass before the one that the step's `value` numbers.
+    /// How many disk calls succeed before the fault: the step's `value` counts them from 1.
     private var earlierCalls: Int? { step?.value.map { Int($0) - 1 } }
 
     private func failSync(_ node: Int, _ cluster: inout SimulatedCluster) {
@@ -276,7 +278,8 @@ struct Nemesis: Sendable {
         cluster.nodes[node].syncsBeforeFailure = earlierCalls ?? 0
     }
 
-    /// A cut at a random moment seldom meets a write, so half of the cuts wait for one.
+    /// Cuts the power. A cut at a random moment seldom meets a write, so half of the cuts wait for
+    /// a write to the log.
     ///
     /// - Parameter node: nil for all nodes.
     private mutating func cutPower(of node: Int?, _ cluster: inout SimulatedCluster) {
@@ -317,8 +320,8 @@ struct Nemesis: Sendable {
         }
     }
 
-    /// Others take over the nodes' replicas meanwhile, if the plan lets them. Absences do not
-    /// overlap.
+    /// Keeps the nodes down for 10 to 25 s, unless another node is down already. Other nodes take
+    /// over their replicas meanwhile, if the plan's `replicaGraceSeconds` is short enough.
     private mutating func stayAway(_ nodes: [Int], _ cluster: inout SimulatedCluster) {
         guard cluster.nodes.allSatisfy({ $0.awayUntil <= cluster.now && $0.isUp }) else { return }
         let seconds = random.within(10...25 as ClosedRange<Int64>)
@@ -341,7 +344,7 @@ struct Nemesis: Sendable {
 
     private mutating func startSecondProcess(_ cluster: inout SimulatedCluster) {
         guard cluster.canStartSecondProcess else { return }
-        // Nodes dial those with higher ids, so a second process of the last one meets nobody.
+        // Nodes dial only peers with higher ids, so a copy of the last node would meet nobody.
         let node = random.below(cluster.nodes.count - 1)
         cluster.startSecondProcess(
             of: node, on: random.chance(0.8) ? cluster.nodes[node].disk : VirtualDisk())
@@ -364,7 +367,7 @@ struct Nemesis: Sendable {
         }
         cluster.end(node, by: .kill)
         guard cluster.nodes[node].status == .down else { return }
-        // The others need time to learn of the damage after the node has started and reported it.
+        // No voters may change until the node has started, and the others know of the damage.
         cluster.noChangesBefore = cluster.now.advanced(by: 8 * Nanoseconds.second)
         let named: DiskDamage? = step?.value.map { $0 == 0 ? .flippedBit : .zeroedSector }
         let kind = named ?? random.choice(of: DiskDamage.allCases)

@@ -1,7 +1,7 @@
 import Base
 public import FaultTesting
 
-/// The clock by which the faults of a plan go.
+/// The clock that times the faults of a plan.
 ///
 /// Faults that strike before the clients chat, or that never pause, can keep a cluster from storing
 /// a single message. Every checker then passes. So this clock starts only when all clients have
@@ -31,7 +31,7 @@ public struct PlanClock: Sendable {
 
     public enum Directive: Equatable, Sendable {
         case endFoundingFaults
-        /// Random faults are due in these nanoseconds of the plan, which begin now.
+        /// A burst begins now. It covers this range of the plan's clock, in nanoseconds.
         case beginBurst(Range<Int64>)
         case endFaults
     }
@@ -60,7 +60,7 @@ public struct PlanClock: Sendable {
 
     public init(faultSeconds: Int64) { length = faultSeconds * Nanoseconds.second }
 
-    /// Call it at the start of the run.
+    /// Lets random faults strike while the cluster is founded. Call it at the start of the run.
     public mutating func allowFoundingFaults() { stage = .foundingWithFaults }
 
     /// Since when the run has waited for the log-ins without faults; nil if it does not wait.
@@ -92,7 +92,7 @@ public struct PlanClock: Sendable {
         return ended ?? now.advanced(by: length - (elapsed(at: now) ?? 0))
     }
 
-    /// Call it at regular intervals that divide a second.
+    /// Moves the clock on. Call it at regular intervals that divide a second.
     public mutating func advance(to now: WorldTime, _ signs: Signs) -> Directive? {
         switch stage {
         case .foundingWithFaults:
@@ -108,7 +108,8 @@ public struct PlanClock: Sendable {
             guard elapsedBefore + passed < length else { return .endFaults }
             guard passed >= Self.burstLength else { return nil }
             elapsedBefore += passed
-            // An earlier fault may outlast its own wait.
+            // A burst without a new fault is followed by a wait too if the cluster did not serve in
+            // it, because an earlier fault may still be at work.
             let hasServed: Bool = signs.lastServedSend.map { $0 >= since } ?? false
             guard let fault = signs.lastFault, fault >= since || !hasServed else {
                 return beginBurst(at: now)

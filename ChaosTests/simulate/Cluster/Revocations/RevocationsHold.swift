@@ -5,7 +5,7 @@ public struct RevocationRecord: Sendable {
     public enum Way: CaseIterable, Sendable {
         case logOut, removeDevice, endLogIn, endOtherLogIns, changePassword, revokeKey
 
-        /// The status that refuses a repeat because an earlier attempt has done the work.
+        /// The status that refuses a retry because an earlier attempt has done the work.
         var statusOfRepeat: Int? {
             switch self {
             case .logOut, .changePassword: 401
@@ -40,7 +40,7 @@ public struct RevocationRecord: Sendable {
     }
 
     public let way: Way
-    /// The revoking call and its repeats, in order.
+    /// The revoking call and its retries, in order.
     public var attempts: [Exchange] = []
     /// Requests with the token, before the first attempt and after the last one.
     public var probes: [Exchange] = []
@@ -54,7 +54,7 @@ public struct RevocationRecord: Sendable {
     }
 }
 
-/// A client that repeats a revoking call as it is told can rely on the last answer.
+/// A client that retries a revoking call until it gets a definite answer can rely on that answer.
 ///
 /// - *RevokedTokensAreRefused*: no node accepts the token in a request that begins after that
 ///   answer, also if the answer is a refusal because nothing is left to revoke.
@@ -66,7 +66,9 @@ public enum RevocationsHold {
     /// until a node's registration has ended.
     public static let answerTimeMaximum: Int64 = 20 * Nanoseconds.second
 
-    /// - Parameter calmFrom: from then on, the run has no fault other than a lagging link.
+    /// Judges one revocation.
+    ///
+    /// - Parameter calmFrom: the time from which the run has no fault other than a lagging link.
     public static func violations(in record: RevocationRecord, calmFrom: WorldTime) -> [Violation] {
         var tally: Tally = Tally()
         return violations(in: record, calmFrom: calmFrom, countingIn: &tally)

@@ -42,8 +42,8 @@ struct Revoker: Sendable {
 
     var isProbing: Bool { stage == .probeBefore || stage == .probeAfter }
 
-    /// The request of this stage. A node answers a probe with a token from what it knows, but looks
-    /// up a key in the membership group.
+    /// The request of this stage. A node checks a user's token from what it knows, but looks up a
+    /// server key in the membership group.
     var request: Request {
         switch stage {
         case .register: return Request(.register, name: name)
@@ -59,7 +59,7 @@ struct Revoker: Sendable {
         }
     }
 
-    /// A further probe, which the chat's leader answers.
+    /// A second probe: a read of the chat, which the leader of the chat's group answers.
     var chatRequest: Request? { chat.map { Request(.read($0, after: nil)).with(token) } }
 
     private var revokingRequest: Request {

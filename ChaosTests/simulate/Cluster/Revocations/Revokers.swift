@@ -6,7 +6,7 @@ import HTTPWire
 /// The clients of a plan with `revocations`, one for each way to revoke a token. They act side by
 /// side, since one call may wait for most of a fault.
 ///
-/// They only record what happens. `RevocationsHold` judges it.
+/// This type only records what happens, and `RevocationsHold` judges the records.
 struct Revokers: Caller {
     /// A request that waits for its response.
     private struct Call {
@@ -16,7 +16,7 @@ struct Revokers: Caller {
         let connection: ConnectionID?
         let began: WorldTime
         let givesUpAt: WorldTime
-        /// Whether the node must answer, unless a fault touches it.
+        /// Whether the node can answer alone. It then must, unless a fault affects that node.
         let needsNoOtherNode: Bool
     }
 
@@ -26,11 +26,11 @@ struct Revokers: Caller {
         var sendsAt: WorldTime
         /// When the first request of this stage was sent.
         var stageBegan: WorldTime?
-        /// These nodes were down or slow for a request of this stage. Repeats avoid them.
+        /// The nodes that were down or slow for a request of this stage. Retries avoid them.
         var slowNodes: [Int] = []
     }
 
-    /// For all requests but the revoking ones.
+    /// The timeout of all requests but the revoking ones.
     private static let shortTimeout: Int64 = 2 * Nanoseconds.second
     /// Longer than a node waits before it answers `timeout`.
     private static let longTimeout: Int64 = 12 * Nanoseconds.second
@@ -46,7 +46,7 @@ struct Revokers: Caller {
     /// Whether a lagging link is the only fault of the run.
     private let onlyLags: Bool
 
-    /// From then on, the run has no fault other than a lagging link.
+    /// The time from which the run has no fault other than a lagging link.
     private var calmFrom: WorldTime { onlyLags ? .start : world.cluster.earliestEndOfFaults }
 
     init(_ world: consuming Simulation) {
@@ -179,7 +179,8 @@ struct Revokers: Caller {
     }
 
     private mutating func prepareRepeat(of call: Call, by client: inout Client) throws(Violation) {
-        // A new chat may need the lagging link, and the script can do without one.
+        // Creating the chat is not retried. It may need the lagging link, and the script can do
+        // without a chat.
         if client.script.stage == .createChat { return client.script.enterNextStage() }
         client.script.abandonAttempt()
         let began: WorldTime = client.stageBegan ?? call.began
@@ -188,15 +189,16 @@ struct Revokers: Caller {
             let text: String = "\(client.script.request) gets no answer since \(began):"
             throw Violation("WorkCompletes", text + world.unfinished)
         }
-        // A node that is down refuses at once, and a removed one does so for ever. Repeats must not
-        // prefer it to slow nodes.
+        // A node that is down refuses at once, and a removed one does so for ever. So it counts as
+        // slow too, or retries would prefer it.
         if call.connection == nil || call.began.advanced(by: Self.shortTimeout) <= world.now {
             client.slowNodes.append(call.node)
         }
         client.sendsAt = world.now.advanced(by: Self.retryDelay)
     }
 
-    /// A node that is fenced now gets the token again when it begins to serve.
+    /// Hands the token to `RevokedTokens`, which tries it again at each node that is fenced now, as
+    /// soon as that node serves.
     private mutating func recordRevocation(by script: Revoker) {
         if let user = script.user { cluster.revoked.add(script.token, of: user) }
         let isAccepted: Bool = script.record.confirmation?.isAccepted == true

@@ -10,10 +10,12 @@ import Placement
 /// Losses in a cluster with several membership groups.
 ///
 /// - *AccountsAgree* holds after a restore or a recovery.
-/// - *MajorityServes*: a membership group without a majority costs no call that needs only others.
-/// - *TokensWaitForTheirList*: a node that restarts meanwhile judges no token of that group.
+/// - *MajorityServes*: while a membership group has no majority, calls that need only other groups
+///   succeed.
+/// - *TokensWaitForTheirList*: a node that restarts meanwhile lacks that group's revocations, and
+///   so neither accepts nor rejects the tokens of its users.
 extension Rewind {
-    /// Most often the group that has the chats of this part of the run.
+    /// The membership group to lose. Most often it is the one that has the chats of this ending.
     mutating func lostMembershipGroup() -> ReplicaGroupID {
         let groups = cluster.growth.membershipGroups
         guard groups.count > 1, random.chance(0.4) else {
@@ -22,12 +24,13 @@ extension Rewind {
         return random.choice(of: groups)
     }
 
-    /// Facts that two groups share, and of which a loss may leave one half.
+    /// Creates friendships and chats. Two membership groups store each of these, so a loss may
+    /// leave only one half.
     mutating func makeFriends() throws(Violation) {
         for _ in 0..<6 { _ = try call(friendlyRequest()) }
     }
 
-    /// A call of one person that sends notes to others.
+    /// A call of one person that causes cross-partition commands for other users.
     mutating func friendlyRequest() -> Request {
         let users = random.shuffled(people)
         let request: Request =
@@ -40,7 +43,8 @@ extension Rewind {
         return request.with(users[0].session.token)
     }
 
-    /// `people` has all whose tokens work.
+    /// Checks `AccountsAgree` after a loss. `people` must have exactly the users whose tokens still
+    /// work. The others in `old` log in again, or count as gone.
     mutating func checkAccounts(after old: Memory) throws(Violation) {
         var gone: [UserID] = []
         for person in old.people where !people.contains(where: { $0.user == person.user }) {
@@ -99,8 +103,8 @@ extension Rewind {
         try startAll()
     }
 
-    /// The node serves again without the revocations of the user's group, which has no majority.
-    /// So it can neither accept her token nor call it invalid.
+    /// Restarts a node while the user's membership group has no majority. The node serves again
+    /// without that group's revocations, so it may neither accept the token nor call it invalid.
     private mutating func checkRefusal(
         of revoked: Person, afterRestartOf node: Int
     ) throws(Violation) {
@@ -117,8 +121,8 @@ extension Rewind {
             "n\(node + 1) answers \(response.status) to \(revoked.user) without her revocations")
     }
 
-    /// Two nodes that take the majority from some membership groups, and the groups that keep it.
-    /// Nil until the controller has moved the successors apart.
+    /// Two nodes whose loss takes the majority from some membership groups but not all, and the
+    /// groups that keep their majority. Nil until the controller has moved the successors apart.
     private mutating func outage() -> (victims: [Int], served: [ReplicaGroupID])? {
         let groups = cluster.growth.groups
         guard groups.allSatisfy({ cluster.voters(of: $0.id) == $0.voters }) else { return nil }

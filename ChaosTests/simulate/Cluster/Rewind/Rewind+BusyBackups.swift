@@ -14,11 +14,12 @@ import Replication
 /// of them while all disks are full, and restores each. These backups use only the nodes' admin
 /// routes, as `clusterctl` does, and never look at a disk.
 ///
-/// - *BackupsAreWhole*: the nodes supply all runs and parts of the states that they have captured.
-///   The restored cluster has each message that was acknowledged before the backup began, and each
-///   file that one of its messages uses.
+/// - *BackupsAreWhole*: the nodes supply all history files and attachment parts of the states that
+///   they have captured. The restored cluster has each message that was acknowledged before the
+///   backup began, and each file that one of its messages uses.
 extension Rewind {
-    /// Shorter than the nodes' hold, which may delay a user's call.
+    /// Shorter than the time for which nodes may hold changes back during a backup. A call that
+    /// they hold is given up, so that the backup can go on.
     private static let userTimeout: Int64 = 300 * Nanoseconds.millisecond
 
     mutating func restoreBusyBackups() throws(Violation) {
@@ -32,15 +33,16 @@ extension Rewind {
             limitDisks(to: nil)
             try putBack(backup)
             try startAll()
-            // By then the nodes have deleted the uploads that they take for unused.
+            // Waits until the nodes have deleted the uploads that they take for unused.
             pass(nanoseconds: FilesAreWhole.unusedLifetime.nanoseconds)
             for person in people.indices { people[person] = try logIn(people[person].name) }
             try expectWholeBackup()
         }
     }
 
-    /// Another program takes all space, also what the nodes set free. Users write until a seal has
-    /// no run. If the nodes reject writes before that, they get space, and it begins again.
+    /// Fills all disks, as a program would that also takes any space that the nodes free. Users
+    /// then write until a flush has no history file on any disk. If the nodes reject writes before
+    /// that, they get space again and the attempt starts over.
     private mutating func fillDisks() throws(Violation) {
         for _ in 0..<5 {
             limitDisks(to: nil)
@@ -153,10 +155,11 @@ extension Rewind {
         throw Violation("BackupsOpen", "ten captures have failed:" + cluster.unfinished)
     }
 
-    /// The nodes get the request to capture at different times, as after lost packets. In between,
-    /// a user sends an older file and a new one to all chats.
+    /// Captures all groups for a backup. The nodes get the request at different times, as after
+    /// lost packets. In between, a user sends an older file and a new one to all chats.
     ///
-    /// - Returns: nil if a group had no leader, or the hold may have ended too early.
+    /// - Returns: nil if a group had no leader, or if the nodes may have stopped holding changes
+    ///   back before the last capture.
     private mutating func captureBesideUploads(_ layout: BackupGroups) throws(Violation)
         -> SortedMap<ReplicaGroupID, Capture>?
     {
@@ -191,7 +194,8 @@ extension Rewind {
         return captures
     }
 
-    /// Of the runs that the nodes name, the longest ones that follow each other to the last seal.
+    /// Chooses history files that cover all flushes of the group without a gap. Of the files that
+    /// the nodes name, it prefers the longest.
     private mutating func listRuns(of group: BackupManifest.Group) throws(Violation) -> [Run] {
         var reached: UInt64 = 0
         for _ in 0..<20 {

@@ -12,12 +12,14 @@ import Replication
 ///
 /// - *IdsAreGivenOnce*: no new user, device or chat has the id of a lost one.
 /// - *TokensOpenTheirAccount*: an old token opens its own account, or none.
-/// - *StaleCursorsAreReset*: who has seen a message that is lost is told to read anew, and no
-///   session lasts through a recovery.
+/// - *StaleCursorsAreReset*: a client that has seen a lost message is told to read the chat again,
+///   and no session lasts through a recovery.
 /// - *GroupsAgreeOnChats*: after each change of members, exactly the members can read a chat.
-/// - *BackupsKeepTheirHistory*: a backup continues its own history, and replaces no other.
+/// - *BackupsKeepTheirHistory*: a new backup counts as the continuation of the restored one, and
+///   may not replace a backup of the lost history.
 /// - *VoidTokensAreRefused*: after `token void`, no earlier token or socket gives access.
-/// - *SettledChangesRest*: a crash of all nodes sends no settled change of members again.
+/// - *SettledChangesRest*: after a crash of all nodes, no membership change is sent again that its
+///   message group had already applied.
 extension Rewind {
     /// The first byte of `MessageCommand.change`.
     private static let changeTag: UInt8 = 1
@@ -27,7 +29,7 @@ extension Rewind {
         let people: [Person]
         let chats: [ChatID]
         let messages: [Message]
-        /// Of the first person.
+        /// The cursor of the first person's chat list.
         let cursor: Bytes
     }
 
@@ -37,7 +39,7 @@ extension Rewind {
         return Memory(people: people, chats: chats, messages: messages, cursor: page.cursor)
     }
 
-    /// After a restore or a recovery.
+    /// Checks the rules after a restore or a recovery.
     ///
     /// - Parameter hasOwner: false if the first person's account is lost, and with it all chats.
     mutating func check(after old: Memory, hasOwner: Bool = true) throws(Violation) {
@@ -64,7 +66,8 @@ extension Rewind {
         if cluster.plan.splitsAccounts { try checkAccounts(after: old) }
     }
 
-    /// A new cluster gives the same ids, to as many people as the old one had.
+    /// A new cluster gives out the same ids again. This registers users until all old ids are in
+    /// use, and then checks that no old token or cursor works for their new owners.
     mutating func checkNewCluster(after old: Memory) throws(Violation) {
         (people, chats) = ([], [])
         while people.last?.user ?? UserID(0) < old.people[old.people.count - 1].user {
@@ -97,7 +100,7 @@ extension Rewind {
         stop(Array(cluster.nodes.indices))
         try startAll()
         cluster.tally.count("SettledChangesRest", before.count { $0.kind == .messages })
-        // Each new leader adds an entry.
+        // A few new entries are normal, because each new leader adds one.
         for (old, new) in zip(before, cluster.survey().groups)
         where new.kind == .messages && old.last.distance(to: new.last) > 5 {
             guard try mayHaveChangedMembers(in: new.group, after: old.last) else { continue }
@@ -106,8 +109,9 @@ extension Rewind {
         }
     }
 
-    /// Failing notifications, purges and expiry also add entries to an idle group. In plans with
-    /// these, only the changes count that a log still has.
+    /// Whether the group's new entries may include a membership change. In some plans, failing
+    /// notifications, purges and expiry also add entries to an idle group. There the answer is true
+    /// only if a log still has such a change.
     private mutating func mayHaveChangedMembers(in group: ReplicaGroupID, after index: LogIndex)
         throws(Violation) -> Bool
     {
@@ -120,7 +124,7 @@ extension Rewind {
             where entry.kind == .command {
                 do throws(DecodeFailure) {
                     let bytes: Bytes = try CommandEnvelope.unwrap(entry.payload).command
-                    // Seals do not decode as commands, so only the tag is read.
+                    // A flush does not decode as a `MessageCommand`, so only the tag is read.
                     if !bytes.isEmpty, bytes[0] == Self.changeTag { return true }
                 } catch {
                     throw Violation("CommandsAreWellFormed", "\(entry.index): \(error)")
@@ -143,8 +147,8 @@ extension Rewind {
         }
     }
 
-    /// The clients of the run's first part are still connected. A membership group concerns only
-    /// its own users.
+    /// Checks that no client of the workload still has a session from before `time`. If `group` is
+    /// a membership group, only the sessions of its own users must have ended.
     mutating func expectNoSession(
         from time: WorldTime, _ what: String, of group: ReplicaGroupID? = nil,
         rule: String = "StaleCursorsAreReset"
@@ -167,7 +171,7 @@ extension Rewind {
         return try decode(response, EntryPage.init(decoding:)).entries.first?.text == message.text
     }
 
-    /// Returns those whose tokens still work.
+    /// Checks *TokensOpenTheirAccount*, and returns the people whose tokens still work.
     private mutating func checkTokens(of old: ArraySlice<Person>) throws(Violation) -> [Person] {
         var living: [Person] = []
         for person in old {
@@ -190,8 +194,9 @@ extension Rewind {
         throw Violation("StaleCursorsAreReset", "a cursor from before the loss gets no reset")
     }
 
-    /// The membership group decides changes, and the message group who reads. A change that the
-    /// first finds needless shows whether the second agrees.
+    /// Checks *GroupsAgreeOnChats*. The membership group decides changes of members, but the
+    /// message group decides who may read. So this adds or removes each person, even if that
+    /// changes nothing in the membership group, and then looks whether the person can read.
     private mutating func checkMembers(of chat: ChatID) throws(Violation) {
         for person in others {
             let (user, adds) = (person.user, random.chance(0.5))

@@ -10,12 +10,12 @@ import Raft
 
 /// A group loses every replica, and goes on from a backup or empty. Besides the usual checks:
 ///
-/// - *LostGroupsWait*: it has no leader before the operator's order, and that order is refused
-///   while a node has its data.
+/// - *LostGroupsWait*: the group has no leader before the operator's order, and that order is
+///   refused while a node still has the group's data.
 /// - *AcceptedIsNeverLost*: all messages of the backup are there.
 extension Rewind {
     mutating func wipeGroup() throws(Violation) {
-        // The loss before has taken some of the people and messages so far.
+        // Begins with new people, because the previous loss has taken some of the old ones.
         (people, chats, messages) = ([], [], [])
         try live(steps: 12)
         let group = random.chance(0.5) ? lostMembershipGroup() : lostMessageGroup
@@ -31,7 +31,8 @@ extension Rewind {
             throw Violation("LostGroupsWait", "n\(last + 1) has \(group), which may begin anew")
         }
         stop([last])
-        // Otherwise the last replica returns after the recovery, and must be removed.
+        // Mostly the last disk is lost too. In the other runs its replica returns after the
+        // recovery, and must be removed.
         if random.chance(0.6) {
             cluster.nodes[last].disk = VirtualDisk()
             start(last, after: Nanoseconds.second)
@@ -55,8 +56,9 @@ extension Rewind {
         throw Violation("BackupsKeepTheirHistory", "the backup of \(group) is not continued")
     }
 
-    /// Two disks go first, and the other groups get over that. So the coordination group keeps its
-    /// majority when the third one goes. Returns the node that has the last replica.
+    /// Wipes the disks of all the group's voters but one, and waits until the other groups have
+    /// recovered. That lets the coordination group keep its majority when the caller takes the last
+    /// disk too. Returns the node that has the last replica.
     mutating func loseMajority(of group: ReplicaGroupID) throws(Violation) -> Int {
         try awaitGroups(except: nil)
         let voters = random.shuffled(cluster.voters(of: group) ?? []).map(\.index)
@@ -69,7 +71,7 @@ extension Rewind {
         return voters[0]
     }
 
-    /// Waits until the groups have a leader, their assigned voters, and no other data anywhere.
+    /// Waits until each group has a leader and its assigned voters, and no other node has its data.
     private mutating func awaitGroups(except lost: ReplicaGroupID?) throws(Violation) {
         for _ in 0..<240 {
             pass(nanoseconds: 500 * Nanoseconds.millisecond)
@@ -90,7 +92,7 @@ extension Rewind {
         throw Violation("WorkCompletes", "groups do not become whole:" + cluster.unfinished)
     }
 
-    /// As an operator who repeats the command until the group has a replica.
+    /// Repeats the operator's command until the group has a leader again.
     mutating func rebuild(
         _ group: ReplicaGroupID, from backup: SimulatedBackup?
     ) throws(Violation) {
@@ -107,9 +109,10 @@ extension Rewind {
         throw Violation("WorkCompletes", "\(group) is not rebuilt: \(outcome)" + cluster.unfinished)
     }
 
-    /// As `clusterctl group recover` does. Returns how that has ended.
+    /// Gives a node the group's state, as `clusterctl group recover` does. Returns how that has
+    /// ended.
     ///
-    /// - Parameter crashes: the node loses its power at some step, or soon after the last one.
+    /// - Parameter crashes: whether the node loses power at some step, or soon after the last one.
     private mutating func upload(
         _ group: ReplicaGroupID, from backup: SimulatedBackup?, to node: Int, crashes: Bool
     ) throws(Violation) -> String {
@@ -166,7 +169,9 @@ extension SimulatedBackup {
         }
     }
 
-    /// - Parameter file: empty for the state.
+    /// The bytes of a file of the backup.
+    ///
+    /// - Parameter file: its name, or an empty string for the group's state.
     fileprivate func bytes(of file: String, in group: ReplicaGroupID) -> Bytes? {
         guard file.isEmpty else { return FileName(file).flatMap { files[$0] } }
         return manifest.groups.firstIndex { $0.id == group }.map { states[$0] }

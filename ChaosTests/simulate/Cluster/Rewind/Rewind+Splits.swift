@@ -13,7 +13,7 @@ extension Rewind {
         return groups.last(where: GroupNumbers.isSuccessor) ?? groups[0]
     }
 
-    /// A backup from after a split continues one from before it.
+    /// Splits a group, and checks that a new backup still continues the one from before the split.
     mutating func splitAfter(_ earlier: SimulatedBackup) throws(Violation) {
         try split(random.choice(of: cluster.growth.servingGroups))
         cluster.tally.count("BackupsKeepTheirHistory")
@@ -21,8 +21,8 @@ extension Rewind {
         throw Violation("BackupsKeepTheirHistory", "a split breaks the history of backups")
     }
 
-    /// One node misses a split, and its replica of the tree is the one that goes on. The groups
-    /// must tell the tree of the split again, and lose no message.
+    /// Recovers the coordination group from a node that has missed a split. The successors must
+    /// then report the split to the coordination group again, and lose no message.
     mutating func recoverCoordination() throws(Violation) {
         try settle()
         let parent = random.choice(of: cluster.growth.servingGroups)
@@ -52,7 +52,7 @@ extension Rewind {
         }
     }
 
-    /// Returns when a replica has applied the group's end.
+    /// Orders a split, and returns when a replica has applied the group's end.
     private mutating func split(_ group: ReplicaGroupID) throws(Violation) {
         for step in 0..<6_000 {
             for node in cluster.nodes.indices

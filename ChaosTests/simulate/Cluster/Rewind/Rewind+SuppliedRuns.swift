@@ -9,16 +9,20 @@ import HistoryStorage
 import LogStorage
 import Placement
 
-/// The end of a run with `suppliedRuns`. Monday's backup is restored, which abandons the history in
-/// Tuesday's. The restored cluster lacks a run, and uses Tuesday's seal numbers again. The operator
-/// supplies runs, first Tuesday's and then the right ones, and nodes restart. At last each copy of
-/// one run gets another bad block.
+/// The end of a run with `suppliedRuns`, in which an operator supplies the wrong history files.
+///
+/// A restore uses flush numbers again. Suppose that Monday's backup ends at flush 3, and Tuesday's
+/// has a history file of the flushes 1 to 8. Restoring Monday's backup abandons Tuesday's history,
+/// and that file contradicts the new flushes 4 to 8.
+///
+/// The restored cluster lacks a history file. The operator first supplies Tuesday's files and then
+/// the right ones, and nodes restart. At last each copy of one file gets a different bad block.
 ///
 /// - *NoMessageIsReplaced*: a position shows its acknowledged message, or the request fails while
-///   the run is lost. No replica reads a run of the abandoned history. A node may ignore such a
+///   the file is lost. No replica reads a file of the abandoned history. A node may ignore such a
 ///   file, or refuse to start until the operator takes it away.
-/// - *DamageIsRepaired*: the right runs end the loss, and so do copies that have each block intact
-///   between them.
+/// - *DamageIsRepaired*: the right files end the loss, and damaged copies repair each other if each
+///   block is intact in one of them.
 extension Rewind {
     private static let group: ReplicaGroupID = GroupNumbers.messages(of: ShardID(0))
 
@@ -36,7 +40,7 @@ extension Rewind {
         }
         cluster.runs.abandoned = abandoned.map(\.file)
         messages = saved
-        // Not drawn, so that any two seeds in a row try both.
+        // The kind of loss follows from the seed's number, so that two consecutive seeds try both.
         let (rightful, lost) =
             world.seed.isMultiple(of: 2)
             ? try restoreWithLoss(monday)
@@ -56,7 +60,7 @@ extension Rewind {
         }
     }
 
-    /// The newest of any replica.
+    /// The number of the newest flush that any replica has in a history file.
     private var lastFlush: UInt64 {
         cluster.nodes.flatMap { $0.process.first?.runs(of: Self.group) ?? [] }
             .map(\.name.last.number).max() ?? 0
@@ -68,11 +72,13 @@ extension Rewind {
 
     // MARK: Losses
 
-    /// As with `restore --accept-loss`. Returns a backup that has the lost seals, and these.
+    /// Restores the backup without one history file, as `restore --accept-loss` does. Returns a
+    /// backup that has the lost flushes, and their numbers.
     private mutating func restoreWithLoss(_ backup: SimulatedBackup) throws(Violation)
         -> (SimulatedBackup, ClosedRange<UInt64>)
     {
-        // The newest runs are those that Tuesday's backup may have within a larger one.
+        // Loses one of the newest files, because Tuesday's backup may have merged these into a
+        // larger one.
         let lost: RunName = random.choice(of: Array(backup.manifest.runs.suffix(2))).name
         cluster.recordLine("the restore lacks \(lost)")
         let manifest: BackupManifest = backup.manifest.without([lost.file])
@@ -81,8 +87,9 @@ extension Rewind {
         return (backup, lost.flushes)
     }
 
-    /// The restored cluster is backed up, and then loses all runs with one seal that the abandoned
-    /// run has too. So no file is left whose stamp could be compared.
+    /// Restores the backup, writes on, and makes a new backup. Then deletes each history file that
+    /// has the last flush number of `abandoned`. No file is then left whose stamp would show that
+    /// `abandoned` belongs to another history.
     private mutating func loseRun(afterRestoring backup: SimulatedBackup, in abandoned: RunName)
         throws(Violation) -> (SimulatedBackup, ClosedRange<UInt64>)
     {
@@ -107,7 +114,7 @@ extension Rewind {
         return (wednesday, lost)
     }
 
-    /// Unlike `startAll`, it does not wait for lost runs.
+    /// Starts all nodes. Unlike `startAll`, it does not wait for lost history files.
     private mutating func startWithLoss() throws(Violation) {
         for node in cluster.nodes.indices { start(node, after: 1) }
         pass(seconds: 5)
@@ -116,8 +123,8 @@ extension Rewind {
 
     // MARK: Supplies
 
-    /// The runs come before or after the cluster has used their seal numbers again. Nodes restart
-    /// at both times, and at last the node with the runs.
+    /// Supplies these history files to one node, before or after the cluster has used their flush
+    /// numbers again. A node may restart in between, and the node with the files restarts at last.
     private mutating func supply(_ runs: [RunName], from backup: SimulatedBackup) throws(Violation)
     {
         let end: UInt64 = (runs.map(\.last.number).max() ?? 0) + UInt64(1 + random.below(8))
@@ -131,7 +138,7 @@ extension Rewind {
         try restart(node)
     }
 
-    /// Puts the runs into the data directory of one voter, and returns that node.
+    /// Puts the history files into the data directory of one voter, and returns that node.
     @discardableResult
     private mutating func put(_ runs: [RunName], from backup: SimulatedBackup) -> Int {
         let node: Int = random.choice(of: cluster.members)
@@ -150,8 +157,9 @@ extension Rewind {
 
     // MARK: Bad blocks
 
-    /// A block has the entries of one chat. So each node gets a bad bit in a text of another chat.
-    /// Returns false if no run has texts of so many chats.
+    /// Damages a different block in each node's copy of one history file. A block has the entries
+    /// of one chat, so each node gets a flipped bit in a text of a different chat. Returns false if
+    /// no file has texts of so many chats.
     private mutating func damageDifferentBlocks() throws(Violation) -> Bool {
         let nodes: [Int] = cluster.members
         let disks = nodes.map { cluster.nodes[$0].disk.contents { RunName($0) != nil } }
@@ -172,7 +180,8 @@ extension Rewind {
                 cluster.sendAdminRequest(AdminRoutes.scrub(), to: node)
             }
             cluster.count(.differentBlocksDamaged)
-            // `hasAllRuns` cannot tell an intact copy from a damaged one that nobody has read.
+            // Compares hashes, because `hasAllRuns` does not notice damage that no node has read
+            // yet.
             try wait(seconds: 30) { caller in
                 let isWhole = nodes.allSatisfy {
                     [nil, XXH64.hash(intact)].contains(caller.cluster.hash(of: file, on: $0))
@@ -195,7 +204,9 @@ extension Rewind {
         try expectMessages(mayFail: false)
     }
 
-    /// - Parameter mayFail: whether a run is still lost.
+    /// Checks *NoMessageIsReplaced*.
+    ///
+    /// - Parameter mayFail: whether a history file is still lost, so that a read may fail.
     private mutating func expectMessages(mayFail: Bool) throws(Violation) {
         let requests: [Request] = messages.map {
             Request(.messages($0.chat, .after(SequenceNumber($0.seq.rawValue - 1)), limit: 1))
@@ -211,7 +222,8 @@ extension Rewind {
             guard entry?.seq != message.seq || entry?.text != message.text else { continue }
             throw Violation("NoMessageIsReplaced", "\(message.seq) of \(message.chat) has changed")
         }
-        // Clients notice a follower's runs only when it leads, or when it supplies them.
+        // Looks at all replicas, because clients would notice a follower's wrong file only once it
+        // leads, or passes the file on.
         for node in cluster.nodes {
             let read: [FileName] = node.process.first?.runs(of: Self.group).map(\.name.file) ?? []
             guard let file = read.first(where: cluster.runs.abandoned.contains) else { continue }
@@ -221,8 +233,8 @@ extension Rewind {
 }
 
 extension SimulatedCluster {
-    /// What the operator does if a node refuses to start because of a run. Returns false if the
-    /// node has no run of an abandoned history.
+    /// What the operator does if a node refuses to start because of a history file. Returns false
+    /// if the node has no file of an abandoned history.
     mutating func takeAwayAbandonedRuns(from node: Int) -> Bool {
         let files: [FileName] = history(on: node).filter(runs.abandoned.contains)
         for file in files {

@@ -6,14 +6,15 @@ import Placement
 import Raft
 import Settings
 
-/// The last part of a run that goes back in time. People register and write, all that is lost, and
-/// the operator brings the cluster back. The usual checkers assume that nothing is ever lost, so
-/// this part has its own: see `Rewind+Checks`.
+/// An ending in which the cluster goes back in time. People register and write, a disaster loses
+/// their changes, and the operator brings the cluster back. The usual checkers assume that nothing
+/// is ever lost, so this ending has its own: see `Rewind+Checks`.
 struct Rewind: Caller {
     enum Kind: CaseIterable {
-        /// From a backup, with one call on each machine.
+        /// All nodes are restored from a backup, with one call on each machine.
         case restore
-        /// Two of three disks of a membership group are lost.
+        /// Two of a group's three disks are lost: here of a membership group, and in
+        /// `recoverMessages` of a message group.
         case recoverAccounts
         case recoverMessages
         /// All disks are lost, and the secrets are kept.
@@ -31,7 +32,8 @@ struct Rewind: Caller {
 
     var world: Simulation
     var random: SeededRandom
-    /// The first one owns all chats, and is older than the loss.
+    /// The users. The first one owns all chats, and has registered before the changes that are
+    /// lost.
     var people: [Person] = []
     var chats: [ChatID] = []
     var messages: [Message] = []
@@ -50,7 +52,8 @@ struct Rewind: Caller {
         cluster.listMembersInFiles()
         let skipped: Kind = cluster.plan.grows ? .beginAnew : .recoverCoordination
         let kinds: [Kind] = Kind.allCases.filter { $0 != skipped }
-        // Not drawn, so that any four seeds in a row try each of them.
+        // The kind follows from the seed's number, so that any four consecutive seeds try each
+        // kind.
         let kind: Kind = kinds[Int(world.seed % UInt64(kinds.count))]
         cluster.isRestored = true
         cluster.transcript.record(cluster.now, "going back in time: \(kind)")
@@ -65,7 +68,8 @@ struct Rewind: Caller {
         case .beginAnew: try beginAnew()
         case .recoverCoordination: try recoverCoordination()
         }
-        // It comes last, so that it also meets groups that were restored or recovered before.
+        // This loss comes last, so that it also meets groups that were restored or recovered
+        // before.
         if random.chance(0.5) { try wipeGroup() }
     }
 
@@ -169,7 +173,7 @@ struct Rewind: Caller {
         try check(after: lost)
     }
 
-    /// The first voter returns, and the others stop and lose their disks.
+    /// Starts the first voter again, and makes the others stop and lose their disks.
     mutating func leaveOnlyFirst(of voters: [Int]) {
         start(voters[0], after: Nanoseconds.second)
         stop(Array(voters.dropFirst()))
@@ -177,7 +181,8 @@ struct Rewind: Caller {
         pass(seconds: 12)
     }
 
-    /// As `clusterctl group recover --all` does. The node may crash at any moment after the order.
+    /// Recovers each group without a leader, as `clusterctl group recover --all` does. The chosen
+    /// node may crash at any moment after the order.
     mutating func recoverAllGroups(except lost: ReplicaGroupID? = nil) throws(Violation) {
         var mayCrash = true
         for _ in 0..<20 {

@@ -14,12 +14,12 @@ import Settings
 /// What `clusterctl backup` would put into its folder.
 struct SimulatedBackup {
     let manifest: BackupManifest
-    /// In the order of the manifest's groups.
+    /// The state of each group, in the order of the manifest's groups.
     let states: [Bytes]
-    /// The runs and parts.
+    /// The history files and attachment parts.
     var files: SortedMap<FileName, Bytes>
 
-    /// Whether this backup may replace another one.
+    /// Whether this backup continues the history of `earlier`, and so may replace it.
     func continues(_ earlier: SimulatedBackup) -> Bool {
         var cut = CutCheck(of: manifest.layout, continuing: earlier.manifest)
         do throws(BackupFailure) {
@@ -37,7 +37,8 @@ struct SimulatedBackup {
         try restore(node, into: nil).disk
     }
 
-    /// The same with `--files`, which puts the cold parts at that address.
+    /// What `clusterctl restore` would write for one node. With an `address`, as with `--files`, it
+    /// also returns the cold parts that belong into that bucket.
     func restore(_ node: NodePlan, into address: String?) throws(Violation) -> (
         disk: VirtualDisk, coldParts: [AttachmentPart]
     ) {
@@ -86,10 +87,13 @@ extension Rewind {
         let files: SortedMap<FileName, Bytes>
     }
 
-    /// Takes each group from its leader. One membership group is taken while nobody writes. Several
-    /// are taken one after the other in the nodes' hold, while calls send notes between them.
+    /// Makes a backup, with each group's state from its leader.
     ///
-    /// In half of the backups a leader loses power, and with it its hold. Like `clusterctl`, this
+    /// A single membership group is captured while nobody writes. Several are captured one after
+    /// the other while users make calls that cross groups. That tests the hold, in which the nodes
+    /// keep changes between groups waiting so that the captured states fit together.
+    ///
+    /// In half of the backups a leader loses power, which ends its hold. Like `clusterctl`, this
     /// then keeps the backup if its states fit together, and otherwise takes another one.
     ///
     /// - Parameter isHeld: whether the caller has begun the hold, and will end it.
@@ -135,7 +139,9 @@ extension Rewind {
         return layout
     }
 
-    /// - Parameter restarted: a node that has forgotten the backup.
+    /// Sends a step of the backup to all nodes, which must accept it.
+    ///
+    /// - Parameter restarted: a node to skip, because its restart has made it forget the backup.
     mutating func askAll(_ step: BackupRequest.Step, except restarted: Int? = nil) throws(Violation)
     {
         let request = Request(AdminRoutes.backup(BackupRequest(step, of: Self.backupNumber)))
@@ -145,7 +151,8 @@ extension Rewind {
         throw Violation("BackupsOpen", "the nodes answer \(step) with \(statuses)")
     }
 
-    /// The group may be electing a leader, or its last seal may have no run yet.
+    /// Captures a group at its leader. It may have to wait, because the group may be electing a
+    /// leader, or the history file of its last flush may not be written yet.
     private mutating func capture(_ id: ReplicaGroupID, withinSeconds seconds: Int)
         throws(Violation) -> Capture
     {

@@ -15,12 +15,13 @@ import Settings
 ///
 /// - *ChangeKeepsMajority*: the groups served with the bad disk before the orders, so they serve
 ///   after them.
-/// - *OperatorIsTold*: if the node's removal waits although its replicas have moved, it does not
-///   blame the leaders' verification of its history, which the disk would hold up for ever.
+/// - *OperatorIsTold*: if the node's removal waits although its replicas have moved, the stated
+///   reason must not just be the verification of its history. The bad disk would hold that up for
+///   ever, so the operator must learn of the disk.
 /// - *ChangesEnd*: when the disk is well again, all accepted orders are carried out.
 struct BadVoter: Caller {
     private enum Trouble: CaseIterable {
-        /// The log has begun to use its reserve, so the node takes no more messages.
+        /// The log has begun to use its spare segments, so the node takes no more messages.
         case full
         /// The disk has no space, but the log goes on in its segment until after the orders.
         case nearlyFull
@@ -34,7 +35,7 @@ struct BadVoter: Caller {
         case fewerReplicas, moreReplicas, removal, cancelledMove, demotion
     }
 
-    /// The cluster cannot avoid a bad disk that it has had no time to notice.
+    /// How long the orders wait. The cluster cannot avoid a bad disk before it has noticed it.
     private static let noticeSeconds = Int64(DiskWork.log.timeoutSeconds) + 3
 
     var world: Simulation
@@ -149,7 +150,8 @@ struct BadVoter: Caller {
             cluster.sendAdminRequest(AdminRoutes.moveReplica(group, move), to: node)
             pass(nanoseconds: Int64(random.below(1_500)) * Nanoseconds.millisecond)
             orderCancellation(in: group, at: node)
-        // Only the controller knows of a low disk. A leader sees a voter that stores.
+        // With a nearly full disk, nothing is demoted. That order goes to the group's leader, which
+        // cannot know of the disk while its voter still stores entries.
         case .demotion where trouble != .nearlyFull:
             let leader = cluster.nodes.indices.first { cluster.leads($0, group) } ?? node
             let change = GroupChange(.demote, voter, allowsFewerReplicas: true)
@@ -169,7 +171,7 @@ struct BadVoter: Caller {
         do throws(Violation) { try expect(keepsake) } catch { throw stop(error, by: checker) }
     }
 
-    /// A call without an answer breaks this checker's promise. Other violations keep their names.
+    /// Reports a call without an answer under `checker`. Other violations keep their names.
     private func stop(_ violation: Violation, by checker: String) -> Violation {
         guard violation.checker == "WorkCompletes" else { return violation }
         let groups = cluster.growth.groups.map(\.id).map { group in
@@ -201,7 +203,8 @@ struct BadVoter: Caller {
             } catch {
                 return Violation("AnswersAreWellFormed", "the nodes: \(error)")
             }
-            // Any other obstacle may be a true one.
+            // Only a missing reason, or a verification that does not mention the disk, is certain
+            // to be wrong.
             let words = text.split { !$0.isLetter }
             let isEndless = words.isEmpty || words.contains("verify") && !words.contains("disk")
             return isEndless

@@ -36,7 +36,7 @@ extension Caller where World == Simulation {
         cluster.request(.transfer, of: heir, in: GroupNumbers.coordination)
     }
 
-    /// Nobody reads the answer, so a refusal is as good as an acceptance.
+    /// Orders the removal without reading the answer. The cluster may refuse it.
     mutating func orderRemoval(of removed: Int, at node: Int) {
         cluster.recordLine("n\(node + 1): operator removes n\(removed + 1)")
         let call = AdminRoutes.changeNode(NodeID(index: removed), NodeChange(.remove))
@@ -48,7 +48,7 @@ extension Caller where World == Simulation {
         cluster.sendAdminRequest(AdminRoutes.cancelMove(group), to: node)
     }
 
-    /// Returns when the node's session has ended, so that its `replicaGrace` begins now.
+    /// Stops the node. Returns when its session has ended, which is when `replicaGrace` begins.
     mutating func lose(_ victim: NodeID) throws(Violation) {
         stop([victim.index])
         try wait(seconds: 15) { part in
@@ -61,7 +61,8 @@ extension Caller where World == Simulation {
 
     mutating func heal(_ node: Int) {
         cluster.nodes[node].capacityBytes = nil
-        // The end of a sync that hangs is scheduled for the far future.
+        // A node whose disk hangs is restarted, because the end of its pending sync is already
+        // scheduled for the far future.
         let hangs = cluster.nodes[node].lanes.contains { $0.stalledUntil > cluster.now }
         if hangs { cluster.end(node, by: .kill) }
         start(node, after: 1)

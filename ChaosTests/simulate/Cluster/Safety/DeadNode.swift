@@ -4,8 +4,9 @@ import FaultTesting
 import Placement
 import Settings
 
-/// The end of a run with `deadNode`. The nodes of the lost domain return, an idle second is
-/// counted, and then a voter of a group with acknowledged messages dies for good.
+/// The end of a run with `deadNode`. The nodes that `DomainLoss` has stopped are back, and the
+/// traffic of an idle second is counted. Then a voter of a group with acknowledged messages dies
+/// for good.
 ///
 /// - *ChangesEnd*: each of its groups gets another voter.
 /// - *AcceptedIsNeverLost*: the messages are still there.
@@ -48,7 +49,7 @@ struct DeadNode: Caller {
     }
 
     private mutating func countIdleSecond() {
-        // The ring and the leaderships are still returning to the nodes that were lost.
+        // Waits until the ring and the leaderships have returned to the nodes that were stopped.
         pass(seconds: 8)
         for node in cluster.nodes.indices { cluster.nodes[node].sent = (0, 0, 0) }
         pass(seconds: 1)

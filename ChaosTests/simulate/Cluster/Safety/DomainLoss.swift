@@ -6,12 +6,13 @@ import HTTPWire
 import Placement
 import Settings
 
-/// Near the end of each run, all nodes of a domain that `status` has just left out stop at once.
+/// Tests that `clusterctl status` can be trusted. It names the failure domains (nodes, hosts and
+/// zones) that must not fail. Near the end of each run, all nodes of one other domain stop at once.
 ///
 /// - *GreenSurvives*: each group finds a leader, and each other node serves. The users of the run
 ///   can log in, and read and write their chats. New users can register and chat.
 struct DomainLoss: Caller {
-    /// The sessions of the lost nodes must expire first.
+    /// The time limit for serving again. The sessions of the lost nodes must expire first.
     private static let secondsMaximum: Int64 = 30
 
     var world: Simulation
@@ -26,7 +27,7 @@ struct DomainLoss: Caller {
         let standing = Standing(of: &cluster)
         let (leftOut, tree) = (standing.leftOut, cluster.voters(of: GroupNumbers.coordination))
         if standing.places.count >= 5, tree?.count == 3 { cluster.count(.threeCoordinators) }
-        // A zone is the hardest case, and most nodes are alone on their hosts.
+        // Prefers a zone. It is the hardest case, and most hosts have only one node.
         let zones = leftOut.filter { $0.domain.kind == .zone }
         let takesZone = !zones.isEmpty && (!cluster.plan.isUneven || random.chance(0.5))
         guard !leftOut.isEmpty else { return cluster.count(.nothingToLose) }
@@ -66,7 +67,7 @@ struct DomainLoss: Caller {
         return nil
     }
 
-    /// Each user takes one of their chats in each message group.
+    /// Each user of the workload reads and writes one old chat in each message group.
     private mutating func useOldChats() throws(Violation) {
         let partitions = cluster.nodes.first(where: \.isUp)?.process.first?.partitions
         for (name, password) in world.workload.credentials {
@@ -91,7 +92,7 @@ struct DomainLoss: Caller {
             throw Violation(
                 "GreenSurvives", "\(row.chat) has gone back from \(row.head) to \(head)")
         }
-        // A block or a silence from the run may forbid the message. That is an answer too.
+        // The user may have been blocked or silenced during the run, so 403 is a valid answer.
         let written = try call(post("still here", to: row.chat), as: person)
         if written.status != 403 { _ = try decode(written) { $0 } }
         cluster.count(.oldChatsServed)

@@ -4,11 +4,11 @@ import ClusterNode
 import FaultTesting
 import Settings
 
-/// The end of a run whose first node begins alone: that node returns with an empty disk, and with
-/// a file that still names only itself.
+/// The end of a run whose first node begins alone: that node returns with an empty disk, and with a
+/// configuration that still names only itself.
 ///
 /// - *NodesJoinOrEnd*: it joins the cluster that it has founded. If it is cut off at first, it
-///   founds a second one. It must then stand aside, and say so.
+///   founds a second one. It must then stop serving ("stand aside"), and report why.
 struct EmptyFounder: Caller {
     private static let returnsMaximum = 3
 
@@ -26,7 +26,7 @@ struct EmptyFounder: Caller {
         let keepsake = try writeKeepsake()
         cluster.isRestored = true
         if random.chance(0.4) { try foundSecondCluster() }
-        // The process may be back before the others have noticed its end.
+        // In most runs the process is back before the other nodes have noticed its end.
         stop([0])
         pass(seconds: random.choice(of: [0, 0, 6]))
         try returnEmpty()
@@ -49,8 +49,11 @@ struct EmptyFounder: Caller {
         cluster.count(.foundersStoodAside)
     }
 
-    /// A member makes one call at a time, so a silent seed can delay its call to n1 until n1 has
-    /// founded a second cluster. The operator then empties n1 again, and the nodes that joined it.
+    /// Starts n1 with an empty disk until it joins its old cluster.
+    ///
+    /// That can take several attempts. A node of the cluster calls its seeds one at a time, so a
+    /// silent seed can delay its call to n1 until n1 has founded a second cluster. The operator
+    /// then wipes n1 again, and the nodes that have joined it.
     private mutating func returnEmpty() throws(Violation) {
         let notFound = Violation("NodesJoinOrEnd", "n1 does not find its cluster")
         for _ in 0..<Self.returnsMaximum {

@@ -18,7 +18,8 @@ struct EndingPreparation: Caller {
 
     mutating func run() throws(Violation) {
         let plan: FaultPlan = cluster.plan
-        // These files are repaired by now, and after a loss of data their names may be used again.
+        // The damaged files are repaired by now, and after a loss of data their names may be used
+        // again.
         cluster.runs.harmed = []
         if plan.hasBrokenLink {
             cluster.hasBrokenLink = false
@@ -52,8 +53,8 @@ extension SimulatedCluster {
         return coordinators.count >= 5
     }
 
-    /// After joins and removals, gives all members files that name exactly them, as an operator
-    /// does for a restore or for new machines.
+    /// After joins and removals, gives all members a configuration that names exactly the members,
+    /// as an operator does for a restore or for new machines.
     mutating func listMembersInFiles() {
         guard plan.joinsFromSeeds else { return }
         let all: [NodeDescription] = members.map { plans[$0].own }

@@ -8,7 +8,8 @@ extension NemesisKind {
 }
 
 extension FaultPlan {
-    /// Before an ending, the controller must also undo what `changeMembers` has ordered.
+    /// Whether the controller has to move voters. Before an ending, that includes undoing the
+    /// orders of `changeMembers`.
     var disturbsPlacement: Bool {
         NemesisKind.ofPlacement.contains(where: has) || hasBadVoter || interruptsMove
             || hasEnding && (has(.changeMembers) || lateNodes > 0)
@@ -26,7 +27,7 @@ extension FaultPlan {
     var mayHaveFewReplicas: Bool { has(.setReplicas) || nodes - lateNodes < 3 }
     var usesBucket: Bool { hasBucket || addsBucket }
 
-    /// Whether the files of the late nodes name only themselves and seeds.
+    /// Whether the configurations of the late nodes name only themselves and seeds.
     var joinsFromSeeds: Bool { nodeChanges > 0 || hasSecondCluster }
 
     /// Whether one node founds the cluster alone, and all others join it.

@@ -1,10 +1,11 @@
 public import Base
 import Placement
 
-/// From when on a group without a leader counts as an outage.
+/// Decides from when on a group of a new cluster must have a leader.
 public enum GroupFounding {
-    /// Other groups are created only when the coordination group has committed. In a slow cluster
-    /// that can take long, and `node_fenced` tells of it meanwhile.
+    /// Whether the group must have a leader by now. Other groups are created only after the
+    /// coordination group's first commit. In a slow cluster that can take long, so there a group
+    /// counts only from its own first commit on. The problem `node_fenced` covers the time before.
     public static func isDue(
         _ group: ReplicaGroupID, commits: SortedMap<ReplicaGroupID, LogIndex>, isClusterSlow: Bool
     ) -> Bool {

@@ -77,8 +77,11 @@ struct InterruptedMove: Caller {
 
     // MARK: The target dies
 
-    /// The tree learns of new voters only after the change. In between it names the source, which
-    /// has no replica any more, and taking the move back erases the target from it.
+    /// Stops the move's target just after it has become a voter, and tries to remove its node.
+    ///
+    /// The coordination tree learns of new voters only after the change. If the controller takes
+    /// the move back meanwhile, the tree names only the source, which has no replica any more. By
+    /// the tree alone, the target would then look removable although the group needs it.
     private mutating func loseTarget(of group: ReplicaGroupID) throws(Violation) {
         try setReplicas(random.choice(of: [1, 1, 2, 3]))
         pass(seconds: 1)
@@ -95,8 +98,9 @@ struct InterruptedMove: Caller {
             pass(nanoseconds: Int64(random.below(3_000)) * Nanoseconds.millisecond)
             orderCancellation(in: group, at: chooseServingNode())
         }
-        // The controller takes the move back after the target's session and `leaderGrace`, and
-        // stops avoiding the target after `orderedVotersInterval`.
+        // Repeats the order for long enough to meet each state. The controller takes the move back
+        // after the target's session and `leaderGrace` have ended, and stops avoiding the target
+        // after `orderedVotersInterval`.
         for _ in 0..<random.within(3...6) {
             pass(seconds: 5)
             orderRemoval(of: move.to.index, at: chooseServingNode())
@@ -129,7 +133,8 @@ struct InterruptedMove: Caller {
     // MARK: Other events
 
     private mutating func changeReplicas(afterMoveOf group: ReplicaGroupID) throws(Violation) {
-        // In a run the operator's choice of voters expires within seconds, which would hide it.
+        // Restores the default lifetime of an operator's choice of voters. In a simulated run the
+        // choice expires within seconds, which would hide that it blocks a change of `replicas`.
         for node in cluster.members {
             cluster.plans[node].settings.controller.orderedVotersInterval =
                 ControllerSettings().orderedVotersInterval
@@ -146,7 +151,8 @@ struct InterruptedMove: Caller {
         }
     }
 
-    /// The cluster may refuse the learner. It may also take the move back, if it says so.
+    /// Adds a learner during a move. The cluster may refuse the learner. It may also take the move
+    /// back, but must then record that in the group's assignment.
     private mutating func addLearner(to group: ReplicaGroupID) throws(Violation) {
         let move = drawMove(of: group)
         let learner = random.choice(of: outsiders(of: group).filter { $0 != move.to })

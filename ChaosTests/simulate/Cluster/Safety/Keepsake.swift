@@ -9,7 +9,8 @@ struct Keepsake {
 }
 
 extension Caller where World == Simulation {
-    /// Four chats lie in both message groups in most runs.
+    /// Registers a user, and writes into four new chats. In most runs these reach both message
+    /// groups.
     mutating func writeKeepsake() throws(Violation) -> Keepsake {
         var keepsake = Keepsake(person: try register("keeper-\(cluster.operatorsCount)"))
         for _ in 0..<4 {

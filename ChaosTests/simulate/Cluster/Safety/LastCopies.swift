@@ -11,7 +11,8 @@ import Settings
 /// The end of a run with `lastCopies`. One voter, the keeper, stops. Some of its files are damaged
 /// or deleted on all other nodes. The group's voters change, and then the keeper returns.
 ///
-/// - *LostFileCostsItself*: meanwhile the group gets new voters, and its nodes pass the probe.
+/// - *LostFileCostsItself*: meanwhile the group gets new voters, and its nodes pass the probe
+///   `/readyz?replicas=whole`.
 /// - *LastCopyStays*: see `checkRemoval`. Also, the keeper's removal from the cluster waits.
 /// - *LastCopyReturns*: in the end each replica has all its files, and other nodes have none.
 struct LastCopies: Caller {
@@ -138,7 +139,7 @@ struct LastCopies: Caller {
         if isNoticed { try expectProbes(of: others) }
         switch change {
         case .fewerReplicas:
-            // The controller drops a voter that it knows to be away.
+            // Waits until the keeper is known to be away, so that the controller drops that voter.
             try wait(seconds: Self.waitSeconds) {
                 $0.cluster.nodes[others[0]].process.first?.registeredNodes?.contains(id) == false
                     ? nil : Violation("ChangesEnd", "\(id) stays registered")
@@ -162,7 +163,8 @@ struct LastCopies: Caller {
         try expectNoLastCopyIsGone()
     }
 
-    /// The nodes must pass before the controller replaces the absent voter.
+    /// Checks that the nodes pass the probe although they lack files. They must do so before the
+    /// controller replaces the absent voter.
     private mutating func expectProbes(of nodes: [Int]) throws(Violation) {
         restart(nodes)
         pass(seconds: 1)
@@ -188,7 +190,8 @@ struct LastCopies: Caller {
     // MARK: With the keeper
 
     private mutating func awaitRepair() throws(Violation) {
-        // The first offers meet leaders that may not know of the damage.
+        // Scrubs repeatedly, because a leader may not know of the damage yet when the keeper first
+        // offers its files.
         var nextScrub = cluster.now.advanced(by: 6 * Nanoseconds.second)
         cluster.tally.count("LastCopyReturns")
         try wait(seconds: Self.waitSeconds) { caller in
@@ -215,7 +218,8 @@ struct LastCopies: Caller {
         guard groups.allSatisfy({ process.missingFlushes(of: $0).isEmpty }),
             needed.allSatisfy(intact.contains)
         else { return "n\(node + 1) lacks files" }
-        // The runs within a fetched one stay until the replica's next snapshot covers that.
+        // Files that a larger fetched file includes may stay until the replica's next snapshot
+        // covers the larger one.
         let read = needed.compactMap(RunName.init)
         func isWithinLargerRun(_ file: FileName) -> Bool {
             guard let run = RunName(file) else { return false }

@@ -8,11 +8,12 @@ import Raft
 import Settings
 
 /// The end of a run with `wipeGroup`: most or all voters of a group lose their disks, or get older
-/// ones. `checkStatusIfDue` and `checkLeftLog` go on judging meanwhile.
+/// ones. `checkStatusIfDue` and `checkLeftLog` go on judging meanwhile. A witness is a node that
+/// remembers a longer log than a rolled-back disk has.
 ///
 /// - *NothingBeginsAnew*: the group has no leader until the operator acts.
 /// - *OperatorIsTold*: the problems name the lost group, or the nodes that hold their logs back.
-/// - Each way on that the problems offer leads to a whole cluster, with the promised data.
+/// - Each remedy that the problems offer leads to a whole cluster, with the promised data.
 struct LostDisks: Caller {
     private enum Kind {
         case wipeGroup
@@ -25,7 +26,7 @@ struct LostDisks: Caller {
         case logIsPutBack
     }
 
-    /// Longer than `checkStatusIfDue` waits for a problem after the last start.
+    /// Longer than `checkStatusIfDue` waits after the last start before it demands a problem.
     private static let outageSeconds: Int64 = 15
 
     var world: Simulation
@@ -36,8 +37,9 @@ struct LostDisks: Caller {
         self.world = world
     }
 
-    /// With three nodes, the loss of a group's disks is a new cluster. With more, each node is a
-    /// witness, and the operator cannot give them all up.
+    /// The losses that this cluster allows. With three nodes, wiping all of a group's disks would
+    /// just give a new cluster. With more, every other node is a witness, and the operator cannot
+    /// give them all up.
     private var kinds: [Kind] {
         let (plan, isSmall) = (cluster.plan, cluster.members.count <= 3)
         return (isSmall ? [] : [.wipeGroup, .wipeGroup])
@@ -50,7 +52,8 @@ struct LostDisks: Caller {
         cluster.listMembersInFiles()
         try rest()
         let (kind, keepsake) = (random.choice(of: kinds), try writeKeepsake())
-        // All voters get the messages, and all nodes hear how far the logs reach.
+        // Waits until all voters have the messages, and all nodes have heard how far the logs
+        // reach.
         pass(seconds: 2)
         let (group, voters) = try chooseGroup()
         cluster.isRestored = true
@@ -81,8 +84,8 @@ struct LostDisks: Caller {
         try expect(keepsake)
     }
 
-    /// Prefers a group without which the coordination group keeps its majority. Its voters then
-    /// learn from the tables what they have lost.
+    /// Chooses the group to lose. It prefers one whose voters are a minority of the coordination
+    /// group, because they then learn from the cluster's tables what they have lost.
     private mutating func chooseGroup() throws(Violation) -> (ReplicaGroupID, [Int]) {
         let tree = cluster.voters(of: GroupNumbers.coordination) ?? []
         let groups = random.shuffled(cluster.growth.servingGroups).compactMap { group in
@@ -104,7 +107,8 @@ struct LostDisks: Caller {
         throw Violation("NothingBeginsAnew", "n\(leader + 1) leads \(group):" + cluster.unfinished)
     }
 
-    /// New machines often get files that name only seeds, so only the tables name the group.
+    /// Wipes the disks of all voters. In most runs they also get a configuration that names only
+    /// seeds, as new machines often do. Only the cluster's tables then name the group.
     private mutating func wipeAll(_ voters: [Int], of group: ReplicaGroupID) throws(Violation) {
         if random.chance(0.6) {
             for node in voters {
@@ -126,8 +130,8 @@ struct LostDisks: Caller {
 
     // MARK: Older disks
 
-    /// Writes until the group has committed something that the older disks lack. Returns the last
-    /// account and its messages.
+    /// Gives the nodes older disks, which lack something that the group has committed. Returns the
+    /// account and the messages that were written last.
     private mutating func rollBack(_ nodes: [Int], in group: ReplicaGroupID) throws(Violation)
         -> Keepsake
     {
@@ -148,12 +152,13 @@ struct LostDisks: Caller {
         return later
     }
 
-    /// `RaftChecker` no longer follows the commits during this ending.
+    /// Reads the commit index from the replicas, because `RaftChecker` has stopped in this ending.
     private func commitIndex(of group: ReplicaGroupID) -> LogIndex? {
         cluster.nodes.compactMap { $0.process.first?.consensus(of: group)?.commitIndex }.max()
     }
 
-    /// The nodes must also hold their logs back after a restart in which the witness is away.
+    /// Checks that the rolled-back nodes do not use their logs, and report that. It must also hold
+    /// after a restart in which the witness is away.
     private mutating func expectHeldLogs(
         of nodes: [Int], in group: ReplicaGroupID, witness: Int
     ) throws(Violation) {
@@ -176,7 +181,8 @@ struct LostDisks: Caller {
         pass(seconds: 3)
     }
 
-    /// The option stays in the nodes' command lines, so a further restart repeats it.
+    /// Restarts the nodes with `--keep-log`. The option stays in their command lines, so a further
+    /// restart repeats it.
     private mutating func keepLogs(
         of nodes: [Int], against witness: Int, _ keepsake: Keepsake
     ) throws(Violation) {
@@ -204,7 +210,8 @@ struct LostDisks: Caller {
         of node: Int, in group: ReplicaGroupID, losing others: [Int]
     ) throws(Violation) {
         _ = try rollBack([node], in: group)
-        // The next process would get new replicas, and then remove the files.
+        // Waits until the node has set its log aside and ended. It must not start again as it is,
+        // because it would get new replicas and then remove the old log's files.
         let deadline = cluster.now.advanced(by: 15 * Nanoseconds.second)
         while cluster.nodes[node].verdict == nil || cluster.nodes[node].isUp {
             guard cluster.now < deadline, step() else {
@@ -231,7 +238,7 @@ struct LostDisks: Caller {
             let led = Standing(of: &cluster).configurations
             let stopped = cluster.growth.groups.map(\.id).filter { led[$0] == nil }
             guard let first = stopped.first else { return }
-            // The other recoveries go through the coordination group.
+            // The coordination group comes first, because the other recoveries need it.
             for group in first == GroupNumbers.coordination ? [first] : stopped { recover(group) }
             pass(seconds: 4)
         }

@@ -7,8 +7,8 @@ import HTTPWire
 /// The end of a run with `newMachines`: a tool that sees only `/readyz?replicas=whole` gives each
 /// node an empty disk, as soon as the node before it passes. Then all nodes start again at once.
 ///
-/// - *ProbePasses*: each node passes in the end. One that passes too early lets the next
-///   replacement take a group's majority, and then a later node never does.
+/// - *ProbePasses*: each node passes in the end. If a node passes before it has its data, the next
+///   replacement takes a group's majority, and a later node never passes.
 /// - *AcceptedIsNeverLost*: the messages from before each replacement are there.
 struct NewMachines: Caller {
     var world: Simulation

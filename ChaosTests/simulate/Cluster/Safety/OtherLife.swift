@@ -7,14 +7,17 @@ import NodeRoster
 import Placement
 import Settings
 
-/// The end of a run with `otherLife`: one node, the stranger, has the cluster's name and secrets
-/// but the data of another life. `checkClustersStayApart` watches the links meanwhile.
+/// The end of a run with `otherLife`: one node, the stranger, has the cluster's name and secrets,
+/// but its cluster id has another nonce. It is either a restored copy, or was forgotten when the
+/// others were restored. `checkClustersStayApart` watches the links meanwhile.
 ///
-/// - *LivesStayApart*: the stranger gets no record and never serves, and no node gives up its log.
+/// - *LivesStayApart*: the stranger never gets into the node list and never serves, and no node
+///   gives up its log.
 /// - *OperatorIsTold*: the problems have `other_cluster`.
 /// - *NodesJoinOrEnd*: a stranger with seeds ends, and says why. With an empty disk it joins.
 struct OtherLife: Caller {
-    /// Only the stranger's own file has this host, so a record with it has come from there.
+    /// Only the stranger's own configuration has this host. If the node list has it, the cluster
+    /// has accepted the stranger.
     private static let strangeHost = "elsewhere"
 
     var world: Simulation
@@ -36,7 +39,7 @@ struct OtherLife: Caller {
         var rewind = Rewind(world)
         let backup = try rewind.backUp()
         world = rewind.world
-        // The old disks are then ahead of the restored ones.
+        // Writes more, so that the old disks are ahead of the restored ones.
         _ = try writeKeepsake()
         let isForgotten = random.chance(0.6)
         let restored = isForgotten ? members : [stranger]
@@ -85,7 +88,8 @@ struct OtherLife: Caller {
         }
         pass(seconds: 12)
         if hasSeeds, cluster.nodes[stranger].isUp {
-            // A seed that was not running yet has proved nothing at the first start.
+            // Starts the stranger again, because some seeds may not have been running at its first
+            // start.
             cluster.end(stranger, by: .kill)
             pass(seconds: 8)
         }
@@ -121,8 +125,8 @@ struct OtherLife: Caller {
         for node in members { start(node, after: 1) }
         let order = Request(AdminRoutes.finishUpgrade(UpgradeOrder(without: [NodeID(index: dead)])))
         // The registrations of the old processes name the old format until their sessions end.
-        try wait(seconds: 30) { life in
-            let response = life.attempt([(order, members[0])])[0]
+        try wait(seconds: 30) { caller in
+            let response = caller.attempt([(order, members[0])])[0]
             return response?.status == 200
                 ? nil : Violation("WorkCompletes", "upgrade finish: \(response?.body.text ?? "")")
         }

@@ -6,8 +6,9 @@ import Placement
 import Raft
 import Settings
 
-/// The end of a run in which nodes have joined several initial ones. All initial nodes return with
-/// empty disks, and start a second cluster before the others reach them.
+/// The end of a run in which further nodes have joined a cluster that several initial nodes
+/// founded. All initial nodes return with empty disks, and start a second cluster before the others
+/// reach them.
 ///
 /// - *OlderClusterWins*: the second cluster stops serving and says why. The others keep running.
 /// - *AcceptedIsNeverLost*: the operator can go on with the data of either cluster.
@@ -44,7 +45,8 @@ struct SecondCluster: Caller {
         try expect(keepsake)
     }
 
-    /// The first node has created the coordination group, and the other voters are still empty.
+    /// The joined nodes return when the first node has created the coordination group, and that
+    /// group's other voters are still empty.
     private mutating func returnDuringBootstrap() throws(Violation) {
         let deadline = cluster.now.advanced(by: 15 * Nanoseconds.second)
         while !hasBootstrapped {
@@ -56,7 +58,8 @@ struct SecondCluster: Caller {
         for node in joined { start(node, after: 1) }
         pass(seconds: 12)
         cluster.network.changeLinks { _, _, link in link.isBlocked = false }
-        // Once a majority stands aside, a slower node never learns the age of its new cluster.
+        // A majority is enough here. Once it has stopped serving, a slower node never learns how
+        // old its new cluster is.
         try awaitStandingAside(needsAll: false)
         cluster.count(.bootstrapsInterrupted)
     }
@@ -95,8 +98,10 @@ struct SecondCluster: Caller {
         pass(seconds: 5)
     }
 
-    /// - Parameter needsAll: if false, a majority of the coordination group is enough. No
-    ///   initial node may serve even then.
+    /// Waits until the initial nodes have stopped serving and report why.
+    ///
+    /// - Parameter needsAll: if false, the reports of a majority of the coordination group are
+    ///   enough. No initial node may serve even then.
     private mutating func awaitStandingAside(needsAll: Bool = true) throws(Violation) {
         let tree: GroupPlan? = cluster.plans[0].groups.first { $0.id == GroupNumbers.coordination }
         let nodes: [NodeID] =

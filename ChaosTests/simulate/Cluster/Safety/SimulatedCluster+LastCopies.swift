@@ -5,13 +5,14 @@ import HistoryStorage
 import LogStorage
 import Placement
 
-/// *LastCopyStays*: a node removes an intact run, or a part that a leader needs, only while other
-/// intact files have its contents. The checker reads the disks, and not the nodes' lists.
+/// *LastCopyStays*: a node removes an intact history file, or an attachment part that a leader
+/// needs, only while other intact files have its contents. The checker reads the disks, and not the
+/// nodes' lists.
 ///
-/// It needs a plan that begins with one message group and splits at most once. Then a run without
-/// partitions in its name has all chats that the runs of its group can have.
+/// It needs a plan that begins with one message group and splits at most once. Then a history file
+/// without partitions in its name has all chats that the files of its group can have.
 extension SimulatedCluster {
-    /// Call it before the node removes the file.
+    /// Checks that the file is no last copy. Call it before the node removes the file.
     mutating func checkRemoval(of file: FileName, on node: Int) {
         guard plan.leavesLastCopies, RunName(file) != nil || AttachmentPart(file) != nil else {
             return
@@ -44,7 +45,7 @@ extension SimulatedCluster {
         }
     }
 
-    /// The names of the node's runs and parts.
+    /// The names of the node's history files and attachment parts.
     func history(on node: Int) -> [FileName] {
         nodes[node].disk.fileNames().filter { RunName($0) != nil || AttachmentPart($0) != nil }
     }
@@ -64,7 +65,7 @@ extension SimulatedCluster {
         nodes[node].disk.contents(where: { $0 == file })[file].map { XXH64.hash($0) }
     }
 
-    /// Whether these files have all contents of that one.
+    /// Whether `files` together have all contents of `file`.
     private static func cover(_ files: [FileName], _ file: FileName) -> Bool {
         if files.contains(file) { return true }
         guard let run = RunName(file) else { return false }

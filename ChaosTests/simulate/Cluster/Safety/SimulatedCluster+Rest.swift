@@ -10,9 +10,10 @@ import Settings
 ///
 /// - *ChangesEnd*: each group has its assigned voters, as many as it should have, and no learner
 ///   that a move has left behind.
-/// - *PlacementMends*: no single move lowers a group's crowding, and moves stop.
-/// - *GreenSurvives*: `status` exits with 0. It names no domain that may fail, and none at all if
-///   the roster allows that.
+/// - *PlacementMends*: no single move would give a group fewer voters that share a zone or a host,
+///   and moves stop.
+/// - *GreenSurvives*: `status` exits with 0. It lists a failure domain under "must not fail" only
+///   if a group needs that domain, and lists none if the nodes allow a safe placement.
 extension SimulatedCluster {
     /// Longer than the controller waits before it balances.
     private static let calmTime = 7 * Nanoseconds.second
@@ -35,7 +36,8 @@ extension SimulatedCluster {
         }
     }
 
-    /// As the leader of the coordination group has them; nil if there is none.
+    /// The node list and the groups as the coordination group's leader has them; nil without a
+    /// leader.
     mutating func currentTables() -> GrowthLedger? {
         guard let leader = nodes.indices.first(where: { leads($0, GroupNumbers.coordination) })
         else { return nil }
@@ -95,18 +97,19 @@ extension SimulatedCluster {
     private func wrongStatus(_ standing: Standing, _ tables: GrowthLedger) -> String? {
         for needed in standing.mustNotFail {
             let lost = standing.domains.first { $0.domain == needed.domain }?.nodes ?? []
-            // `BadDayChecks` judges what a broken link makes necessary.
+            // A domain may also be needed because of a broken link. `BadDayChecks` judges that.
             guard
                 standing.groups(needing: lost) != needed.groups
                     || needed.groups.isEmpty && !hasBrokenLink
             else { continue }
             return "\(standing.groups(needing: lost)) need \(needed.domain)"
         }
-        // The controller waits for minutes before it replaces a node, or an operator's choice.
+        // Demands no more while a node is down or an operator's choice of voters counts, because
+        // the controller waits for minutes in these cases.
         guard standing.running.count == standing.places.count, let replicas = tables.replicas,
             tables.assignments.values.allSatisfy({ $0.orderedEpoch == nil })
         else { return nil }
-        // It also waits for minutes before it repeats a move that it has taken back.
+        // The controller also waits for minutes before it retries a move that it has taken back.
         let endangered = Set(standing.mustNotFail.flatMap(\.groups)).sorted()
         let waiting = endangered.filter { tables.assignments[$0]?.avoided.isEmpty == false }
         for group in endangered where !waiting.contains(group) {
@@ -122,7 +125,7 @@ extension SimulatedCluster {
 }
 
 extension Caller where World == Simulation {
-    /// Runs the simulation until `obstacle` names nothing, and throws what it names after the time.
+    /// Runs the simulation until `obstacle` returns nil. After `seconds`, throws what it returns.
     mutating func wait(
         seconds: Int64, until obstacle: (inout Self) -> Violation?
     ) throws(Violation) {

@@ -33,7 +33,8 @@ extension SimulatedCluster {
         safety.nextStatus = now.advanced(by: Int64(1 + nodes.count / 10) * Nanoseconds.second)
         let standing = Standing(of: &self)
         checkOutages(standing)
-        // `clusterctl` has the places from the roster, which learns of a move when the node starts.
+        // `clusterctl` takes hosts and zones from the node list, which is outdated after a node has
+        // moved until that node starts.
         guard isRosterCurrent else { return }
         count(standing.redundancy.isComplete && standing.mustNotFail.isEmpty ? .green : .notGreen)
         tally.count("GreenSurvives")
@@ -66,7 +67,8 @@ extension SimulatedCluster {
                 violations.append(
                     Violation("GreenSurvives", "status 0, but \(group) has no leader"))
             }
-            // A process knows nothing of the time before its start, or in which it was paused.
+            // The problem is demanded only if no node has started, stopped or been paused in that
+            // time, because a process knows nothing of the time in which it did not run.
             let since = now.advanced(by: -Self.outageMaximum)
             guard safety.ledAt[group] ?? .start <= since, !standing.running.isEmpty,
                 standing.running.allSatisfy({ nodes[$0.index].runsSince <= since }),
@@ -80,7 +82,7 @@ extension SimulatedCluster {
         }
     }
 
-    /// Call it when the node is about to set its log aside.
+    /// Checks *MajorityKeepsLogs*. Call it when the node is about to set its log aside.
     mutating func checkLeftLog(of node: Int) {
         var groups: [ReplicaGroupID] = []
         for (group, member) in replicasWithData(on: node) {
@@ -107,8 +109,8 @@ extension SimulatedCluster {
         return found
     }
 
-    /// Call it for each frame that a node sends over a link. The link may still lead to a process
-    /// that has ended, from before the other node got its present disk.
+    /// Checks *LivesStayApart*. Call it for each frame that a node sends. It ignores a link that
+    /// still leads to an ended process, from before the other node got its present disk.
     mutating func checkClustersStayApart(
         sending frame: Bytes, from node: Int, over connection: ConnectionID
     ) {

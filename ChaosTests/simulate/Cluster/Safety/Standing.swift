@@ -9,7 +9,7 @@ import Settings
 ///
 /// The truth uses none of the product's arithmetic on domains and majorities.
 struct Standing {
-    /// Including pending ones.
+    /// All problems, including pending ones.
     let problems: [Problem]
     let redundancy: Redundancy
     let mustNotFail: [NeededDomain]
@@ -30,7 +30,8 @@ struct Standing {
         places = members.map { cluster.plans[$0].own }
         running = survey.reports.map(\.node.node)
         problems = Diagnosis.problems(in: survey)
-        // A doubt about the bucket can outlast its faults by a minute. `ColdFiles` checks it.
+        // Leaves out the bucket's problem, which can outlast its faults by a minute. `ColdFiles`
+        // checks that one.
         redundancy = Redundancy(problems.filter { $0.code != ProblemCode.bucketFailing.rawValue })
         mustNotFail = StopCheck(survey, places: places).mustNotFail
         expectedGroups = Set(survey.reports.flatMap { $0.health?.planned.map(\.group) ?? [] })
@@ -44,7 +45,7 @@ struct Standing {
                 (terms[group], configurations[group]) = (replica.term, replica.configuration)
             }
         }
-        // The leader of a retired parent may be the last to remove its replica.
+        // Ignores a retired parent, whose leader may be the last to remove its replica.
         for group in configurations.keys where cluster.growth.isRetired(group) {
             configurations[group] = nil
         }
@@ -62,7 +63,7 @@ struct Standing {
         return found.map { ($0.key, $0.value) }
     }
 
-    /// The domains that `status` does not name.
+    /// The domains that `status` does not list under "must not fail".
     var leftOut: [(domain: FailureDomain, nodes: [NodeID])] {
         let named = mustNotFail.map(\.domain)
         return domains.filter { !named.contains($0.domain) }
@@ -70,8 +71,9 @@ struct Standing {
 
     /// The groups with a leader that have a voter on these nodes, and no majority without them.
     ///
-    /// A node that has just started may have lost its replica, and the leader cannot know that yet.
-    /// The exit status speaks for it, so only with status 0 must each voter have its replica.
+    /// A node that has just started may have lost its replica, which the leader cannot know yet.
+    /// `status` reports that only through its exit status. So a voter without its replica is left
+    /// out of the majority only if the exit status is 0.
     func groups(needing lost: [NodeID]) -> [ReplicaGroupID] {
         configurations.filter { group, configuration in
             [configuration.voters, configuration.outgoing].contains { voters in
@@ -84,7 +86,8 @@ struct Standing {
         }.map(\.key)
     }
 
-    /// Whether so many voters can lie on these nodes that any one host or zone may be lost.
+    /// Whether `count` voters can be placed so that they keep a majority without any one host or
+    /// zone.
     func allowsSafePlacement(of count: Int) -> Bool {
         let spare = (count - 1) / 2
         var zones = SortedMap<String, SortedMap<String, Int>>()
@@ -103,7 +106,7 @@ struct Standing {
         return (pairs.count { $0.zone == $1.zone }, pairs.count { $0.host == $1.host })
     }
 
-    /// Whether a critical problem that counts says that the group serves nobody.
+    /// Whether a critical problem that is not pending says that the group serves nobody.
     func tellsOfOutage(of group: ReplicaGroupID) -> Bool {
         problems.contains { problem in
             let words = problem.what.split { $0 == " " || $0 == "," }

@@ -13,7 +13,7 @@ import Settings
 ///   wait for it.
 struct StuckMove: Caller {
     private enum Obstacle: CaseIterable {
-        /// No write of a snapshot or a run completes on the target.
+        /// No write of a snapshot or a history file completes on the target.
         case filesHang
         case logHangs
         /// The files hang at first, and then the disk is low as well.
@@ -23,9 +23,10 @@ struct StuckMove: Caller {
         case cancelled
     }
 
-    /// Three beside the group's voters.
+    /// The group's three voters, and three further nodes.
     static let nodesMinimum: Int = 6
-    /// For the order to reach a node, the controller's next step and a change of voters.
+    /// Extra time for the order to reach a node, for the controller's next step, and for a change
+    /// of voters.
     private static let slackSeconds: Int64 = 4
     /// A dead node counts as absent only when its session has ended.
     private static let sessionSeconds: Int64 = 6
@@ -47,7 +48,8 @@ struct StuckMove: Caller {
         let voters = assigned(group)
         let others = random.shuffled(outsiders(of: group))
         let obstacle = random.choice(of: Obstacle.allCases + [.filesHang, .filesHang])
-        // Two lost nodes could be the majority of a group.
+        // Loses no second node if the target is out of service, because the two could be a group's
+        // majority.
         let isAlone = obstacle == .logHangs || obstacle == .targetDies || random.chance(0.3)
         let victim = isAlone ? nil : random.choice(of: [others[1], others[1], voters[0]])
         cluster.transcript.record(
@@ -72,7 +74,8 @@ struct StuckMove: Caller {
     /// How long the controller may wait before it takes the move back.
     private func seconds(for obstacle: Obstacle) -> Int64 {
         switch obstacle {
-        // The time begins again with each change of the assignment, as when the order expires.
+        // Twice the timeout, because it restarts with each change of the assignment, such as the
+        // expiry of the order.
         case .filesHang, .logHangs: 2 * settings.moveStallTimeout.components.seconds
         case .targetDies: Self.sessionSeconds + settings.leaderGrace.components.seconds
         case .diskLow, .cancelled: 0
@@ -98,7 +101,8 @@ struct StuckMove: Caller {
         }
     }
 
-    /// Further repairs may wait for the first one, whose target may be the node that hangs.
+    /// Checks that at least one group replaces the lost node although a move is stuck. Further
+    /// repairs may wait for the first one, whose target may be the node that hangs.
     private mutating func expectRepair(
         of victim: NodeID, beside moving: ReplicaGroupID, by firstController: Int?
     ) throws(Violation) {
@@ -108,7 +112,8 @@ struct StuckMove: Caller {
             cluster.voters(of: moving)?.contains(victim) == false
         else { return }
         cluster.tally.count("ChangesEnd")
-        // A later controller has never seen the victim, and waits for `firstSightGrace`.
+        // A new controller is excused. It has never seen the lost node, and so waits for
+        // `firstSightGrace`.
         try wait(seconds: settings.replicaGrace.components.seconds + 2) { move in
             move.controller != firstController
                 || harmed.contains { !move.assigned($0.id).contains(victim) }

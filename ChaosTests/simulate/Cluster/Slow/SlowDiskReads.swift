@@ -9,7 +9,7 @@ import Raft
 import Settings
 
 extension Nemesis {
-    /// The nodes of one step share one fault.
+    /// Slows the node's reads. The nodes of one step are recorded as one fault.
     mutating func slowDiskReads(on node: Int, _ cluster: inout SimulatedCluster) {
         let usual: Int64 = random.within(30...40 as ClosedRange<Int64>) * Nanoseconds.second
         let end: WorldTime = min(
@@ -27,8 +27,9 @@ extension Nemesis {
     }
 }
 
-/// Each read of a run or a part takes seconds. The faults are kept in a `FaultLog`, with what an
-/// operator sees meanwhile, so that `SlowReadsAreAvoided` can judge both suites.
+/// The nemesis `slowDiskReads`: each read of a history file or an attachment part takes seconds.
+/// The faults are kept in a `FaultLog`, with what an operator sees meanwhile, so that
+/// `SlowReadsAreAvoided` can judge simulated runs as it judges those of `chaos`.
 extension SimulatedCluster {
     /// The fault that slows the node's reads now.
     func slowReadFault(on node: Int) -> FaultLog.Fault? {
@@ -59,7 +60,8 @@ extension SimulatedCluster {
         events.schedule(.work(node: node, processNumber: process, id, .history(result)), at: time)
     }
 
-    /// Call it once a second. It judges each fault in its last second.
+    /// Records what an operator sees, and judges each fault in its last second. Call it once a
+    /// second.
     mutating func watchSlowReads(_ history: History) {
         let ends: [WorldTime] = slowReadLog.faults.map(\.times.upperBound).filter { now < $0 }
         guard let firstEnd = ends.min() else { return }
@@ -80,7 +82,7 @@ extension SimulatedCluster {
     }
 }
 
-/// Notes each read of a worker. It is a class because `RunFiles` reads without mutation.
+/// Records each read of a worker. It is a class because `RunFiles` reads without mutation.
 private final class MeteredFiles: ListedRunFiles {
     private let disk: VirtualDisk
     private(set) var readSizes: [Int] = []

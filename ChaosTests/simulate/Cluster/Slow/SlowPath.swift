@@ -4,12 +4,12 @@ import FaultTesting
 /// What distance, a `SlowSpell` and a `LinkLag` add to one direction of a link. It behaves as TCP
 /// does: a lost packet comes late, and nothing overtakes it.
 struct SlowPath: Sendable {
-    /// Both in nanoseconds.
+    /// The delay that distance causes, and the one that a spell causes, in nanoseconds.
     var distance: Int64 = 0
     var delay: Int64 = 0
     var loss = 0.0
     var lag: LinkLag?
-    /// Of all connections together; nil for no limit.
+    /// The bandwidth of all connections together; nil for no limit.
     var bytesPerSecond: Int64?
     /// The node whose port is the bottleneck, so that all its paths of one direction share a queue.
     var sharedPort: Int?

@@ -12,12 +12,13 @@ import Settings
 ///
 /// - *MajorityServes*: no send fails, lists are complete, and streams stay subscribed.
 /// - *SickNodeStepsBack*: a single slow node leads nothing, delays no send at another node, and has
-///   got no other node fenced.
+///   caused no other node to be fenced.
 /// - *ElectionsAreRare*: leaderships stay where they are.
 /// - *OperatorIsTold*: a problem names each slow node and the cause, and no sound node. Nobody is
 ///   told to recover a group.
 extension SlowService {
-    /// Below this, measurements may fall on either side of the nodes' threshold of 200 ms.
+    /// From this delay on, nodes must notice it. Below it, measurements may fall on either side of
+    /// their threshold of 200 ms.
     private static let evidentMilliseconds: Int64 = 250
     private static let soundSendMaximum = 150 * Nanoseconds.millisecond
 
@@ -47,8 +48,9 @@ extension SlowService {
         let median = times.sorted()[times.count / 2]
         world.recordLine(
             "slow: the slowest send of a round takes \(median / Nanoseconds.millisecond) ms")
-        // Each group may still move once: near a threshold, or because the slow node has lost its
-        // session, and the controller has spread the leaderships over the others.
+        // Each group's leadership may still move once: if the delay is near a threshold, or if the
+        // slow node has lost its session and the controller spreads its leaderships over the
+        // others.
         let ring = cluster.nodes[sound[0]].process[0].ring
         let isSettled = loneNode.map { ring.nodes.contains(NodeID(index: $0)) } ?? false
         let moves = cluster.raft.elections.electionsCount - elections
@@ -70,7 +72,8 @@ extension SlowService {
         try checkProblems(at: random.choice(of: sound))
     }
 
-    /// Under faults that come and go, an election may make a few sends fail.
+    /// The checks for slowness that comes and goes, under which an election may make a few sends
+    /// fail.
     mutating func checkUnsteadyState(of spell: SlowSpell) throws(Violation) {
         let sound = cluster.nodes.indices.filter { !spell.nodes.contains($0) }
         let isEvidentlyLone = spell.nodes.count == 1 && spell.isIntermittent && spell.value >= 500
@@ -97,7 +100,8 @@ extension SlowService {
         }
     }
 
-    /// The third node serves, and leads the coordination group if the others would be fenced.
+    /// The checks for one slow link between two nodes. All nodes must serve. If the link is slow
+    /// enough to get one of the two fenced, a third node must lead the coordination group.
     mutating func checkOnePair() throws(Violation) {
         let began = cluster.now
         for _ in 0..<20 {
@@ -107,7 +111,7 @@ extension SlowService {
         try expectNoFence(of: Array(cluster.nodes.indices), since: began)
         guard let spell, isEvident else { return }
         let standing = Standing(of: &cluster)
-        // From 3 s on the link may close, and the two nodes then take a detour.
+        // From 3 s on the link may close, and another node then relays between the two.
         guard spell.value < 3_000 || !standing.has(.linkBroken) else { return }
         if spell.value > 1_000 { cluster.tally.count("SickNodeStepsBack") }
         if spell.value > 1_000, spell.nodes.contains(leader(of: GroupNumbers.coordination) ?? -1) {
@@ -119,7 +123,8 @@ extension SlowService {
         }
     }
 
-    /// A node that pauses every few seconds is deposed each time, so it should seldom lead.
+    /// A node that pauses every few seconds loses its leaderships each time, so it must not keep
+    /// taking them back.
     private mutating func expectRareLeadership(of node: Int) throws(Violation) {
         var (led, gained) = (cluster.growth.groups.map(\.id), [ReplicaGroupID]())
         for _ in 0..<90 {
@@ -141,7 +146,7 @@ extension SlowService {
     }
 
     private mutating func checkList(at node: Int) throws(Violation) {
-        // A transfer may leave one list incomplete.
+        // Tries three times, because a leadership transfer may leave one list incomplete.
         for _ in 0..<3 {
             guard let answer = attempt([(Request("GET", "/v1/chats").with(token), node)])[0] else {
                 continue
@@ -194,7 +199,7 @@ extension SlowService {
         throw violation("OperatorIsTold", "n\(node + 1) takes a slow node for silent")
     }
 
-    /// No disk is lost, so a recovery could only discard data.
+    /// Checks that no problem advises a recovery. No disk is lost, so that could only discard data.
     mutating func checkAdvice() throws(Violation) {
         guard isEvident, cluster.growth.groups.contains(where: { leader(of: $0.id) == nil }) else {
             return

@@ -9,19 +9,23 @@ import Placement
 import Raft
 import Settings
 
-/// Checks a cluster while one `SlowSpell` lasts, or while its zones are far apart.
+/// Checks a cluster while one `SlowSpell` lasts, or while its zones are far apart. "The limits" are
+/// the slowness that the manual promises to tolerate; see <doc:Slowness>.
 ///
-/// - *MajorityServes*: within the limits, each node acknowledges sends to each message group.
-///   Beside a single slow node the others do so, however slow it is. Beyond that, a send still gets
-///   its error.
-/// - *GreenSurvives*: the cluster also serves without a node that `status` lets go.
+/// - *MajorityServes*: within the limits, each node acknowledges sends to each message group. If
+///   only one node is slow, the others do so however slow it is. In all other cases, a send at
+///   least gets an error.
+/// - *GreenSurvives*: the cluster also serves without any node that `status` does not list under
+///   "must not fail".
 /// - *ElectionsAreRare*: under an intermittent delay, the loss of a node causes few elections.
 /// - *ChangesEnd*: within the limits, a leadership can be transferred and a disk replaced.
 struct SlowService: Caller {
-    /// For two elections in a row, that of the coordination group and that of the others.
+    /// Time for two elections in a row: that of the coordination group, and then those of the
+    /// others.
     private static let outageSecondsMaximum: Int64 = 45
     private static let settlingSeconds: Int64 = 30
-    /// In one failover, as an average over the groups. Sound runs have up to two.
+    /// The most elections in one failover, as an average over the groups. Sound runs have up to
+    /// two.
     private static let electionsPerGroupMaximum = 3
 
     var world: Simulation
@@ -30,7 +34,7 @@ struct SlowService: Caller {
     /// Nil if the nodes are only far apart.
     let spell: SlowSpell?
     var token = Bytes()
-    /// One of each message group.
+    /// One chat of each message group.
     var chats = SortedMap<ReplicaGroupID, ChatID>()
     /// When the spell began in a cluster that served; nil if it began before the start.
     private(set) var onset: WorldTime?
@@ -43,7 +47,8 @@ struct SlowService: Caller {
     }
 
     var isTolerated: Bool { spell?.isTolerated ?? true }
-    /// Lost packets, pauses and intermittent delays may cause an election at any time.
+    /// Whether the slowness is constant. Lost packets, pauses and intermittent delays are not, and
+    /// may cause an election at any time.
     var isSteady: Bool { spell.map { $0.isDelay || $0.quantity == .driftPartsPerMillion } ?? true }
     /// The running nodes that must serve.
     var servers: [Int] {
@@ -88,7 +93,7 @@ struct SlowService: Caller {
     }
 
     private mutating func beginSpell() throws(Violation) {
-        // The founding needs all nodes, so it is promised only within the limits.
+        // Only a spell within the limits may begin before the founding, which needs all nodes.
         let isEarly = isTolerated && random.chance(0.25)
         if isEarly, let spell { cluster.begin(spell) }
         try wait(seconds: 2 * Self.outageSecondsMaximum) {
@@ -107,7 +112,8 @@ struct SlowService: Caller {
         onset = cluster.now
     }
 
-    /// The clients stop first: a disk must be seen to recover even if nobody writes.
+    /// Ends the spell. For a slow disk the clients stop first, because the problem `disk_slow` must
+    /// end even if nobody writes.
     private mutating func endSpell() throws(Violation) {
         if spell?.quantity == .syncMilliseconds {
             world.workload.finishOperations()
@@ -194,9 +200,9 @@ struct SlowService: Caller {
         cluster.count(.slowTransfers)
     }
 
-    /// A node pauses with a confirmation under way, and resumes while a slow disk writes the expiry
-    /// of its session. Then it is cut off, so that it does not learn of the expiry. `RingChecker`
-    /// sees whether it serves without a registration.
+    /// Pauses a node that is confirming its registration, and resumes it while a slow disk writes
+    /// the expiry of its session. The node is then cut off, so that it does not learn of the
+    /// expiry. `RingChecker` sees whether it serves without a registration.
     private mutating func pauseDuringConfirmation() throws(Violation) {
         cluster.slow.treeReader = nil
         while cluster.slow.treeReader == nil, step() {}
@@ -213,7 +219,8 @@ struct SlowService: Caller {
         try awaitService("MajorityServes")
     }
 
-    /// With the delays known, rivals do not abort each other's elections.
+    /// Checks that the coordination group needs only one election. Nodes that have measured the
+    /// delays must wait long enough not to abort each other's elections.
     private mutating func expectOneElection(after term: Term) throws(Violation) {
         let group = GroupNumbers.coordination
         try wait(seconds: Self.outageSecondsMaximum) {
@@ -247,7 +254,7 @@ struct SlowService: Caller {
         let (lostAt, ledTree) = (cluster.now, cluster.leads(node, GroupNumbers.coordination))
         let (term, elections) = (coordinationTerm, cluster.raft.elections.electionsCount)
         stop([node])
-        // With more voters, two rivals can each get a majority of pre-votes.
+        // Only with three nodes. With more voters, two rivals can each get a majority of pre-votes.
         if let term, ledTree, isEvident, cluster.nodes.count == 3, spell?.nodes.count == 3 {
             try expectOneElection(after: term)
         }

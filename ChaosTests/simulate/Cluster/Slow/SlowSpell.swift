@@ -1,11 +1,12 @@
 import Base
 import FaultTesting
 
-/// One resource of some nodes is slow. Other faults may come on top.
+/// A period in which one resource of some nodes is slow. Other faults may come on top.
 struct SlowSpell: Sendable, CustomStringConvertible {
     enum Direction: CaseIterable, Sendable { case both, outgoing, incoming }
 
-    /// Disks and delays have most rules, so they come most often.
+    /// What a spell slows. Slow syncs and round trips have the most rules, so they are drawn most
+    /// often.
     private static let quantities: [WideRange] =
         Array(repeating: .syncMilliseconds, count: 6)
         + Array(repeating: .roundTripMilliseconds, count: 6)
@@ -31,7 +32,8 @@ struct SlowSpell: Sendable, CustomStringConvertible {
         let (nodesCount, planned): (Int, Int64) = (plan.nodes, plan.roundTripMilliseconds)
         quantity = planned > 0 ? .roundTripMilliseconds : random.choice(of: Self.quantities)
         let drawn = quantity.draw(&random)
-        // Few draws would come near the limit, where a time-out is most likely to be too short.
+        // Some spells take exactly the tolerated limit. A timeout is most likely to be too short
+        // there, and few draws would come near it.
         let limit =
             quantity == .bytesPerSecond
             ? quantity.tolerated.lowerBound : quantity.tolerated.upperBound
@@ -50,7 +52,7 @@ struct SlowSpell: Sendable, CustomStringConvertible {
     }
 
     var isTolerated: Bool { quantity.tolerated.contains(value) }
-    /// Whether it is one of the two delays that nodes measure, and constant.
+    /// Whether the spell is a constant delay of syncs or round trips, which nodes can measure.
     var isDelay: Bool {
         [.syncMilliseconds, .roundTripMilliseconds].contains(quantity) && !isIntermittent
     }
@@ -61,7 +63,7 @@ struct SlowSpell: Sendable, CustomStringConvertible {
             + " rising for \(rise / Nanoseconds.second) s) since \(began)"
     }
 
-    /// Of a quantity in milliseconds.
+    /// The spell's present delay in nanoseconds, if its quantity is in milliseconds.
     func nanoseconds(at now: WorldTime) -> Int64 {
         let passed = now.nanoseconds - began.nanoseconds
         if isIntermittent, passed / Nanoseconds.second % 6 >= 3 { return 0 }
@@ -101,7 +103,8 @@ extension SimulatedCluster {
         applySpells()
     }
 
-    /// A pause or a stalled connection runs its course, also after the faults have ended.
+    /// Whether a node is still paused or a connection stalled. These last their full time, even
+    /// after the faults have ended.
     var hasStall: Bool { network.hasStall(at: now) || nodes.contains { $0.busyUntil > now } }
 
     /// Sets all machines and links to what the spells say now. Call it at each sweep.
@@ -153,7 +156,8 @@ extension SimulatedCluster {
         }
     }
 
-    /// Beside other faults: a spell for the founding's faults, and one about every five seconds.
+    /// Begins random spells in a plan that has other faults too: one at the start if faults strike
+    /// the founding, and then one about every five seconds.
     mutating func beginSpellByChance() {
         guard planClock.allowsFaults, now == .start || slow.random.chance(0.05) else { return }
         var spell = SlowSpell(plan: plan, &slow.random)

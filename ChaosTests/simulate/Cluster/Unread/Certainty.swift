@@ -12,13 +12,13 @@ enum Certainty: Comparable {
         }
     }
 
-    /// For a fact that has this certainty or the other one.
+    /// The certainty of a fact for which either this certainty or `other` may be right.
     func blurred(with other: Certainty) -> Certainty { self == other ? self : .maybe }
 
     func allows(_ holds: Bool) -> Bool { self != Certainty(!holds) }
 }
 
-/// A number that lies between what must count and what may.
+/// The bounds of a count: `lowest` has what certainly counts, and `highest` also what may count.
 struct CountBounds: CustomStringConvertible {
     var lowest: UInt64 = 0
     var highest: UInt64 = 0

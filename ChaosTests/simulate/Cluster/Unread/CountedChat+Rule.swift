@@ -3,20 +3,20 @@ import FaultTesting
 
 /// The rule of what is unread, applied to the whole log.
 extension CountedChat {
-    /// One reader's request.
+    /// One reader's request, as far as it affects the counts.
     struct View {
         let reader: Int
-        /// Whether she has blocked each reader.
+        /// Whether this reader has blocked each of the others.
         let blocks: [Certainty]
-        /// The right times of the request and of its answer.
+        /// The true times of the request and of its answer.
         let times: ClosedRange<WallTime>
     }
 
-    /// What waits for a member in one column, or in several.
+    /// What is unread for a member in the main conversation, in one thread, or in several of these.
     struct Tally {
         var unread = CountBounds()
         var mentions = CountBounds()
-        /// The part of `unread` that comes after her main position.
+        /// The part of `unread` that comes after the member's position in the main conversation.
         var afterRead = CountBounds()
         /// Whether some of it may have left the recent list.
         var hasOlder = false
@@ -29,7 +29,7 @@ extension CountedChat {
         }
     }
 
-    /// Right clocks are 20 ms off.
+    /// Even correct clocks are up to 20 ms off.
     private static let toleranceMilliseconds: Int64 = 50
     private static let previewMessagesMaximum = 64
 
@@ -43,7 +43,8 @@ extension CountedChat {
             ? .yes : .maybe
     }
 
-    /// Whether she can read the message and wants to, even if it was meant for others.
+    /// Whether the reader sees the message: it is not deleted, expired, cleared, from before the
+    /// reader's join, or by a blocked author. It need not be relevant to the reader.
     private func isPresent(_ message: Message, to member: Member, in view: View) -> Certainty {
         guard !message.isDeleted, message.seq > max(member.joined, member.cleared) else {
             return .no
@@ -69,7 +70,8 @@ extension CountedChat {
         view.blocks[messages[index(of: seq)].draft.author].opposite
     }
 
-    /// Whether a late copy of her call may take the place of the message's thread.
+    /// Whether a late copy of the reader's call may make the chat drop the position of the
+    /// message's thread.
     private func isCrowded(_ reader: Int, _ message: Message) -> Bool {
         message.readScope != nil && !unsettled[reader].isEmpty
             && members[reader]?.threads.count ?? 0 > Readers.threadPositionsMaximum
@@ -82,9 +84,10 @@ extension CountedChat {
         }
     }
 
-    /// - Parameters:
-    ///   - readScope: a thread, or nil for the main column.
-    ///   - hasMore: whether the answer may count all older messages as one.
+    /// Counts what is unread in one read scope.
+    ///
+    /// - Parameter readScope: a thread, or nil for the main conversation.
+    /// - Parameter hasMore: whether the answer may count all older messages as one.
     func tally(of readScope: SequenceNumber?, in view: View, hasMore: Bool) -> Tally {
         guard let member = members[view.reader] else { return Tally() }
         let (position, newestOlder) = (position(of: member, in: readScope), newestOlder)
@@ -110,16 +113,17 @@ extension CountedChat {
         return tally
     }
 
-    /// Of the messages that have left the recent list, the chat knows only how many were unread,
-    /// their last end, and their author if they have one.
+    /// The highest count that the real chat may report for messages that have left the recent list.
+    /// Of these it knows only how many were unread, when the last one expires, and their author if
+    /// all have the same.
     private func olderMaximum(
         among left: ArraySlice<Message>, of readScope: SequenceNumber?, after position: Position,
         in view: View
     ) -> Int {
         guard let member = members[view.reader] else { return 0 }
         let passed = max(position.read, member.cleared)
-        // After a mark or a clearing among them, all messages that follow it may count. A thread
-        // does not know which entries are messages.
+        // After a mark or a clearing among these messages, all that follow it may count. In a
+        // thread all later entries may, because its position does not know which are messages.
         let following =
             readScope == nil
             ? left.count { $0.seq > passed }
@@ -137,7 +141,8 @@ extension CountedChat {
         return min(following, summed)
     }
 
-    /// The messages that her row may show as its preview; nil stands for none.
+    /// The messages that the reader's row in the chat list may show as its preview; nil stands for
+    /// none.
     func previews(in view: View) -> [SequenceNumber?] {
         guard let member = members[view.reader] else { return [] }
         var allowed: [SequenceNumber?] = []
@@ -151,8 +156,8 @@ extension CountedChat {
         return allowed + [nil]
     }
 
-    /// Whether it is in the main column, in one of her threads, or mentions her. She may have begun
-    /// or ceased to follow since it came.
+    /// Whether the message is in the main conversation, is in a thread that the reader follows, or
+    /// mentions the reader. The reader may have begun or ceased to follow since it came.
     private func isMeant(_ message: Message, in view: View) -> Certainty {
         guard let first = message.draft.thread else { return .yes }
         let reader = view.reader
@@ -167,7 +172,8 @@ extension CountedChat {
         return then.blurred(with: max(follows(first, reader), byMention, isNamed ? .maybe : .no))
     }
 
-    /// The times that may place the chat in her list; nil if she is no member.
+    /// The times by which the chat may be sorted in the reader's list; nil if the reader is no
+    /// member.
     func activity(in view: View) -> ClosedRange<WallTime>? {
         guard let member = members[view.reader], let older = latest.last else { return nil }
         let blocked = latest[0].author.map { view.blocks[$0] } ?? .no

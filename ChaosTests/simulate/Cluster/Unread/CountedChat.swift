@@ -6,7 +6,11 @@ import FaultTesting
 /// The model of one chat of the `Readers`: its whole log, and the positions of its members. It
 /// takes the order and the times of entries from the log, and all else from the requests.
 ///
-/// Readers are named by their places in `Readers.people`.
+/// A real chat counts exactly only within its recent messages (the "recent list"), and keeps a
+/// member's position in only a few threads. Beyond these limits the model knows only bounds, so
+/// many of its facts are a `Certainty`.
+///
+/// Readers are named by their indexes in `Readers.people`.
 struct CountedChat {
     enum Kind { case group, direct, sealed }
 
@@ -21,7 +25,7 @@ struct CountedChat {
         /// The message that it deletes.
         var target: SequenceNumber?
         var seen: (seq: SequenceNumber, readScopes: ThreadFilter)?
-        /// Whether each reader had blocked the author, as far as the node has learnt it.
+        /// Whether each reader had blocked the author, as far as the node knew.
         var blockers: [Certainty] = []
     }
 
@@ -31,35 +35,40 @@ struct CountedChat {
         let time: WallTime
         let end: WallTime?
         var isDeleted = false
-        /// For each reader: whether it concerned her when it came, blocks of its author aside.
+        /// Whether the message was relevant to each reader when it came, ignoring blocks of its
+        /// author.
         var concerns = [Certainty](repeating: .no, count: Readers.count)
-        /// The same if she has blocked the author of its thread's first message.
+        /// The same, for a reader who has blocked the author of the thread's first message. A
+        /// mention in that first message then does not count.
         var concernsWithoutFirstMention = [Certainty](repeating: .yes, count: Readers.count)
         var mentions = [Certainty](repeating: .no, count: Readers.count)
 
-        /// The thread whose position reads it; nil for the main position.
+        /// The thread whose position marks the message as read; nil for the main conversation.
         var readScope: SequenceNumber? { draft.thread }
         var canBeUnread: Bool { !draft.isCommit && !draft.isImport }
     }
 
     struct Position {
         var read = SequenceNumber.zero
-        /// Whether it was set before a message that may have left the recent list.
+        /// Whether the position lies among messages that may have left the recent list, so that the
+        /// count after it is not exact.
         var isRough = false
     }
 
     struct Thread {
         var position = Position()
-        /// Whether she follows by a call or a mention. Nil if only her own messages decide.
+        /// Whether the member follows because of a call or a mention. Nil if only the member's own
+        /// messages decide.
         var following: Certainty?
-        /// Whether she follows because the first message names her, unless she blocks its author.
+        /// Whether the thread's first message mentions the member, who then follows unless its
+        /// author is blocked.
         var firstMention = Certainty.no
-        /// Whether the chat certainly has her position now.
+        /// Whether the real chat certainly stores the member's position in this thread now.
         var isOpen = false
-        /// Whether it may have dropped one, to make room for another.
+        /// Whether the real chat may have dropped that position, to make room for another thread.
         var mayBeDropped = false
         var wasUnfollowed = false
-        /// The head at her last call for the thread, or at its last reply to her.
+        /// The chat's head at the member's last call for the thread, or at its last relevant reply.
         var lastUse = SequenceNumber.zero
     }
 
@@ -76,17 +85,18 @@ struct CountedChat {
     let users: [UserID]
     /// How far a leader with a wrong clock may move the group's time ahead.
     var leadMilliseconds: Int64 = 0
-    /// The drafts that are not in the log yet, by their ids. Only for lookups.
+    /// The drafts that are not in the log yet, by their client ids.
     var drafts: [String: Draft] = [:]
     var members = [Member?](repeating: nil, count: Readers.count)
-    /// The threads in which a late copy of a reader's call may change her following at any time.
+    /// For each reader, the threads that a late copy of an unanswered call may still make the
+    /// reader follow or unfollow.
     var unsettled = [[SequenceNumber]](repeating: [], count: Readers.count)
-    /// Ascending.
+    /// The messages, by ascending `seq`.
     var messages: [Message] = []
     private(set) var head = SequenceNumber.zero
     private(set) var lastTime = WallTime(milliseconds: 0)
-    /// The newest join or main message of each of the last two authors, the newer one first. The
-    /// creation has no author.
+    /// The time of the newest join or message outside threads, for each of the last two authors.
+    /// The newer one comes first. The chat's creation has no author.
     private(set) var latest: [(author: Int?, time: WallTime)] = []
     private var expireSeconds: Int64 = 0
 
@@ -129,7 +139,7 @@ struct CountedChat {
         }
     }
 
-    /// The key in `drafts` of an imported entry, which has no id of a client.
+    /// The key in `drafts` of an imported entry, which has no client id.
     static let importID = "import"
 
     private mutating func append(_ draft: Draft) {
@@ -170,7 +180,9 @@ struct CountedChat {
         message.concerns[reader] = max(otherwise, followsByFirstMention(first, reader))
     }
 
-    /// Call it before a reply is added. Readers make no choice about a thread without replies.
+    /// Records that the thread's first message mentions the reader. Call it before a reply is
+    /// added. It acts only at the first reply, before which no reader follows or unfollows the
+    /// thread.
     private mutating func recordFirstMention(of reader: Int, in first: SequenceNumber) {
         let later = messages[index(of: first)...]
         guard later.first?.draft.named.contains(reader) == true, follows(first, reader) != .yes,
@@ -199,11 +211,11 @@ struct CountedChat {
         }
         members[reader] = member
         guard case .replies(let first) = readScopes else { return }
-        // The mark is not stored if all her positions are worth more.
+        // If there is no room, the real chat may keep its other positions and not store this mark.
         if makeRoom(for: first, of: reader) { members[reader]?.threads[first]?.mayBeDropped = true }
     }
 
-    /// Her position in a thread, or with nil in the main column.
+    /// The member's read position in a thread, or with nil in the main conversation.
     func position(of member: Member, in readScope: SequenceNumber?) -> Position {
         guard let readScope else { return member.main }
         let own = member.threads[readScope]?.position ?? Position()
@@ -252,11 +264,15 @@ struct CountedChat {
         mark(head, in: .replies(to: first), by: reader)
     }
 
-    /// A member has few positions in a chat. Any read thread may lose its own, and with it her
-    /// choice. An unread one loses it only to newer unread ones, or to another reply of one of its
-    /// authors, and then no longer counts.
+    /// Records that the reader needs a position in the thread `first`, and marks the threads that
+    /// the real chat may drop for it.
     ///
-    /// - Parameter author: of the reply that needs the room.
+    /// A chat stores only a few thread positions for a member. Any thread that is read may lose its
+    /// position, and with it the member's choice to follow. An unread thread loses its position
+    /// only to newer unread ones, or to another reply by one of its authors. Its replies then no
+    /// longer count.
+    ///
+    /// - Parameter author: the author of the reply that needs the room.
     /// - Returns: whether there may have been no room.
     @discardableResult
     private mutating func makeRoom(

@@ -4,7 +4,7 @@ import ChatWire
 import FaultTesting
 import HTTPWire
 
-/// Compares rows, totals, threads and receipts with the model.
+/// Compares the rows of chat lists, totals, threads and read receipts with the model.
 extension Readers {
     mutating func check(_ chat: Int, for reader: Int) throws(Violation) {
         switch random.below(10) {
@@ -24,13 +24,15 @@ extension Readers {
 
     // MARK: Rows
 
-    /// A node keeps the lists that it has served, so this is mostly a kept one.
+    /// Checks the reader's chat list. Nodes cache the lists that they have served, so this mostly
+    /// tests a cached one.
     @discardableResult
     mutating func checkList(of reader: Int) throws(Violation) -> [ConversationHead] {
         let answer = try ask(Request(.chats(cursor: nil, limit: 100)), by: reader)
         let page: ConversationPage = try read(answer)
         for row in page.chats {
-            // An attempt without an answer may have created a further group.
+            // An unanswered attempt may have created a further group chat, which the model does not
+            // know.
             guard let chat = chats.firstIndex(where: { $0.id == row.chat }) else { continue }
             try check(row, of: chat, in: view(of: reader, during: answer.times))
         }
@@ -53,7 +55,7 @@ extension Readers {
         return page.chats
     }
 
-    /// Asks for one row, which no node serves from a kept list.
+    /// Asks for a single row, which nodes compute afresh and never take from a cached list.
     mutating func row(of chat: Int, for reader: Int) throws(Violation) -> (
         row: ConversationHead, view: CountedChat.View
     ) {
@@ -61,7 +63,7 @@ extension Readers {
         return (try read(answer), view(of: reader, during: answer.times))
     }
 
-    /// A kept list must agree with a fresh row, also where the model has only bounds.
+    /// Checks that a cached list agrees with a fresh row, even where the model has only bounds.
     private mutating func compareKeptWithCold(_ chat: Int, for reader: Int) throws(Violation) {
         let began = world.wall
         let kept = try checkList(of: reader).first { $0.chat == chats[chat].id }
@@ -174,7 +176,7 @@ extension Readers {
         }
     }
 
-    /// Pages show the state of each thread at its first message.
+    /// Checks the state of each thread, as a page shows it at the thread's first message.
     private mutating func checkFirstMessages(of chat: Int, for reader: Int) throws(Violation) {
         let target = chats[chat].path + "/messages?threads=false&limit=12"
         let answer = try ask(Request("GET", target), by: reader)
@@ -192,7 +194,8 @@ extension Readers {
     ) throws(Violation) {
         let known = chats[chat]
         let tally = known.tally(of: first, in: view, hasMore: view.blocks.contains { $0 != .no })
-        // A page looks up her blocks only if it has unread replies.
+        // A page looks up the reader's blocks only if it has unread replies, so a block may be
+        // ignored.
         let byMention = min(
             known.followsByFirstMention(first, view.reader),
             max(known.hearsAuthor(of: first, in: view), .maybe))
@@ -210,7 +213,8 @@ extension Readers {
 
     // MARK: Positions
 
-    /// A thread that has lost its position falls back to that of all threads.
+    /// Whether `seq` may be the reader's position. If the chat has dropped a thread's own position,
+    /// the position for all threads applies.
     private func isPosition(
         _ seq: SequenceNumber, in readScope: SequenceNumber?, of reader: Int, _ chat: CountedChat
     ) -> Bool {
@@ -231,7 +235,8 @@ extension Readers {
         for receipt in answer.receipts {
             guard let other = chats[chat].users.firstIndex(of: receipt.user), let seq = receipt.read
             else { continue }
-            // The position of a join is shown as 0, unless that is the chat's first entry.
+            // A position that is still at the member's join is shown as 0, unless that join is the
+            // chat's first entry.
             let joined = chats[chat].members[other]?.joined ?? .zero
             let start: SequenceNumber = joined.rawValue > 1 ? .zero : joined
             guard [seq, receipt.delivered].allSatisfy({ $0 == start || $0 > joined }),
@@ -245,7 +250,7 @@ extension Readers {
 }
 
 extension ConversationHead {
-    /// Her position and all counts, to compare and to report.
+    /// The read position and all counts, to compare and to report.
     var counts: String {
         "read \(read), unread \(unread) + \(repliesUnread)\(hasMoreUnread ? " or more" : ""),"
             + " mentions \(mentions) + \(repliesMentions)"

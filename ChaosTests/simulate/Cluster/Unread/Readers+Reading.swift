@@ -4,7 +4,7 @@ import ChatWire
 import FaultTesting
 import HTTPWire
 
-/// What a reader changes for herself: positions, following, blocks and clearing.
+/// What readers change only for themselves: positions, following, blocks and clearing.
 extension Readers {
     /// The head, or an entry that may have left the recent list.
     mutating func somePosition(in chat: Int) -> SequenceNumber {
@@ -31,7 +31,8 @@ extension Readers {
         chats[chat].mark(seq, in: readScopes, by: reader)
     }
 
-    /// As a client without threads does, also if only replies are left.
+    /// Marks the whole chat as read, as a client without threads does. Sometimes only replies are
+    /// still unread at that point.
     mutating func readAtOnce(_ chat: Int, by reader: Int) throws(Violation) {
         if random.chance(0.5) {
             try mark(chats[chat].head, in: .withoutReplies, of: chat, by: reader)
@@ -40,7 +41,8 @@ extension Readers {
         try checkNothingWaits(in: chat, for: reader, after: "a plain mark")
     }
 
-    /// As a client with threads does: it marks each column that the lists name.
+    /// Marks the whole chat as read, as a client with threads does: each unread thread that the
+    /// server lists, and then the main conversation.
     mutating func readEachScope(of chat: Int, by reader: Int) throws(Violation) {
         for row in try threads(of: reader, filter: "&unread=true&chat=\(chats[chat].id.digits)")
             .rows
@@ -71,7 +73,7 @@ extension Readers {
         chats[chat].setFollowing(isFollowing, of: first, by: reader)
     }
 
-    /// Ends one of her blocks more often than she begins one, so that most counts are exact.
+    /// Lifts a block more often than it begins one, so that most counts are exact.
     mutating func changeBlock(by reader: Int) throws(Violation) {
         let blocked = people.indices.filter { blocks[reader][$0] == .yes }
         let other =
@@ -79,7 +81,8 @@ extension Readers {
             ? random.below(Self.count) : random.choice(of: blocked)
         let (setting, ends) = (Setting.block(by: reader, of: other), blocked.contains(other))
         guard other != reader, !frozen.contains(setting) else { return }
-        // The nodes keep her list, and no chat changes before she asks again.
+        // Lets the nodes cache the list. No chat changes before the next request, so only the block
+        // can make them renew it.
         try checkList(of: reader)
         let user = people[other].user
         let request = Request(ends ? .unblock(user, block: 0) : .block(user, block: 0))
@@ -88,7 +91,8 @@ extension Readers {
         try checkList(of: reader)
     }
 
-    /// Only the clock changes her counts between the two lists.
+    /// Waits until an unread message has expired, and checks the list again. Only the clock has
+    /// changed the counts in between.
     mutating func awaitRecount(of reader: Int) throws(Violation) {
         guard let end = try checkList(of: reader).compactMap(\.recount).min() else { return }
         let milliseconds = end.milliseconds - world.wall.milliseconds + 100
@@ -97,7 +101,8 @@ extension Readers {
         try checkList(of: reader)
     }
 
-    /// It comes last in a run, because the check of totals expects no archived chat.
+    /// Checks that a message ends an archiving with `until_message`. It must come last in a run,
+    /// because the check of totals expects no archived chat.
     mutating func returnFromArchive() throws(Violation) {
         guard let reader = chats[0].readers.last(where: { blocks[$0][Self.owner] == .no }) else {
             return

@@ -10,17 +10,19 @@ struct RingLedger {
         let user: UserID
     }
 
-    /// The messages that may have been unread at some time. Only for lookups.
+    /// The messages that may have been unread at some time, and so may notify.
     var allowed: Set<Notice> = []
-    /// The messages that may have been read, or not have counted, at some time. Only for lookups.
+    /// The messages that may have been read or not have counted at some time, and so need not
+    /// notify.
     var optional: Set<Notice> = []
     /// How many of the hook's events were judged.
     var checkedCount = 0
 }
 
-/// The readers have no sockets, so they are away, and the hook gets their notifications.
+/// Checks the readers' notifications; a message "rings" if it causes one. The readers have no
+/// sockets, so they count as away, and the hook gets all their notifications.
 extension Readers {
-    /// Call it after each change of the model.
+    /// Checks that only unread messages have rung. Call it after each change of the model.
     mutating func checkRings() throws(Violation) {
         for chat in chats {
             for reader in chat.readers { recordUnread(in: chat, for: reader) }
@@ -42,7 +44,8 @@ extension Readers {
     private mutating func recordUnread(in chat: CountedChat, for reader: Int) {
         guard let member = chat.members[reader] else { return }
         for message in chat.messages[chat.index(of: member.allThreads.read.next)...] {
-            // It may have rung before it expired, however long the call has taken.
+            // The view begins at the message's time, because the message may have rung before it
+            // expired, however long the call has taken.
             let view = view(of: reader, during: min(message.time, world.wall)...world.wall)
             let notice = RingLedger.Notice(
                 chat: chat.id, seq: message.seq, user: people[reader].user)
@@ -54,14 +57,15 @@ extension Readers {
         }
     }
 
-    /// A reader's main position passes a reply to her before its notification is made.
+    /// A reply must ring even if the reader's position in the main conversation passes it before
+    /// the notification is made. This sets up that case.
     mutating func ringInReadChat() throws(Violation) {
         let pairs = chats[0].readers.dropFirst().filter { blocks[$0][Self.owner] == .no }
         guard let reader = pairs.first else { return }
         try setTimer(of: 0, to: 0)
         try post(CountedChat.Draft(author: reader), to: 0)
         try checkRings()
-        // Earlier notifications are out, so none of them can stand in for that of the reply.
+        // Waits for earlier notifications, so that none of them can stand in for that of the reply.
         try awaitRings()
         let first = chats[0].messages.last?.seq
         try post(CountedChat.Draft(author: Self.owner, thread: first), to: 0)
@@ -69,7 +73,8 @@ extension Readers {
         try mark(chats[0].head, in: .withoutReplies, of: 0, by: reader)
     }
 
-    /// A message that has been unread ever since it came rings, or a later one of its chat does.
+    /// Checks that each message that has been unread ever since it came has rung, or that a later
+    /// one of its chat has.
     mutating func awaitRings() throws(Violation) {
         for _ in 0..<240 where missingRing() != nil {
             pass(nanoseconds: 250 * Nanoseconds.millisecond)

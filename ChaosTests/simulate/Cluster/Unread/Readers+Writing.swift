@@ -57,7 +57,8 @@ extension Readers {
         return candidates.isEmpty ? nil : random.choice(of: candidates).seq
     }
 
-    /// A thread with a lasting reply that she can read, or whose first message she can read.
+    /// A thread that the reader can reply to. The reader can read its first message, or a reply
+    /// that does not expire.
     mutating func someThread(in chat: Int, for reader: Int) -> SequenceNumber? {
         let joined = chats[chat].members[reader]?.joined ?? .zero
         let threads = chats[chat].messages.suffix(20).compactMap { reply in
@@ -69,7 +70,8 @@ extension Readers {
         return threads.isEmpty ? nil : random.choice(of: threads)
     }
 
-    /// A block refuses what is written in a direct chat, but not a copy that comes after its end.
+    /// Whether no block is in the way. Nobody writes into a blocked direct chat, because a late
+    /// copy of the refused call could succeed after the block has ended.
     func mayWrite(in chat: Int) -> Bool {
         chats[chat].kind != .direct || max(blocks[0][1], blocks[1][0]) == .no
     }
@@ -80,13 +82,14 @@ extension Readers {
         let request = Request(
             "POST", chats[chat].path + "/messages", body(of: draft, id: id, in: chats[chat]))
         let answer = try ask(request, by: draft.author)
-        // A node whose question about blocks gets no answer lets all mentions count.
+        // A node lets all mentions count if its query about blocks gets no answer.
         var sent = draft
         sent.blockers = blocks.map { min($0[draft.author], answer.isUncertain ? .maybe : .yes) }
         chats[chat].drafts[id] = sent
         try catchUp(with: chat)
         guard chats[chat].drafts[id] != nil else { return }
-        // An expired message takes no deletion, and begins no thread.
+        // The draft is not in the log. That is right if it deletes or replies to an expired
+        // message.
         let known = chats[chat]
         let earlier = (draft.target ?? draft.thread).map { known.messages[known.index(of: $0)] }
         if let earlier, known.hasExpired(earlier, during: answer.times) != .no { return }
@@ -117,7 +120,8 @@ extension Readers {
         return .object(body)
     }
 
-    /// A late copy of an earlier call may change it again, so the model follows the log.
+    /// Sets the chat's expiry timer. A late copy of an earlier call may change it again, so the
+    /// model takes the timer from the log.
     mutating func setTimer(of chat: Int, to seconds: Int64) throws(Violation) {
         guard mayWrite(in: chat) else { return }
         try expect(
@@ -140,7 +144,7 @@ extension Readers {
         let change: ChatRequest =
             leaves ? .remove(user, from: id, change: 0) : .add(user, to: id, change: 0)
         let answer = try ask(Request(change), by: Self.owner)
-        // A removal that was repeated after a change of leaders finds her gone.
+        // The retry of a removal after a change of leaders finds the reader gone already.
         let wasRepeated = leaves && answer.isUncertain && answer.response.status == 409
         if !wasRepeated { _ = try decode(answer.response) { $0 } }
         if answer.isUncertain { frozen.insert(setting) }
@@ -148,7 +152,7 @@ extension Readers {
         if !leaves { try accept(chat, by: reader) }
     }
 
-    /// A request would ring only once, and not count in the totals.
+    /// Accepts the chat request. A chat request would ring only once, and not count in the totals.
     mutating func accept(_ chat: Int, by reader: Int) throws(Violation) {
         try expect(Request("POST", chats[chat].path + "/accept"), by: reader)
     }
@@ -162,7 +166,8 @@ extension Readers {
         _ = try decode(try call(Request("POST", "/admin/v1/keys", body).toAdminPort())) { $0 }
     }
 
-    /// An import may move the position of a member, but never past something unread.
+    /// Imports a message. An import may move a member's read position, but never past an unread
+    /// message.
     mutating func importMessage(into chat: Int, by reader: Int) throws(Violation) {
         let entry: JSONValue = [
             "source": .text("\(chats[chat].head)"), "kind": "message", "text": "text",
@@ -184,7 +189,7 @@ extension Readers {
             let row = try row(of: chat, for: member).row
             guard row.read >= seq else { continue }
             let (known, view) = (chats[chat], view(of: member, during: began...world.wall))
-            // The import passes the threads too if she had read them all.
+            // The import moves the position for all threads too if the member had read them all.
             let isPlain = known.members[member]?.allThreads.read.next == seq
             let passed = known.messages.first {
                 (isPlain || $0.readScope == nil) && known.isUnread($0, in: view) == .yes

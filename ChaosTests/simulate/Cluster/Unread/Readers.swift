@@ -11,13 +11,14 @@ import HTTPWire
 struct Readers: Caller {
     struct Answer {
         let response: HTTPResponse
-        /// The right times of the attempt that was answered, and of the answer.
+        /// The true times of the attempt that was answered, and of the answer.
         let times: ClosedRange<WallTime>
         /// Whether an earlier attempt may still take effect.
         let isUncertain: Bool
     }
 
-    /// What nobody changes again once a late copy of a call could undo the change.
+    /// A setting that is never changed again after an unanswered attempt, because a late copy of
+    /// that attempt could undo the next change.
     enum Setting: Hashable {
         case block(by: Int, of: Int)
         case membership(of: Int, chat: Int)
@@ -27,7 +28,7 @@ struct Readers: Caller {
     static let count = 4
     static let recentMessagesCount = 4
     static let threadPositionsMaximum = 2
-    /// She creates all chats and never leaves, so the model reads the logs as she does.
+    /// The reader who creates all chats and never leaves. The model reads the logs as this reader.
     static let owner = 0
 
     var world: Simulation
@@ -36,13 +37,13 @@ struct Readers: Caller {
     var chats: [CountedChat] = []
     /// Whether a reader has blocked another.
     var blocks = [[Certainty]](repeating: .init(repeating: .no, count: count), count: count)
-    /// Only for lookups.
+    /// The settings that have had an unanswered attempt.
     var frozen: Set<Setting> = []
     var rings = RingLedger()
     var importKey = Bytes()
     private var attemptBegan: WallTime
 
-    /// Shorter than that of other clients: all readers wait for one call.
+    /// Shorter than the timeout of other clients, because one slow call holds up all readers.
     let answerTimeout = Nanoseconds.second
 
     init(_ world: consuming Simulation) {
@@ -62,7 +63,8 @@ struct Readers: Caller {
             for reader in people.indices { try checkList(of: reader) }
         }
         while world.phase == .faults, step() { try act(times: 1) }
-        // So each run checks something, however little the faults have let through.
+        // Actions after the faults, so that each run checks something even if the faults let
+        // nothing through.
         try act(times: 60)
         try ringInReadChat()
         try awaitRings()
@@ -111,7 +113,8 @@ struct Readers: Caller {
 
     mutating func act(times: Int) throws(Violation) {
         for _ in 0..<times {
-            // Most happens in one group, so that its members fall behind and have many threads.
+            // Most actions happen in one group chat, so that its members fall behind and have many
+            // threads.
             let chat = random.chance(0.5) ? 0 : random.below(chats.count)
             try act(in: chat, as: random.choice(of: chats[chat].readers))
             try checkRings()

@@ -15,7 +15,7 @@ struct CoordinationClient: Sendable {
     }
 
     let index: Int
-    /// Index among all clients; those of the chats come first.
+    /// The index among all clients in the network, where the chat clients come first.
     let place: Int
     var random: SeededRandom
     var stage: Stage

@@ -6,7 +6,7 @@ import ZooKeeperWire
 /// What the ZooKeeper clients wait for, as `AnswersArriveInTime` needs it. None of them accepts a
 /// read-only connection, which would have no deadline.
 extension CoordinationWorkload {
-    /// Call it at short intervals. It draws nothing.
+    /// Checks `AnswersArriveInTime`. Call it at short intervals. It draws no random numbers.
     mutating func checkDeadlines(_ cluster: inout SimulatedCluster) {
         guard !clients.isEmpty, !cluster.isRestored else { return }
         cluster.recordHarms()
@@ -25,8 +25,9 @@ extension CoordinationWorkload {
         }
     }
 
-    /// A node gives up a write that a broken link has lost only after `lostWriteTimeout`. That is
-    /// within the shortest session timeout by default, but simulated clients get shorter ones.
+    /// How long the client may wait. A node gives up a write that a broken link has lost only after
+    /// `lostWriteTimeout`. By default that is less than the shortest session timeout, but simulated
+    /// clients get shorter sessions.
     private static func timeout(of client: CoordinationClient) -> Int64 {
         guard client.sent.first?.request.operation.isWrite == true else { return client.timeout }
         let lost: Duration = CoordinationServiceSettings().lostWriteTimeout + .seconds(1)
@@ -40,7 +41,8 @@ extension CoordinationWorkload {
         if let oldest = client.sent.first {
             awaited.append(.answer(oldest.xid, oldest.request.operation))
         }
-        // The events of a slow reader lie behind the answers that it has not read.
+        // A slow reader's events are queued behind the answers that it has not read, and so have no
+        // deadline.
         guard client.slowRead == nil else { return awaited }
         let changed = client.watches.changed(asOf: checker.highestReported, checker.model)
         return awaited + changed.map { .event($0.path, since: $0.seen) }

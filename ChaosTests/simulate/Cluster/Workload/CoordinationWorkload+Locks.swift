@@ -14,7 +14,8 @@ extension CoordinationWorkload {
         send(.exists(ReadRequest(path: Self.lock(of: client))), client, &cluster)
     }
 
-    /// Takes a free lock. `exists` also shows a lock whose `create` lost its answer.
+    /// Reacts to an answer about the client's lock, and takes the lock if it is free. `exists` also
+    /// reveals a lock that the client has got by a `create` whose answer was lost.
     mutating func followLock(
         _ received: AnsweredCoordinationRequest, _ client: Int, _ cluster: inout SimulatedCluster
     ) {

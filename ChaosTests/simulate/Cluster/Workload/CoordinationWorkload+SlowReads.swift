@@ -4,10 +4,10 @@ import ZooKeeperWire
 
 /// How far a client is with the nemesis `slowReader`.
 enum SlowRead: Sendable {
-    /// It waits for its earlier answers.
+    /// The client waits for the answers to its earlier requests.
     case due
     case reading
-    /// It has all answers, and asks whether its session lives.
+    /// The client has read all answers, and asks whether its session lives.
     case confirming
 }
 
@@ -15,7 +15,8 @@ enum SlowRead: Sendable {
 /// but steadily. The node stops reading from it, and so does not see its pings.
 extension CoordinationWorkload {
     private static let largeZnode: ZnodePath = "/app/large"
-    /// Together twice the backlog at which a node pauses a connection.
+    /// The size and the number of the reads. Together they are twice the backlog at which a node
+    /// pauses a connection.
     private static let largeBytes: Int = 8 << 10
     private static let slowReadsCount: Int = 256
     /// The answers take five to ten seconds, longer than the timeouts that clients ask for.
@@ -54,7 +55,8 @@ extension CoordinationWorkload {
         let rate: Int = clients[client].random.within(Self.bytesPerSecond)
         cluster.recordLine("zkclient\(client + 1) reads \(rate) bytes a second")
         limitReading(of: client, to: rate, &cluster)
-        // It goes on reading old answers after its node has died, and so notices no silence.
+        // The client stops trusting its lock. It would go on reading old answers after its node has
+        // died, and so would not notice the silence.
         locks.endTrust(of: client)
         let data: Bytes = Bytes([UInt8](repeating: 7, count: Self.largeBytes))
         send(

@@ -18,7 +18,7 @@ struct CoordinationWorkload: Sendable {
 
     init(plan: FaultPlan, chance: Chance) {
         meanInterval = plan.operationIntervalMilliseconds * Nanoseconds.millisecond
-        // The manual asks for eight times the slowest read.
+        // With regions, the timeout is eight times the slowest read, as the manual asks.
         sessionTimeoutsMilliseconds = plan.hasRegions ? [6_000] : [600, 1_000, 2_000, 4_000]
         locks = LocksHaveOneHolder(clients: plan.coordinationClients)
         deadlines = AnswersArriveInTime(clients: plan.coordinationClients)

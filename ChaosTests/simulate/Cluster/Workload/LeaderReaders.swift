@@ -23,10 +23,11 @@ struct LeaderReaders: Sendable {
         let invoked: WorldTime
     }
 
-    /// Older sends are not searched for new acknowledgements.
+    /// Only this many of the newest sends are searched for new acknowledgements.
     private static let recentSendsCount: Int = 32
 
-    /// For each node. Concurrent reads multiply the orders that a checker tries.
+    /// The most concurrent reads at one node. Each further one multiplies the orders that a checker
+    /// must try.
     private static let readsMaximum: Int = 4
 
     private var reads: [Read] = []
@@ -42,7 +43,8 @@ struct LeaderReaders: Sendable {
         guard kinds.contains(where: plan.has) else { return nil }
     }
 
-    /// Call it after each event.
+    /// Collects finished reads, and begins new ones after an acknowledgement. Call it after each
+    /// event.
     mutating func advance(
         _ workload: inout Workload, _ coordination: inout CoordinationWorkload,
         _ cluster: inout SimulatedCluster
@@ -53,7 +55,8 @@ struct LeaderReaders: Sendable {
             let deposed: [Int] = Self.deposedLeaders(of: GroupNumbers.coordination, &cluster)
             if !deposed.isEmpty { coordination.readZnode(at: deposed, &cluster) }
         }
-        // A read that begins at the very time of an acknowledgement counts as concurrent with it.
+        // Waits until time has passed, because a read that begins at the very time of an
+        // acknowledgement counts as concurrent with it, and could rightly miss the message.
         guard cluster.now > lastEventAt else { return }
         for send in workload.history.sends.suffix(Self.recentSendsCount)
         where send.completed == lastEventAt && send.acceptedAt != nil {
@@ -63,7 +66,8 @@ struct LeaderReaders: Sendable {
         lastEventAt = cluster.now
     }
 
-    /// The leader of a held link counts for as long as the link holds, also after its re-election.
+    /// The nodes at which to read. The leader of a held link is one for as long as the link is
+    /// held, even after its re-election.
     private static func deposedLeaders(
         of group: ReplicaGroupID, _ cluster: inout SimulatedCluster
     ) -> [Int] {
@@ -102,7 +106,7 @@ struct LeaderReaders: Sendable {
             return false
         }
         cluster.directCalls[read.connection] = nil
-        // The workload judges refusals: the user may have left or logged out meanwhile.
+        // A refusal is ignored here, because the user may have left or logged out meanwhile.
         guard let response, response.status == 200 else { return true }
         do throws(FrameFailure) {
             let page: EntryPage = try EntryPage(decoding: response.body)

@@ -97,8 +97,8 @@ extension RaftWorld {
     /// True if every set of voters that may decide has a majority of complete replicas without
     /// `host`: those of the newest committed configuration and those that any host has in force.
     ///
-    /// Nor may the group be bootstrapped again: the first initial voter probes the others after its
-    /// disk was wiped, and one of them must still know the group.
+    /// It is false if the group could be bootstrapped again: the first initial voter probes the
+    /// others after its disk was wiped, and one of them must still know the group.
     func canLose(_ host: Int) -> Bool {
         guard let last = invariants.committed.last, !wouldBootstrapAgain(host) else { return false }
         var configurations = [invariants.committedConfiguration]

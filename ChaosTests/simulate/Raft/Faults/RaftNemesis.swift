@@ -171,8 +171,9 @@ struct RaftNemesis: Sendable {
         last(.slowDisk(host), milliseconds: 500...8_000, &world)
     }
 
-    /// Returns a mean in nanoseconds; single delays are up to ten times as long. It also tells each
-    /// replica other, wrong delays, since safety must not depend on them.
+    /// Returns a mean delay in nanoseconds; single delays are up to ten times as long. It also
+    /// gives each replica different, wrong measurements of the delays, since safety must not depend
+    /// on them.
     mutating func drawWideMean(_ quantity: WideRange, _ world: inout RaftWorld) -> Int64 {
         for host in world.hosts.indices {
             var delays = RaftDelays()

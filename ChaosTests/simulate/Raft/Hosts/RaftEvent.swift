@@ -39,9 +39,9 @@ struct RaftEnvelope: Sendable {
 /// A piece of a snapshot in flight, or the response to one.
 struct SnapshotMessage: Sendable {
     enum Kind: Sendable {
-        /// Part number `part` of `parts`. The last one carries the state.
+        /// Piece number `part` of `parts`. The last one carries the state.
         case part(SavedSnapshot, part: Int, parts: Int)
-        /// The number of received parts.
+        /// The number of received pieces.
         case received(Int)
         /// The receiver has the whole snapshot on disk, or cannot use it.
         case done(succeeded: Bool)
@@ -61,7 +61,7 @@ struct SnapshotMessage: Sendable {
 struct ClientRequest: Sendable {
     let client: Int
     let operation: UInt32
-    /// A write makes this many proposals. Only the last one is the client's.
+    /// A write makes `count` proposals. Only the last one is the client's command.
     let kind: OperationKind
 }
 

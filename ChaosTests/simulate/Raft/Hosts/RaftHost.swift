@@ -32,7 +32,8 @@ struct RaftHost: Sendable {
         let from: RaftMember
         let position: SnapshotPosition
         var parts = 0
-        /// The snapshot's record is being written, so the log on disk already continues behind it.
+        /// Whether the snapshot's record is being written. The log on disk then already continues
+        /// after the snapshot.
         var isRecorded = false
     }
 
@@ -41,7 +42,8 @@ struct RaftHost: Sendable {
     var disk: ReplicaDisk
     /// The id of the replica on the disk. Each wipe creates another one.
     var replica: ReplicaID
-    /// A replica here was removed from the group. The next one takes no part in its bootstrap.
+    /// Whether a replica on this host was removed from the group. The host's next replica then
+    /// takes no part in a bootstrap.
     var wasRemoved = false
     var status = Status.down
     /// Counts processes. Events for an earlier one are dropped.

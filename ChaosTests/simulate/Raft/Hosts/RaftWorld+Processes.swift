@@ -35,8 +35,8 @@ extension RaftWorld {
         finishStep(host)
     }
 
-    /// A power cut sends nothing to the peers that wait for the previous process. The new process
-    /// rejects their next message, and so they notice at last.
+    /// Ends the snapshot transfers to the host's previous process. A power cut tells their senders
+    /// nothing, so they notice only when the new process rejects their next message.
     private mutating func endTransfersToPreviousProcess(of host: Int) {
         for sender in hosts.indices where hosts[sender].outgoingSnapshots[host] != nil {
             let time = now.advanced(by: 2 * Nanoseconds.second)
@@ -64,7 +64,7 @@ extension RaftWorld {
                 * processRandom.within(1...100 as ClosedRange<Int64>))
     }
 
-    /// The observer loses its connection to `host`, dials again and is refused.
+    /// If `isRefused`, the observer loses its connection to `host`, dials again and is refused.
     mutating func noticeEnd(of host: Int, _ observer: Int, isRefused: Bool) {
         guard isRefused, !links[host, observer].isBlocked, !links[observer, host].isBlocked else {
             return
@@ -77,7 +77,7 @@ extension RaftWorld {
         events.schedule(.connectionLost(host: observer, peer: host, refused: true), at: later)
     }
 
-    /// The disk is empty now. The next replica on it gets another id.
+    /// Wipes the host's disk. The next replica on it gets another id.
     mutating func replaceReplica(_ host: Int) {
         end(host, by: .kill)
         lostDisks[hosts[host].replica] = hosts[host].disk.durableState

@@ -2,7 +2,7 @@ import FaultTesting
 import Raft
 import Base
 
-/// Snapshots: saved, sent in parts, received, and installed once they are durable.
+/// Snapshots: saved, sent in pieces, received, and installed once they are durable.
 extension RaftWorld {
     mutating func saveSnapshot(_ host: Int) {
         guard !hosts[host].isSaving, hosts[host].incomingSnapshot == nil,
@@ -61,7 +61,7 @@ extension RaftWorld {
                     transfer.snapshot, part: transfer.nextPart, parts: layout.snapshotParts)))
     }
 
-    /// Snapshots have a connection of their own. Parts are delayed but not lost, unless the
+    /// Snapshots have a connection of their own. Pieces are delayed but not lost, unless the
     /// connection breaks; then both ends notice.
     private mutating func send(_ message: SnapshotMessage) {
         let delay = layout.delayMean * 4
@@ -81,7 +81,7 @@ extension RaftWorld {
         }
     }
 
-    /// The connection that carried the parts broke.
+    /// Ends the transfers whose connection has broken.
     mutating func transferConnectionLost(_ host: Int, _ peer: Int) {
         if let incomingSnapshot = hosts[host].incomingSnapshot,
             incomingSnapshot.from.node == hosts[peer].node,

@@ -126,8 +126,8 @@ struct RaftWorld: Sendable {
             takes(.message(envelope), host)
         else { return }
         if case .bootstrapProbe = envelope.message, hosts[host].wasRemoved { return }
-        // The log on disk continues behind the snapshot already, but the one in memory does not
-        // yet.
+        // Drops the message while a snapshot is being installed. The log on disk already continues
+        // after the snapshot, but the log in memory does not yet.
         guard hosts[host].incomingSnapshot?.isRecorded != true else { return }
         transcript.mix(
             UInt64(bitPattern: now.nanoseconds),
@@ -163,7 +163,7 @@ struct RaftWorld: Sendable {
     /// Called after every call of a host's instance.
     mutating func finishStep(_ host: Int) {
         if !directives.isEmpty { carryOut(host) }
-        // A removed replica is gone by now.
+        // The directives may have removed the replica, which ends its process.
         guard hosts[host].isUp else { return }
         checkStep(host)
         awaitDeadline(host)

@@ -1,7 +1,7 @@
 import Base
 
 /// The replicated state machine of a run: a list of commands, reduced to a hash, with the newest
-/// command of each client, so that a repeated command takes effect once.
+/// command of each client, so that a retried command takes effect once.
 struct RegisterMachine: Sendable {
     /// One client's newest command.
     struct Session: Hashable, Sendable {

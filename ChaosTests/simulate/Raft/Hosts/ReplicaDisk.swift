@@ -28,7 +28,7 @@ struct ReplicaDisk: Sendable {
         var snapshot: SavedSnapshot?
         /// The configuration before the first entry.
         var initialConfiguration = RaftConfiguration.empty
-        /// The entries behind the snapshot, or from index 1 on.
+        /// The entries after the snapshot, or from index 1 on.
         var entries: [LogEntry] = []
 
         var base: LogIndex { snapshot?.position.index ?? .zero }

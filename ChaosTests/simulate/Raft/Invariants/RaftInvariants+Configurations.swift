@@ -65,7 +65,7 @@ extension RaftInvariants {
         for member in one.members + other.members where !members.contains(member) {
             members.append(member)
         }
-        // Only an exchange of all seven voters at once exceeds this limit.
+        // The search tries every subset, so it skips configurations with too many replicas.
         guard members.count <= 14 else { return true }
         func bits(_ some: [RaftMember]) -> UInt32 {
             var bits: UInt32 = 0

@@ -134,8 +134,8 @@ struct RaftInvariants: Sendable {
         logs.record(prefix: prefix, at: entry.index, entry.term, on: host, into: &violations)
     }
 
-    /// A snapshot replaced the log up to its position. The entries behind it remain if `last` is
-    /// greater.
+    /// Records that a snapshot has replaced the log up to its position. The entries after it remain
+    /// if `last` is greater.
     mutating func recordInstall(_ saved: SavedSnapshot, of host: Int, last: LogIndex) {
         let position = saved.position
         let base = Placed(index: position.index, configuration: saved.configuration)
@@ -183,7 +183,8 @@ struct RaftInvariants: Sendable {
         }
     }
 
-    /// The disk is empty. The next replica on it need not keep what the previous one sent.
+    /// Forgets a host whose disk was wiped. Its next replica is not bound by what the previous one
+    /// sent.
     mutating func forget(_ host: Int) { states[host] = ReplicaState() }
 
     // MARK: Elections

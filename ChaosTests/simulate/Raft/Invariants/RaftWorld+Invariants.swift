@@ -39,8 +39,9 @@ extension RaftWorld {
         }
     }
 
-    /// Within one process, terms and commit indexes never decrease. The order is dropped <= applied
-    /// <= commit <= last, and the log has exactly the entries that were written.
+    /// Within one process, terms and commit indexes never decrease. The indexes keep the order
+    /// compacted <= applied <= commit <= last, and the log has exactly the entries that were
+    /// written.
     private mutating func checkOrder(_ host: Int) {
         let raft = (
             term: hosts[host].raft.term, first: hosts[host].raft.firstIndex,
@@ -126,7 +127,8 @@ extension RaftWorld {
         return count > voters.count / 2
     }
 
-    /// A follower commits only what the current message has verified (consensus pitfall 6).
+    /// A follower commits only entries that the current message has shown to match the leader's
+    /// log.
     mutating func checkVerified(_ message: RaftMessage, _ host: Int, before: LogIndex) {
         let bound: LogIndex
         if case .append(let request) = message {

@@ -20,12 +20,13 @@ struct RaftClients: Sendable {
 
     var all: [Client]
     var random: SeededRandom
-    /// The greatest index in any response. Later operations must follow it.
+    /// The greatest index in any response. An operation that begins later must see at least this
+    /// one.
     private(set) var acknowledged = LogIndex.zero
     private(set) var writesCount = 0
     private(set) var readsCount = 0
     var deposedReadsCount: Int = 0
-    /// Clients begin no new operations.
+    /// Whether clients begin no new operations.
     var isStopped = false
 
     /// Nanoseconds until a client tries another host.
@@ -53,16 +54,16 @@ struct RaftClients: Sendable {
     ) {
         all[client].isWaiting = false
         let floor = all[client].floor
-        let isBehind: Bool
+        let isInOrder: Bool
         switch all[client].kind {
         case .write:
-            isBehind = index > floor
+            isInOrder = index > floor
             writesCount += 1
         case .read:
-            isBehind = index >= floor
+            isInOrder = index >= floor
             readsCount += 1
         }
-        if !isBehind {
+        if !isInOrder {
             violations.append(
                 Violation(
                     "ReadsAreFresh",
