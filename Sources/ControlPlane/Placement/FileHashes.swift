@@ -1,6 +1,7 @@
 import Base
 
-/// Hashes of what must be equal in the files of all nodes. They reveal no secret.
+/// Hashes of the settings and secrets that must be equal on all nodes. Nodes compare these hashes
+/// to find a difference without revealing a secret.
 public struct FileHashes: Hashable, Sendable {
     public var hooks: UInt64
     public var appKeys: UInt64
@@ -12,7 +13,7 @@ public struct FileHashes: Hashable, Sendable {
         self.tokens = tokens
     }
 
-    /// What differs, under the names that operators know.
+    /// The names of the settings or secrets whose hashes differ, as operators know them.
     public func differences(from other: FileHashes) -> [String] {
         (hooks == other.hooks ? [] : ["hooks"])
             + (appKeys == other.appKeys ? [] : ["accounts.appKeys"])
@@ -20,7 +21,7 @@ public struct FileHashes: Hashable, Sendable {
     }
 }
 
-/// As a JSON object. The numbers are text, since they need all 64 bits.
+/// Encoded as a JSON object. The hashes are hexadecimal strings, because they need all 64 bits.
 extension FileHashes {
     func write(into json: inout JSONWriter) {
         json.beginObject()

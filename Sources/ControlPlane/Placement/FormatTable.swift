@@ -1,7 +1,7 @@
 public import Base
 
-/// What `/rookery/format` holds: the format in force, as `{"format":3}`. From format 4 on it also
-/// has the key `cluster_id`.
+/// The content of `/rookery/format`: the cluster format in force, as `{"format":3}`. From format 4
+/// on it also has the key `cluster_id`.
 public struct FormatTable: Hashable, Sendable {
     public var format: ClusterFormat
     /// Nil until a controller has written it.

@@ -2,8 +2,8 @@ public import Base
 
 /// The assigned voters and leader of a replica group, as stored in `/rookery/groups/<id>`.
 ///
-/// This is the desired state. The group's own log says who votes now, and its members know who
-/// leads.
+/// This is the desired state. The group's own log says which nodes vote now, and its replicas know
+/// the present leader.
 public struct GroupAssignment: Hashable, Sendable {
     /// Increases with each change.
     public let epoch: UInt64
@@ -11,24 +11,27 @@ public struct GroupAssignment: Hashable, Sendable {
     public let voters: [NodeID]
     /// One of `voters`.
     public let preferredLeader: NodeID
-    /// They never change. `g1` has all, and says so only when it splits.
+    /// The group's partitions, which never change. For `g1`, which has all partitions, this is nil
+    /// until it splits.
     public var partitions: PartitionRange?
-    /// The group from which this one goes on, until all its voters have begun it.
+    /// The group whose split created this group. It is cleared when all voters have started their
+    /// replicas of this group.
     public var parent: ReplicaGroupID?
-    /// The groups that take over, in the order of their partitions. With them the group ends, and
-    /// its voters no longer move.
+    /// The groups that replace this group in a split, in the order of their partitions. Once they
+    /// are set, this group ends and its voters no longer move.
     public var successors: [ReplicaGroupID] = []
-    /// The epoch in which an operator chose the voters last.
+    /// The epoch of the assignment in which an operator last chose the voters. While it is set, the
+    /// controller does not balance the group or change its number of voters.
     public var orderedEpoch: UInt64?
-    /// The targets of moves that were taken back, ascending. For a while they get this group only
-    /// if it needs a voter and no other node can take it.
+    /// The target nodes of moves that were cancelled, ascending. For a while, such a node gets a
+    /// replica of this group only if the group needs a voter and no other node can take it.
     public var avoided: [NodeID] = []
     /// The nodes that earlier assignments named and this one does not, ascending. They may still
-    /// vote, whatever the table `voters` says, because a leader can die between a change and its
-    /// report. Only the group's leader empties the list. Empty before format 7.
+    /// vote, whatever `/rookery/groups/<id>/voters` reports, because a leader can die between a
+    /// change and its report. Only the group's leader empties the list. Empty before format 7.
     public var formerVoters: [NodeID] = []
 
-    /// Every voter of the group is among these, from format 7 on.
+    /// All nodes that may be voters at present. From format 7 on, no other node can be a voter.
     public var possibleVoters: [NodeID] { voters + formerVoters }
 
     public init(epoch: UInt64, voters: [NodeID], preferredLeader: NodeID) {
@@ -54,7 +57,7 @@ public struct GroupAssignment: Hashable, Sendable {
     /// Returns the next assignment, with another voter as the leader.
     public func led(by leader: NodeID) -> GroupAssignment { next(voters: voters, leader: leader) }
 
-    /// Returns the next assignment. The first voter leads if `leader` is none of them.
+    /// Returns the next assignment. If `leader` is not among `voters`, the first voter leads.
     public func next(voters: [NodeID], leader: NodeID) -> GroupAssignment {
         var next = GroupAssignment(
             epoch: epoch + 1, voters: voters,
@@ -66,8 +69,8 @@ public struct GroupAssignment: Hashable, Sendable {
         return next
     }
 
-    /// Returns this assignment as it must be stored in the place of `earlier`: the voters that it
-    /// drops are former voters.
+    /// Returns this assignment as it must be stored in place of `earlier`. The voters that it drops
+    /// are added to `formerVoters`.
     public func superseding(
         _ earlier: GroupAssignment?, in format: ClusterFormat
     ) -> GroupAssignment {
@@ -77,11 +80,11 @@ public struct GroupAssignment: Hashable, Sendable {
         return stored
     }
 
-    /// Returns the next assignment, which takes back a change of the voters.
+    /// Returns the next assignment, which cancels a change of the voters.
     ///
     /// - Parameters:
     ///   - inForce: the voters that the group has now.
-    ///   - failed: the targets that are to blame.
+    ///   - failed: the target nodes that made the change fail.
     public func goingBack(to inForce: [NodeID], avoiding failed: [NodeID]) -> GroupAssignment {
         var next = next(voters: inForce, leader: preferredLeader)
         next.avoided = Set(next.avoided + failed).sorted()
@@ -90,7 +93,7 @@ public struct GroupAssignment: Hashable, Sendable {
 }
 
 /// Encoded as JSON, so that people can read it: `{"epoch":3,"voters":[1,2,3],"leader":2}`.
-/// `partitions` has the first and the last one.
+/// `partitions` has the group's first and last partition.
 extension GroupAssignment {
     public func encoded() -> Bytes {
         var json = JSONWriter(reserving: 64)

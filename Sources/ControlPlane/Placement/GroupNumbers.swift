@@ -8,10 +8,10 @@ public enum GroupNumbers {
     /// Lower numbers are reserved for coordination and for partitions of membership.
     public static let messagesFirst: UInt32 = 100
 
-    /// Message groups that a split has begun count from here. No number is used twice.
+    /// Message groups that a split creates are numbered from here. No number is used twice.
     public static let successorsFirst: UInt32 = 2_000
 
-    /// Membership groups that a split has begun count from here.
+    /// Membership groups that a split creates are numbered from here.
     public static let membershipSuccessorsFirst: UInt32 = 100_000
 
     public static func storesMessages(_ group: ReplicaGroupID) -> Bool {
@@ -22,7 +22,8 @@ public enum GroupNumbers {
         group != coordination && !storesMessages(group)
     }
 
-    /// Whether the group goes on from the state of another one. No node ever bootstraps it.
+    /// Whether a split created the group. Such a group starts from its parent's state, so no node
+    /// ever bootstraps it.
     public static func isSuccessor(_ group: ReplicaGroupID) -> Bool {
         group.rawValue >= successorsFirst
     }
@@ -32,8 +33,8 @@ public enum GroupNumbers {
         ReplicaGroupID(messagesFirst + UInt32(shard.rawValue))
     }
 
-    /// Returns the shard that `group` stores in a new cluster, or nil if it is no message group of
-    /// one.
+    /// Returns the shard that `group` stores, or nil unless it is one of the message groups with
+    /// which a cluster begins.
     public static func shard(of group: ReplicaGroupID) -> ShardID? {
         guard storesMessages(group), !isSuccessor(group) else { return nil }
         return UInt16(exactly: group.rawValue - messagesFirst).map { ShardID($0) }

@@ -1,7 +1,8 @@
 public import Base
 
-/// What `/rookery/groups/<id>/recovered` holds: the group lost its majority for good, and the
-/// replica on `node` goes on alone in `era`. As `{"era":65539,"node":3}`.
+/// The content of `/rookery/groups/<id>/recovered`, such as `{"era":65539,"node":3}`. It says that
+/// the group lost its majority for good, and that the replica on `node` continues alone, with terms
+/// in `era`.
 public struct GroupRecovery: Hashable, Sendable {
     public var era: Era
     public var node: NodeID

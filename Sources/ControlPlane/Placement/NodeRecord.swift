@@ -1,15 +1,16 @@
 public import Base
 
-/// A node of the roster, as the persistent `/rookery/roster/<id>` has it. Its registration says
-/// whether it is alive.
+/// A node's entry in the node list (the roster), stored in the persistent znode
+/// `/rookery/roster/<id>`. The record stays while the node is down. Only the ephemeral
+/// `NodeRegistration` shows whether the node is alive.
 public struct NodeRecord: Hashable, Sendable {
     public enum State: String, Hashable, Sendable, CaseIterable {
         case active
-        /// It keeps its replicas, but has no arcs, leads nothing and gets no more replicas.
+        /// The node keeps its replicas, but owns no arcs, leads no group and gets no more replicas.
         case draining
-        /// It is drained, and other nodes take its replicas.
+        /// The node is being removed: it is drained, and other nodes take its replicas.
         case leaving
-        /// It was removed. No node has its id again.
+        /// The node was removed. Its id is never used again.
         case gone
     }
 
@@ -25,12 +26,12 @@ public struct NodeRecord: Hashable, Sendable {
     public var host = ""
     public var zone = ""
     public var roles = NodeRole.allCases
-    /// The cluster formats that its program read when it registered last.
+    /// The cluster formats that the node's program could read when the node last registered.
     public var formats = ClusterFormat.supported
 
     public init(state: State = .active) { self.state = state }
 
-    /// What a node says of itself.
+    /// Creates a record from what a node has reported in its registration.
     public init(_ registration: NodeRegistration, state: State = .active) {
         self.state = state
         (clientURL, peerAddress) = (registration.clientURL, registration.peerAddress)
@@ -64,7 +65,7 @@ extension NodeRecord {
         return json.take()
     }
 
-    /// Passes over keys and roles that are not known here.
+    /// Ignores unknown keys and roles.
     public init(decoding bytes: Bytes) throws(DecodeFailure) {
         let object = try JSONValue.parsed(bytes)
         guard let state = object["state"]?.string.flatMap(State.init) else {

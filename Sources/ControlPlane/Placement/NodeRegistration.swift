@@ -1,6 +1,6 @@
 public import Base
 
-/// What a node says of itself in its ephemeral `/rookery/nodes/<id>`.
+/// What a running node reports about itself in the ephemeral znode `/rookery/nodes/<id>`.
 public struct NodeRegistration: Hashable, Sendable {
     /// Where clients connect, such as `http://127.0.0.1:8081`.
     public var clientURL: String
@@ -10,23 +10,25 @@ public struct NodeRegistration: Hashable, Sendable {
     public var coordinationAddress: String
     /// Where operators connect; empty if the node does not say it.
     public var adminAddress = ""
-    /// The machine it runs on.
+    /// The machine that the node runs on.
     public var host: String
     /// The room, rack or data centre that the machine stands in.
     public var zone: String
-    /// Of its program.
+    /// The version of the node's program.
     public var version: String
     public var incarnation: Incarnation
-    /// Its share of arcs relative to others; see `RingNode.weightOrdinary`.
+    /// The node's share of arcs relative to other nodes. The default is `RingNode.weightOrdinary`.
     public var weight: UInt16
     public var roles: [NodeRole]
-    /// The cluster formats that its program reads.
+    /// The cluster formats that the node's program can read.
     public var formats = ClusterFormat.supported
-    /// It is about to stop: its users shall move away, and before long it shall lead nothing.
+    /// Whether the node is about to stop. The controller then moves its users away, and soon after
+    /// its leaderships.
     public var isDraining: Bool
-    /// Nil if the node does not say them.
+    /// Hashes of the node's configuration and secrets; nil if the node does not report them.
     public var files: FileHashes?
-    /// When its cluster was founded. Only calls between nodes carry it, and only if it is known.
+    /// When the node's cluster was created, if that is known. It is only sent in calls between
+    /// nodes, and is not stored in the tree.
     public var clusterFounded: WallTime?
 
     public init(
@@ -47,14 +49,14 @@ public struct NodeRegistration: Hashable, Sendable {
 
     public func has(_ role: NodeRole) -> Bool { roles.contains(role) }
 
-    /// As the planner of the ring sees it; a node that serves no clients owns nothing.
+    /// The node as input for `RingPlan`. A node that serves no clients gets the weight 0.
     public func ringNode(_ id: NodeID, state: RingNode.State) -> RingNode {
         RingNode(
             id: id, host: host, zone: zone, weight: has(.gateway) ? weight : 0, state: state)
     }
 }
 
-/// As JSON; the incarnation is text, since it may need all 64 bits.
+/// Encoded as JSON. The incarnation is a string, because it may need all 64 bits.
 extension NodeRegistration {
     public func encoded() -> Bytes {
         var json = JSONWriter(reserving: 256)
@@ -85,9 +87,9 @@ extension NodeRegistration {
         return json.take()
     }
 
-    /// Keys and roles that are not known here are passed over, so that newer nodes can register.
-    /// Without weight or roles a node has the ordinary ones. Without formats it runs commit
-    /// 66b1e09, which only reads the first.
+    /// Ignores unknown keys and roles, so that nodes of newer releases can register. A missing
+    /// weight and missing roles get their defaults. A registration without `formats` is from a
+    /// program that reads only the first format.
     public init(decoding bytes: Bytes) throws(DecodeFailure) {
         let object = try JSONValue.parsed(bytes)
         guard let host = object["host"]?.string, let zone = object["zone"]?.string else {

@@ -3,8 +3,8 @@ public import Base
 /// The encoding of `/rookery/partitions`, little-endian.
 ///
 /// Version (1), epoch (64 bits), number of groups (16 bits), the group of each shard (32 bits
-/// each), number of runs (16 bits), then for each run of partitions its shard and its length (16
-/// bits each).
+/// each), number of runs (16 bits), then for each run of adjacent partitions with one shard its
+/// shard and its length (16 bits each).
 extension PartitionMap: ByteCodable {
     static let formatVersion: UInt8 = 1
 

@@ -2,8 +2,16 @@ public import Base
 
 /// Maps each partition to a shard, and each shard to the replica group that stores it.
 ///
-/// A chat's partition never changes. The shard of a partition may change, and then the epoch
-/// increases.
+/// One replica group cannot store all chats, and a table with a row for each chat would be too
+/// large to give to every node. So a hash of a chat's id chooses one of 1,024 partitions, and this
+/// map assigns ranges of partitions, called shards, to groups. A chat's partition never changes.
+/// Only the map changes, when a group is split, and then its epoch increases.
+///
+/// For example, with four message groups `g100` stores partitions 0 to 255, and `g101` stores 256
+/// to 511. Chat 1 hashes to partition 405, so `g101` stores it. If the cluster's first split
+/// divides `g101`, `g2000` gets 256 to 383, and `g2001` gets 384 to 511 and with them chat 1.
+///
+/// A second map of this type assigns the partitions of accounts to the membership groups.
 public struct PartitionMap: Hashable, Sendable {
     /// Increases with every change.
     public let epoch: UInt64
@@ -24,7 +32,7 @@ public struct PartitionMap: Hashable, Sendable {
         self.groups = groups
     }
 
-    /// - Precondition: the shares have each partition once, in order.
+    /// - Precondition: `shares` cover each partition once, in ascending order.
     public init(epoch: UInt64, shares: [GroupShare]) {
         let shards = shares.enumerated().flatMap { place, share in
             repeatElement(ShardID(UInt16(place)), count: share.partitions.count)
@@ -49,7 +57,8 @@ public struct PartitionMap: Hashable, Sendable {
     public static let firstAccounts = PartitionMap(
         epoch: 1, shares: [GroupShare(GroupNumbers.membership, partitions: .allPartitions)])
 
-    /// The partitions that `group` has in `balanced`; none if that is no message group of it.
+    /// The partitions that `group` has in the map that `balanced` creates; empty if that map does
+    /// not contain the group.
     public static func balancedShare(
         of group: ReplicaGroupID, shardsCount: Int
     ) -> Range<UInt16> {
@@ -74,12 +83,12 @@ public struct PartitionMap: Hashable, Sendable {
     /// Returns the replica group that stores `chat`.
     public func group(of chat: ChatID) -> ReplicaGroupID { group(of: shard(of: chat)) }
 
-    /// In a map of membership groups: the one that has the user's account.
+    /// Returns the group that stores the user's account. Only for a map of membership groups.
     public func accountsGroup(of user: UserID) -> ReplicaGroupID {
         group(of: PartitionID.inAccounts(user))
     }
 
-    /// In a map of membership groups: the one that decides the chat's members.
+    /// Returns the group that decides the chat's members. Only for a map of membership groups.
     public func accountsGroup(of chat: ChatID) -> ReplicaGroupID {
         group(of: PartitionID.inAccounts(chat))
     }
@@ -88,7 +97,9 @@ public struct PartitionMap: Hashable, Sendable {
         group(of: shard(of: partition))
     }
 
-    /// The groups of some distinct partitions, each once, in the order of the shards.
+    /// Returns the groups that store `partitions`, each group once, in the order of the shards.
+    ///
+    /// - Precondition: no partition occurs twice.
     public func groups(of partitions: [PartitionID]) -> [ReplicaGroupID] {
         guard partitions.count < Limits.partitionsCount else { return groups }
         var found = SortedMap<ShardID, ReplicaGroupID>()
@@ -102,10 +113,10 @@ public struct PartitionMap: Hashable, Sendable {
         return found.values
     }
 
-    /// The groups with their partitions, in the order of these.
+    /// Each group with its range of partitions, in the order of the partitions.
     public var shares: [GroupShare] { shares(in: .allPartitions) }
 
-    /// The groups that have these partitions, each with the partitions that it has of this range.
+    /// The groups that store partitions of `range`, each with its partitions within that range.
     public func shares(in range: PartitionRange) -> [GroupShare] {
         var shares: [GroupShare] = []
         var start = range.lowerBound
@@ -117,8 +128,8 @@ public struct PartitionMap: Hashable, Sendable {
         return shares
     }
 
-    /// The map in which `successors` have their partitions, except those that a newer group has
-    /// already. The epoch stays.
+    /// Returns a map with the same epoch in which `successors` have their partitions. A partition
+    /// stays where it is if a newer group, which has a higher number, has it already.
     public func succeeded(by successors: [GroupShare]) -> PartitionMap {
         var owners = shards.map { group(of: $0) }
         for successor in successors {
@@ -134,7 +145,8 @@ public struct PartitionMap: Hashable, Sendable {
         return PartitionMap(epoch: epoch, shards: shards, groups: groups)
     }
 
-    /// The groups that have taken over all partitions of `share`; nil if some have not passed on.
+    /// The groups that have taken over all partitions of `share` by splits; nil if some of these
+    /// partitions have not been taken over.
     public func successors(of share: GroupShare) -> [GroupShare]? {
         guard group(of: PartitionID(share.partitions.lowerBound)) > share.group else { return nil }
         let found = shares(in: share.partitions)
@@ -148,7 +160,7 @@ public struct PartitionMap: Hashable, Sendable {
     /// The groups of all shards, in the order of the shards.
     public var messageGroups: [ReplicaGroupID] { groups }
 
-    /// The same, in a map of membership groups.
+    /// The groups of all shards, under the name that suits a map of membership groups.
     public var membershipGroups: [ReplicaGroupID] { groups }
 
     /// Returns the partitions of `shard`, in ascending order.
@@ -158,7 +170,8 @@ public struct PartitionMap: Hashable, Sendable {
 }
 
 extension MachineRules {
-    /// The partitions of the group that follows these rules; nil if they do not say it.
+    /// The partitions of `group`, whose log has these rules; nil if the rules do not determine
+    /// them.
     public func partitions(of group: ReplicaGroupID) -> PartitionRange? {
         if let descent { return descent.share.partitions }
         if group == GroupNumbers.membership { return .allPartitions }

@@ -3,7 +3,7 @@ public import Base
 /// Decides which replica should move to another node, or which voter should lead instead: one
 /// change at a time.
 ///
-/// Equal groups and nodes lead to the same change.
+/// The result is deterministic: the same groups and nodes always give the same change.
 public struct ReplicaMoves: Sendable {
     public typealias Change = (group: ReplicaGroupID, assignment: GroupAssignment)
     public typealias Move = (group: ReplicaGroupID, from: NodeID, to: NodeID)
@@ -32,8 +32,8 @@ public struct ReplicaMoves: Sendable {
     /// Returns the candidate that should become a voter of `group`.
     ///
     /// It prefers the zone with the fewest remaining voters, then the host with the fewest, then
-    /// the node with the fewest replicas, then the lowest id. It returns nil if none in the best
-    /// zones and hosts is free.
+    /// the node with the fewest replicas, then the lowest id. It returns nil if all candidates in
+    /// the best zones and hosts are busy with other moves, as `isFree` tells.
     public func newcomer(
         to group: ReplicaGroupID, replacing old: NodeID? = nil, among candidates: [NodeID],
         isFree: (NodeID) -> Bool = { _ in true }
@@ -48,8 +48,9 @@ public struct ReplicaMoves: Sendable {
         return best
     }
 
-    /// Returns the voter that `group` should give up first: the opposite of `newcomer`, but the
-    /// leader stays if it can.
+    /// Returns the voter that `group` should give up first. It prefers the zone with the most
+    /// voters, then the host with the most, then a follower over the leader, then the node with the
+    /// most replicas.
     public func mostDispensable(in group: ReplicaGroupID, among candidates: [NodeID]) -> NodeID? {
         guard let assignment = groups[group] else { return nil }
         return candidates.map { id in
@@ -99,9 +100,10 @@ public struct ReplicaMoves: Sendable {
         return best?.move
     }
 
-    /// Returns a move that lowers the group's crowding; nil if no single move does.
+    /// Returns a move that reduces the group's pairs of co-located voters; nil if no single move
+    /// does.
     ///
-    /// No other move of a sound voter raises the crowding, so repeated calls come to an end.
+    /// Moves for balance never add such pairs, so repeated calls come to an end.
     public func spreadingMove(in group: ReplicaGroupID, to receivers: [NodeID]) -> Move? {
         var givers = groups[group]?.voters ?? []
         while let from = mostDispensable(in: group, among: givers) {
@@ -115,7 +117,8 @@ public struct ReplicaMoves: Sendable {
         return nil
     }
 
-    /// See `VoterSpread.colocatedPairs`.
+    /// The pairs of the group's voters that share a zone, and the pairs that share a host, as they
+    /// would be after `move`.
     public func colocatedPairs(of group: ReplicaGroupID, after move: Move? = nil) -> (Int, Int) {
         let voters = (groups[group]?.voters ?? []).map { $0 == move?.from ? move?.to ?? $0 : $0 }
         return VoterSpread(voters.compactMap { places[$0] }).colocatedPairs

@@ -55,7 +55,7 @@ public struct ReplicaPlacement: Equatable, Sendable {
         self.groups = placed
     }
 
-    /// The least crowded voters that a group of this size can have on these nodes.
+    /// Chooses `count` voters among `nodes`, so that as few as possible share a zone or a host.
     public static func spread(_ count: Int, over nodes: [PlacementNode]) -> [PlacementNode] {
         choose(count, of: nodes, held: nodes.map { _ in 0 }).map { nodes[$0] }
     }

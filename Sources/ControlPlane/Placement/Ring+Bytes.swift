@@ -3,15 +3,15 @@ public import Base
 /// The encoding of `/rookery/ring`, little-endian. `Manual/coordination.md` describes it for
 /// external clients.
 ///
-/// Version (1), epoch (64 bits), number of runs (16 bits), then for each run its owner and its
-/// length (16 bits each). A ring with too many runs is written as 0 runs, followed by the owner of
-/// each arc.
+/// Version (1), epoch (64 bits), number of runs (16 bits), then for each run of adjacent arcs its
+/// owner and its length (16 bits each). A ring with too many runs is written as 0 runs, followed by
+/// the owner of each arc.
 extension Ring: ByteCodable {
     /// The largest possible encoding of a ring.
     public static let encodedBytesMaximum = 11 + 2 * Int(Limits.arcsCount)
 
     static let formatVersion: UInt8 = 1
-    /// With more runs than this, the table of owners is shorter.
+    /// With more runs than this, it is shorter to write the owner of each arc.
     private static let runsMaximum = Int(Limits.arcsCount) / 2
 
     public func encode(into writer: inout ByteWriter) {
@@ -59,7 +59,7 @@ extension ByteReader {
         try expect(found == version, "version \(found) of a \(what)")
     }
 
-    /// Limits epochs, so that the next one always exists.
+    /// Rejects epochs above `Int64.max`, so that adding one can never overflow.
     mutating func readEpoch() throws(DecodeFailure) -> RingEpoch {
         RingEpoch(try readEpochNumber())
     }

@@ -1,11 +1,20 @@
 public import Base
 
-/// Maps users to their home nodes: 16,384 equal arcs of a circle, each with one owner.
+/// Maps each user to a home node, the node to which the user's devices are sent.
+///
+/// All nodes must agree on a user's home node without a table of all users, and a node that joins
+/// or leaves should make few users reconnect. So the range of user hashes is cut into 16,384 equal
+/// arcs, and the ring stores only the owner of each arc. When the nodes change, `RingPlan` moves as
+/// few arcs as possible.
+///
+/// For example, the first ring of n1, n2 and n3 gives them the arcs from 0, from 5,462 and from
+/// 10,923. User 17 hashes to arc 10,611, so its home node is n2. When n4 joins, it gets 4,096 arcs
+/// from the other three nodes, and the users of all other arcs keep their home nodes.
 ///
 /// - Every arc has exactly one owner.
 /// - The same nodes lead to the same ring on every machine.
 /// - In a ring made by `balanced`, the numbers of arcs of two nodes differ by at most one.
-///   `RingPlan` preserves this.
+///   `RingPlan` preserves this for nodes of equal weight.
 public struct Ring: Hashable, Sendable, CustomStringConvertible {
     /// Adjacent arcs with the same owner.
     public struct Run: Hashable, Sendable {
@@ -23,7 +32,8 @@ public struct Ring: Hashable, Sendable, CustomStringConvertible {
     public let owners: [NodeID]
     /// All arcs, in ascending order. Adjacent runs have different owners.
     public let runs: [Run]
-    /// The nodes that own arcs, in ascending order. Each welcome reads them.
+    /// The nodes that own arcs, in ascending order. They are stored and not computed, because the
+    /// `welcome` frame of each new session needs them.
     public let nodes: [NodeID]
 
     /// - Precondition: one owner for each of `Limits.arcsCount` arcs.

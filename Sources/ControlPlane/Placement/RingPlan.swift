@@ -60,7 +60,8 @@ private struct RingMoves {
     private var zones = SortedMap<NodeID, String>()
     private var givers: [Giver] = []
     private let runs: [Ring.Run]
-    /// No arcs move for balance alone, since they would move back.
+    /// Whether a disconnected node lacks arcs. No arcs then move for balance alone, because they
+    /// would move again when that node returns.
     private let areProvisional: Bool
 
     init?(ring: Ring, nodes: [RingNode]) {

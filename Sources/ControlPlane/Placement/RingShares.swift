@@ -7,7 +7,7 @@ import Base
 struct RingShares {
     /// The target of every node, including 0.
     private(set) var targets = SortedMap<NodeID, Int>()
-    /// A disconnected node lacks arcs, so the shares of the others will change when it returns.
+    /// Whether a disconnected node lacks arcs. The other nodes' shares will change when it returns.
     private(set) var areProvisional = false
 
     /// Returns nil if no node may own arcs.
@@ -17,7 +17,8 @@ struct RingShares {
     ///   - held: the number of arcs that each node owns now.
     init?(nodes: [RingNode], held: SortedMap<NodeID, Int>) {
         let able = nodes.filter { $0.weight > 0 }
-        // If all nodes drain, none can take over, so everything stays.
+        // Only nodes in the best available state get arcs. If all nodes are draining, no node can
+        // take over, so they keep their arcs.
         let states: [RingNode.State] = [.active, .unsteady, .draining]
         guard let state = states.first(where: { state in able.contains { $0.state == state } })
         else { return nil }

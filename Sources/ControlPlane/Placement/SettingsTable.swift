@@ -1,15 +1,15 @@
 public import Base
 
-/// What `/rookery/settings` holds: the limits that all groups follow, as
+/// The content of `/rookery/settings`: the limits that all groups follow, such as
 /// `{"revision":2,"chats.membersMaximum":500}`.
 ///
-/// Each change raises the revision by one or more. A table with other values under the same
-/// revision is not valid, because a group never follows the same revision twice.
+/// Each change must raise the revision. A group applies each revision only once, so it would ignore
+/// other values under the same revision.
 public struct SettingsTable: Hashable, Sendable {
     public var revision: UInt64
     public var limits: MachineLimits
-    /// The voters that each membership group and message group should have. Nil before format
-    /// 3, when the configuration files say it.
+    /// The number of voters that each membership group and message group should have. Nil before
+    /// format 3, where only the configuration files have it.
     public var replicas: Int?
 
     public init(revision: UInt64, limits: MachineLimits) {
@@ -22,7 +22,8 @@ public struct SettingsTable: Hashable, Sendable {
         json.beginObject()
         json.member("revision", revision)
         for limit in MachineLimits.all {
-            // So a table of an earlier format keeps its bytes.
+            // Limits of later formats are left out while they have their defaults, so that the
+            // table of an earlier format keeps its bytes.
             if limit.format > Feature.loggedRules.format, limits[limit] == MachineLimits()[limit] {
                 continue
             }

@@ -1,6 +1,7 @@
 public import Base
 
-/// The assignments with which a split begins. An operator's order and the controller plan alike.
+/// The assignments with which a split begins. `clusterctl group split` and the controller's
+/// automatic splits both use this plan.
 public struct SplitPlan: Sendable {
     /// The parent's next assignment, which names its successors.
     public let parent: GroupAssignment
@@ -8,8 +9,8 @@ public struct SplitPlan: Sendable {
     public let successors: [(group: ReplicaGroupID, assignment: GroupAssignment)]
 
     /// Halves the parent's partitions. The first successor gets the parent's preferred leader, and
-    /// the second the other voter that leads the fewest groups. Two plans from the same groups
-    /// choose the same numbers, so only one can be written.
+    /// the second the other voter that leads the fewest groups. Two concurrent plans from the same
+    /// groups choose the same group numbers, so only one of them can be written to the tree.
     ///
     /// - Parameters:
     ///   - leaders: the preferred leader of each group of the cluster.

@@ -1,7 +1,7 @@
 public import Base
 import Settings
 
-/// How the voters of one group lie over zones and hosts.
+/// How the voters of one group are spread over zones and hosts.
 public struct VoterSpread: Sendable {
     private let voters: [PlacementNode]
 
@@ -18,7 +18,8 @@ public struct VoterSpread: Sendable {
         return pairs
     }
 
-    /// The domains of this kind without which the voters have no majority, ascending.
+    /// The nodes, hosts or zones, as `kind` says, whose failure would leave the voters without a
+    /// majority, ascending.
     public func indispensable(_ kind: FailureDomain.Kind) -> [FailureDomain] {
         var counts = SortedMap<FailureDomain, Int>()
         for domain in voters.flatMap(\.domains) where domain.kind == kind {
@@ -31,11 +32,12 @@ public struct VoterSpread: Sendable {
 
     /// How many voters the coordination group should have.
     ///
-    /// Five voters survive two lost nodes, but not always a lost zone: in the zones a, a, a, b and
-    /// c, only three voters do. Two voters need both their nodes, so a cluster of two that keeps
-    /// one replica of its data keeps one voter here as well.
+    /// Five voters survive two lost nodes, but not always a lost zone. With nodes in the zones a,
+    /// a, a, b and c, five voters lose their majority with zone a, while three voters in a, b and c
+    /// survive any zone. Such a cluster gets three. A group of two voters stops if either node
+    /// fails, so a cluster of two nodes with `replicas` 1 gets one voter here as well.
     ///
-    /// - Parameter nodes: those that may coordinate and are not being removed.
+    /// - Parameter nodes: the nodes that have the role `coordination` and are not being removed.
     public static func coordinationVotersCount(
         among nodes: [PlacementNode], replicas: Int
     ) -> Int {
@@ -50,7 +52,9 @@ public struct VoterSpread: Sendable {
         return isThreeSafer ? 3 : 5
     }
 
-    /// The same, but three as long as the nodes that can vote now do not allow five.
+    /// Like `coordinationVotersCount(among:replicas:)`, but returns three instead of five as long
+    /// as the nodes that can vote now do not allow five. Otherwise the group could get stuck at
+    /// four.
     ///
     /// Four voters survive no more lost nodes than three, and may need a zone: in the zones a, b, c
     /// and a, the loss of zone a leaves no majority.
@@ -68,7 +72,7 @@ public struct VoterSpread: Sendable {
 }
 
 extension SortedMap<NodeID, NodeRecord> {
-    /// The nodes of the roster that have this role and are not being removed.
+    /// The nodes of the node list that have this role and are not being removed.
     public func staying(with role: NodeRole) -> [PlacementNode] {
         filter { $0.value.has(role) && [.active, .draining].contains($0.value.state) }
             .map { PlacementNode(id: $0.key, host: $0.value.host, zone: $0.value.zone) }
