@@ -2,8 +2,13 @@ import Base
 import Placement
 import Settings
 
-/// Since when the cluster has had its present nodes and groups, operators' choices of voters,
-/// avoided nodes, low disks, and groups that should split.
+/// Measures the times for which `GroupPlanner` waits and which the tree does not record:
+///
+/// - when the cluster's nodes or groups last changed,
+/// - when an operator's choice of voters (an order) expires,
+/// - since when a group has avoided the target of a failed move,
+/// - since when a node's disk has been low, and
+/// - since when a group has been ready to split (`GroupSize.isRipe`).
 struct BalanceWatch: Sendable {
     private let settings: ControllerSettings
     private var changedAt: Instant
@@ -40,8 +45,8 @@ struct BalanceWatch: Sendable {
             }
             guard let epoch = assignment.orderedEpoch else { continue }
             if let order = known[id], order.epoch == epoch {
-                // `set replicas` ends orders itself, but any client of the tree with the right to
-                // do so can write the settings.
+                // A change of `replicas` ends all orders. `set replicas` does that itself, but a
+                // ZooKeeper client with the permission can also write the settings directly.
                 let isCountNew = picture.settings?.replicas != earlier?.settings?.replicas
                 orders[id] = isCountNew ? (epoch, now) : order
             } else {
@@ -52,8 +57,9 @@ struct BalanceWatch: Sendable {
 
     func isCalm(at now: Instant) -> Bool { now >= changedAt + settings.balanceDelay }
 
-    /// The groups that should split, the longest waiting first. The delay lets their followers say
-    /// that they lack history, and a new leader correct what the last one has written.
+    /// The groups that should split, the longest waiting first. The delay gives their followers
+    /// time to report that they lack history files, and gives a new leader time to correct the size
+    /// that the previous leader wrote.
     func ripeGroups(at now: Instant) -> [ReplicaGroupID] {
         ripeSince.filter { now >= $0.value + settings.balanceDelay }
             .sorted { ($0.value, $0.key) < ($1.value, $1.key) }.map(\.key)
@@ -63,12 +69,13 @@ struct BalanceWatch: Sendable {
         orders.filter { now >= $0.value.end }.map(\.key)
     }
 
-    /// The groups that have avoided their nodes for long enough.
+    /// The groups whose list of avoided nodes has expired.
     func expiredAvoidances(at now: Instant) -> [ReplicaGroupID] {
         avoided.filter { now >= $0.value.since + settings.orderedVotersInterval }.map(\.key)
     }
 
-    /// The nodes whose disks have been low for longer than a passing shortage lasts.
+    /// The nodes whose disks have been low for at least `leaderGrace`. A shorter shortage is
+    /// ignored.
     func lowDisks(at now: Instant) -> [NodeID] {
         lowSince.filter { now >= $0.value + settings.leaderGrace }.map(\.key)
     }

@@ -2,14 +2,15 @@ import Base
 import Placement
 import Settings
 
-/// The tables as they are, and for how long they have said what they say.
+/// The decoded tables, and how long each node and group has been in its present state.
 ///
-/// The tree does not tell since when a node is away. If each leader of the coordination group began
-/// to count anew, a dead node would never be replaced while that leader keeps changing. So every
-/// voter of the group keeps this watch, whether it leads or not.
+/// The tree does not record since when a node has been away. If each new leader of the coordination
+/// group began to count from zero, a dead node would never be replaced while the leader keeps
+/// changing. So every voter of the group keeps this watch, whether it leads or not.
 ///
-/// The watch has a clock of its own, which stands still while this node may not see the present
-/// tree. No node can register without a leader, so that time must not count against an absent one.
+/// The watch has its own clock, which is paused while this node's replica of the tree may be
+/// outdated. No node can register while the group has no leader, so that time must not count
+/// against an absent node.
 struct ClusterWatch: Sendable {
     private(set) var picture: DecodedTables?
     private(set) var nodes: NodeWatch
@@ -23,7 +24,7 @@ struct ClusterWatch: Sendable {
         balance = BalanceWatch(settings: settings, startedAt: now)
     }
 
-    /// The time with which to ask `nodes` and `balance`.
+    /// Converts the node's time to the watch's time, which `nodes` and `balance` expect.
     func time(at now: Instant) -> Instant { (pausedAt ?? now) + (.zero - lag) }
 
     mutating func pause(at now: Instant) { pausedAt = pausedAt ?? now }
@@ -44,7 +45,8 @@ struct ClusterWatch: Sendable {
         return nodes.update(next.members, roster: next.roster, named: named, at: time(at: now))
     }
 
-    /// When an answer of `nodes` or `balance` changes by itself, on the node's clock.
+    /// The next time at which a grace period or delay of `nodes` or `balance` ends, on the node's
+    /// clock.
     func nextDeadline(after now: Instant) -> Instant? {
         let time = time(at: now)
         return [nodes.nextDeadline(after: time), balance.nextDeadline(after: time)]

@@ -2,50 +2,54 @@ public import Placement
 public import Base
 public import ZooKeeperWire
 
-/// Names one change that the controller wants, for as long as it leads.
+/// Identifies a change that the controller has proposed, so that `changeDidFinish` can refer to it.
 public struct ControllerChangeID: Identifier {
     public static let symbol = "m"
     public let rawValue: UInt64
     public init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// One multi: all of it happens or nothing. What it was planned from is checked by versions, so
-/// that a change planned from old news is refused.
+/// A change to the tree, as one atomic ZooKeeper multi. The multi checks the versions of the znodes
+/// from which it was planned, so a change that was planned from outdated data is refused.
 public struct ControllerChange: Hashable, Sendable {
     public enum Reason: Hashable, Sendable {
         case bootstrap(znodesCount: Int)
         case ring(RingEpoch, forcedArcsCount: Int, voluntaryArcsCount: Int, remainingArcsCount: Int)
         case replica(ReplicaGroupID, lost: NodeID, substitute: NodeID)
         case leader(ReplicaGroupID, NodeID)
-        /// All configured nodes read it, and the cluster has never written a newer one.
+        /// The tree gets a cluster format that the nodes use already, for example after a recovery
+        /// from an old replica.
         case format(ClusterFormat)
         /// The tree gets the cluster's id.
         case clusterID(ClusterID)
-        /// The node's record follows its registration.
+        /// The node's record is updated to match its registration.
         case record(NodeID)
-        /// The node was leaving, and has nothing left.
+        /// The removal of a node ends, because the node has no arcs and no replicas left.
         case gone(NodeID)
         case voterAdded(ReplicaGroupID, NodeID)
         case voterRemoved(ReplicaGroupID, NodeID)
-        /// A replica of a living node moves: the node leaves, or has too many, or its disk is low,
-        /// or its zone or host has too many voters of the group.
+        /// A replica moves off a running node, because the node is being removed, has too many
+        /// replicas or a low disk, or because its zone or host has too many voters of the group.
         case move(ReplicaGroupID, from: NodeID, to: NodeID)
-        /// A change of the voters cannot end, so the group keeps those that it has.
+        /// A change of the voters cannot finish and is cancelled, so the group keeps its present
+        /// voters.
         case wayBack(ReplicaGroupID, because: NodeID, Obstacle)
-        /// The voters that an operator chose have stayed for their time, or the target of a failed
-        /// move has been avoided for its time.
+        /// An operator's choice of voters has expired, or the time for which the target of a failed
+        /// move is avoided.
         case orderExpired(ReplicaGroupID)
-        /// Successors have leaders, and get their partitions.
+        /// The successors of a split message group have had leaders, and get their partitions in
+        /// the map.
         case partitions(epoch: UInt64, groupsCount: Int)
-        /// The same for membership groups.
+        /// Like `partitions`, for the map of the membership groups.
         case accounts(epoch: UInt64, groupsCount: Int)
         /// The group has outgrown a limit.
         case split(ReplicaGroupID)
-        /// No successor needs this parent any more.
+        /// The assignment of a split group is deleted, because no successor needs that group any
+        /// more.
         case retirement(ReplicaGroupID)
     }
 
-    /// What is wrong with a node that a change of voters needs, as the end of a sentence.
+    /// Why a node prevents a change of voters. The raw value follows the node's name in a log line.
     public enum Obstacle: String, Hashable, Sendable {
         case away = "is away"
         case leaving = "is being removed"
@@ -64,8 +68,8 @@ public struct ControllerChange: Hashable, Sendable {
 
 /// What the controller wants done.
 public enum ControllerDirective: Hashable, Sendable {
-    /// Proposed to the coordination group, under the cluster's own identity; answered by
-    /// `changeDidFinish`.
+    /// Propose the change to the coordination group, under the cluster's own identity. The caller
+    /// reports the result with `changeDidFinish`.
     case commit(ControllerChangeID, ControllerChange)
     case observe(ControllerObservation)
 }

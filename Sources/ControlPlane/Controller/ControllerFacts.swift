@@ -2,12 +2,13 @@ public import Placement
 public import Base
 public import ZooKeeperWire
 
-/// What the controller looks at: the tree below `/rookery`, and what the groups say of themselves.
+/// The controller's input: the tree below `/rookery`, and what the groups and this node report.
 public struct ControllerFacts: Equatable, Sendable {
     public struct Znode: Hashable, Sendable {
         public var data: Bytes
         public var version: Int32
-        /// The change that created it; differs for each incarnation of a node.
+        /// The transaction that created the znode. In a registration, it changes whenever the node
+        /// registers again.
         public var created: Zxid
 
         public init(data: Bytes, version: Int32, created: Zxid) {
@@ -19,17 +20,19 @@ public struct ControllerFacts: Equatable, Sendable {
 
     /// `/rookery` and all below it.
     public var znodes: SortedMap<ZnodePath, Znode>
-    /// The present voters, as reported by the groups' leaders; without groups that report nothing.
+    /// The present voters, as reported by the groups' leaders. A group that has not reported yet is
+    /// missing.
     public var votersInForce: SortedMap<ReplicaGroupID, [NodeID]>
     /// The nodes whose disks hang, or whose replicas of the tree have fallen behind. They cannot
-    /// write that into the tree, so the controller's node has to tell it.
+    /// write that into the tree, so the controller's own node supplies this list.
     public var stalledNodes: [NodeID] = []
 
     /// The rules in the log of the coordination group; nil if it has none.
     public var rules: MachineRules?
-    /// The id that the tree should have: that of the controller's node, completed at random.
+    /// The cluster id that the tree should have. It is the id of the controller's node, with a
+    /// random nonce if that node has none yet.
     public var clusterID: ClusterID?
-    /// Whether the controller's node has all of that id already.
+    /// Whether the controller's node has all of `clusterID` already, including the nonce.
     public var isClusterIDInUse = false
     /// The newest format that the controller's node, or the log of one of its groups, follows.
     public var formatInUse = ClusterFormat.first
@@ -43,18 +46,20 @@ public struct ControllerFacts: Equatable, Sendable {
     }
 }
 
-/// What was fixed when the cluster was made, and is written down if the tree does not have it.
+/// The initial tables, computed from the configuration file. The controller writes one of them only
+/// if the tree lacks that table.
 public struct ControllerFoundation: Sendable {
     public var ring: Ring
     public var partitions: PartitionMap
     public var groups: SortedMap<ReplicaGroupID, GroupAssignment>
-    /// What the configuration says of each node; what a node says of itself counts more.
+    /// What the configuration file says of each node. A node's own registration takes precedence.
     public var nodes: SortedMap<NodeID, NodeRegistration>
     /// The limits in the configuration file.
     public var limits: MachineLimits
-    /// Those that this program reads.
+    /// The cluster formats that this program can read.
     public var formats: ClosedRange<ClusterFormat>
-    /// `replicas` of the configuration file; nil for as many as the groups have.
+    /// `replicas` of the configuration file. If it is nil, the number of voters that the groups
+    /// have is used.
     public var replicas: Int?
 
     public init(

@@ -3,19 +3,23 @@ public import Settings
 public import ZooKeeperWire
 import Placement
 
-/// What the leader of the coordination group decides about the whole cluster, from the tree alone.
+/// Plans the changes to the ring and to the groups' assignments. It acts only on the leader of the
+/// coordination group, reads the tree, and proposes one change to the tree at a time.
 ///
-/// idle ──leadershipDidBegin──▶ leading ──commit──▶ a change under way ──changeDidFinish──▶ leading
+/// idle ──leadershipDidBegin──▶ leading ──commit──▶ change under way ──changeDidFinish──▶ leading
 ///
-/// - One change at a time; each is one multi that checks what it was planned from.
-/// - Nothing is remembered that the next controller would need: a crash at any point leaves a tree
-///   from which it goes on. Only the times of `ClusterWatch` are not in the tree, so the other
-///   voters of the coordination group measure them too.
+/// The leader can change at any moment, so the next controller must be able to continue from the
+/// tree alone:
+///
+/// - Each change is one multi that checks the versions of the znodes from which it was planned. A
+///   late change of a former controller is refused if those znodes have changed.
+/// - Only the times of `ClusterWatch` are not in the tree, so the other voters of the coordination
+///   group measure them too.
 public struct ControllerInstance: Sendable {
     private struct Leading: Sendable {
         var underWay: (id: ControllerChangeID, change: ControllerChange, since: Instant)?
         var retryAt: Instant?
-        /// Since when the ring is not as it should be.
+        /// Since when a change of the ring has been pending.
         var ringWantedSince: Instant?
         var ringChangedAt: Instant
         var voluntaryMovedAt: Instant
@@ -30,7 +34,8 @@ public struct ControllerInstance: Sendable {
     private var leading: Leading?
     /// Stored, because comparing `leading` with nil copies it.
     public private(set) var isLeading = false
-    /// Also of times when another node led: epochs only go up.
+    /// The highest ring epoch that this controller has seen. It is kept across leaderships, so that
+    /// a ring that must be created again gets a higher epoch.
     private var epochSeen = RingEpoch(0)
     private var changesCount: UInt64 = 0
     /// When `timeDidAdvance` should be called at the latest; nil if nothing is waited for.
@@ -41,43 +46,44 @@ public struct ControllerInstance: Sendable {
         self.settings = settings
     }
 
-    /// Whether `treeDidChange` wants to be called.
+    /// Whether the caller should report changes of the tree with `treeDidChange`.
     public var isWatching: Bool { watch.map { $0.pausedAt == nil } ?? false }
 
-    /// This node may become the leader, and its replica follows the present one. Followed by
-    /// `treeDidChange`.
+    /// Call this when this node can become the leader and its replica of the tree is up to date.
+    /// Then call `treeDidChange`.
     public mutating func beginWatching(at now: Instant) {
-        // During a long pause, an absent node may have come back, and be away for another reason.
+        // After a long pause the measured times are dropped, because an absent node may have come
+        // back unseen and gone away again.
         if let since = watch?.pausedAt, now - since > settings.flapWindow { watch = nil }
         watch = watch ?? ClusterWatch(foundation: planner.foundation, settings: settings, at: now)
         watch?.resume(at: now)
     }
 
-    /// This node does not lead, and its replica of the tree may be outdated.
+    /// Call this when this node does not lead and its replica of the tree may be outdated.
     public mutating func stopWatching(at now: Instant) {
         invariant(!isLeading, "a leader sees the present tree")
         watch?.pause(at: now)
     }
 
-    /// This node leads the coordination group and has applied all that was committed before.
-    /// Followed by `treeDidChange`.
+    /// Call this when this node leads the coordination group and has applied all entries that were
+    /// committed before. Then call `treeDidChange`.
     public mutating func leadershipDidBegin(at now: Instant) {
         beginWatching(at: now)
-        // As if the controller before had made each kind of change at this moment: the bounds on
-        // how fast things move hold across controllers.
+        // Assume that the previous controller has just made each kind of change, so that the rate
+        // limits also hold across a change of leader.
         leading = Leading(ringChangedAt: now, voluntaryMovedAt: now, groupChangedAt: now)
         isLeading = true
         nextDeadline = nil
     }
 
-    /// A change under way may still happen; the next leader sees it in the tree.
+    /// A proposed change may still be committed. The next leader then finds it in the tree.
     public mutating func leadershipDidEnd() {
         leading = nil
         isLeading = false
         nextDeadline = nil
     }
 
-    /// After every entry that changed something at or below `/rookery`.
+    /// Call this after every log entry that changed something at or below `/rookery`.
     public mutating func treeDidChange(
         _ facts: ControllerFacts, at now: Instant, into directives: inout [ControllerDirective]
     ) {
@@ -97,7 +103,8 @@ public struct ControllerInstance: Sendable {
     ) {
         guard let underWay = leading?.underWay, underWay.id == id else { return }
         leading?.underWay = nil
-        // Either way the news of what the tree is now may still be on its way.
+        // Whether the change was applied or refused, the call of `treeDidChange` with the latest
+        // tree may still be to come. Planning at once would use outdated versions.
         leading?.retryAt = now + settings.retryDelay
         if let error {
             directives.append(.observe(.refused(underWay.change.reason, error)))
@@ -163,7 +170,7 @@ public struct ControllerInstance: Sendable {
         nextDeadline = deadlines.min()
     }
 
-    /// What follows from the tree alone, and so waits for no time.
+    /// The next change that depends only on the tree, and not on a grace period or a rate limit.
     private func tableChange(_ picture: DecodedTables) -> ControllerChange? {
         if let change = planner.bootstrap(picture, epochSeen: epochSeen) { return change }
         if let change = planner.identification(picture) { return change }
@@ -171,7 +178,8 @@ public struct ControllerInstance: Sendable {
             ?? planner.removal(picture)
     }
 
-    /// Waits until changes have come together, and between two steps of arcs that need not move.
+    /// The next change of the ring, if it is due. It waits for `coalesceDelay`, so that events
+    /// close together make one epoch. Steps of voluntary moves are `stepInterval` apart.
     private mutating func ringChange(
         _ picture: DecodedTables, at now: Instant, _ deadlines: inout [Instant]
     ) -> ControllerChange? {
@@ -218,7 +226,8 @@ public struct ControllerInstance: Sendable {
 
     // MARK: Reporting
 
-    /// Each trouble once, when it begins, and once more when bytes can be read again.
+    /// Reports undecodable znodes and groups without a quorum, each once when the problem begins.
+    /// Also reports when a znode can be decoded again.
     private mutating func report(
         _ picture: DecodedTables, at now: Instant, into directives: inout [ControllerDirective]
     ) {

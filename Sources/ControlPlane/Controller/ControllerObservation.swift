@@ -7,7 +7,8 @@ public enum ControllerObservation: Hashable, Sendable {
     case undecodable(ZnodePath, DecodeFailure)
     case readable(ZnodePath)
     case refused(ControllerChange.Reason, ZooKeeperError)
-    /// The node connected and disconnected too often. It gets nothing until it has stayed a while.
+    /// The node connected and disconnected too often. It gets no more arcs or replicas until it has
+    /// stayed for `flapDelay`.
     case flapping(NodeID)
     /// The group has lost so many voters that it cannot replace them.
     case withoutQuorum(ReplicaGroupID)

@@ -3,11 +3,13 @@ import Placement
 import Settings
 import ZooKeeperWire
 
-/// Writes what the tree lacks.
+/// Creates the tables that the tree lacks, in a new cluster or after a table was lost. To "found" a
+/// table means to create it if it is missing.
 extension ControllerPlanner {
-    /// What the tree lacks, parents first; nil when it has all that this change could give it.
+    /// Returns a change that creates the missing znodes, parents first; nil if there is nothing
+    /// that it could create.
     ///
-    /// - Parameter epochSeen: the last of the ring that this controller knows of.
+    /// - Parameter epochSeen: the highest ring epoch that this controller knows.
     func bootstrap(_ picture: DecodedTables, epochSeen: RingEpoch) -> ControllerChange? {
         var operations: [MultiOperation] = []
         for path in [RookeryPaths.root, RookeryPaths.nodes] {
@@ -56,7 +58,8 @@ extension ControllerPlanner {
             .encoded()
     }
 
-    /// A missing table gets the limits in the log, or before the first ones those of the file.
+    /// Creates a missing settings table from the limits in the coordination group's log, or from
+    /// the configuration file if the log has none yet. Adds `replicas` to a table that lacks it.
     private func foundSettings(
         _ picture: DecodedTables, in format: ClusterFormat, into operations: inout [MultiOperation]
     ) {
@@ -65,7 +68,8 @@ extension ControllerPlanner {
         var table = SettingsTable(
             revision: (rules?.revision ?? 0) + 1, limits: rules?.limits ?? foundation.limits)
         table.limits = table.limits.known(in: format)
-        // A file's retention counts only for a new cluster: no upgrade may destroy messages.
+        // The configuration file's retention applies only to a new cluster, because an upgrade must
+        // never destroy messages.
         if rules == nil && picture.version(of: RookeryPaths.ring) != nil {
             table.limits.retentionSeconds = 0
         }
@@ -79,7 +83,8 @@ extension ControllerPlanner {
         operations.append(picture.writing(table.encoded(), to: RookeryPaths.settings))
     }
 
-    /// The file's number if the file describes this cluster, or else what most groups have.
+    /// The first value of `replicas`: that of the configuration file if the file names all nodes of
+    /// this cluster, or else the median of the groups' numbers of voters.
     private func firstReplicas(_ picture: DecodedTables) -> Int {
         if let replicas = foundation.replicas, fileNamesAllNodes(picture) { return replicas }
         let groups = picture.groups.isEmpty ? foundation.groups : picture.groups
@@ -87,12 +92,14 @@ extension ControllerPlanner {
         return counts.isEmpty ? 1 : counts.sorted()[counts.count / 2]
     }
 
-    /// False for a node that joined from seeds, and for a file from before others joined.
+    /// Whether the configuration file agrees with the node list. It does not on a node that joined
+    /// through seeds, or if the file was written before other nodes joined.
     private func fileNamesAllNodes(_ picture: DecodedTables) -> Bool {
         picture.roster.allSatisfy { ($0.value.state == .gone) == (foundation.nodes[$0.key] == nil) }
     }
 
-    /// Later the records follow the registrations alone.
+    /// Creates the node list with a record for each configured or registered node. From then on,
+    /// records are updated only from registrations, and never from the configuration file.
     private func foundRoster(_ picture: DecodedTables, into operations: inout [MultiOperation]) {
         guard picture.version(of: RookeryPaths.roster) == nil else { return }
         found(RookeryPaths.roster, nil, picture, into: &operations)
@@ -104,7 +111,8 @@ extension ControllerPlanner {
         }
     }
 
-    /// Only the groups that the maps name, so that a retired group never returns.
+    /// Creates the missing assignments, but only of the groups that the partition maps name, so
+    /// that a retired group never returns.
     private func foundGroups(
         _ picture: DecodedTables, by map: PartitionMap?, in format: ClusterFormat,
         into operations: inout [MultiOperation]
@@ -127,7 +135,9 @@ extension ControllerPlanner {
         }
     }
 
-    /// Without a published map, `g1` serves only until one of its successors has had a leader.
+    /// The membership groups whose assignments must exist. A missing map normally means that `g1`
+    /// has all partitions. Once a successor of `g1` has had a leader, it means that the map was
+    /// lost, and `g1` must not be created again.
     private static func servingAccounts(_ picture: DecodedTables) -> [GroupShare] {
         let hasSplit = picture.facts.votersInForce.keys.contains {
             GroupNumbers.storesAccounts($0) && GroupNumbers.isSuccessor($0)
@@ -136,7 +146,9 @@ extension ControllerPlanner {
             ? [] : picture.accounts?.shares ?? []
     }
 
-    /// Nil if nobody here knows where the group is. Other nodes than its own would create it empty.
+    /// The assignment for a group that has none; nil if this node does not know which nodes have
+    /// the group's replicas. A guess would be harmful, because other nodes would create the group
+    /// empty.
     private func firstAssignment(
         of id: ReplicaGroupID, _ picture: DecodedTables, in format: ClusterFormat
     ) -> GroupAssignment? {
@@ -149,7 +161,7 @@ extension ControllerPlanner {
         return fileNamesAllNodes(picture) ? foundation.groups[id] : nil
     }
 
-    /// The first map of this cluster, with the successors that have taken over since.
+    /// Rebuilds the partition map from the cluster's first map and the splits since then.
     private func derivedMap(_ picture: DecodedTables) -> PartitionMap? {
         let count = Int(picture.facts.rules?.shardsCount ?? 0)
         let isKnown = (1...Int(Limits.partitionsCount)).contains(count)
@@ -159,10 +171,11 @@ extension ControllerPlanner {
         return Self.map(after: first, picture)
     }
 
-    /// The format for a tree without that table; nil for the first format, which has none.
+    /// The format to write if the tree has no format table; nil for the first format, which has no
+    /// such table.
     ///
     /// A new cluster begins with the newest format that its registered nodes read. Any other
-    /// cluster has lost the table, and goes on in the format that it uses.
+    /// cluster has lost the table, and continues in the format that it uses.
     private func missingFormat(_ picture: DecodedTables) -> ClusterFormat? {
         var format: ClusterFormat = picture.facts.formatInUse
         if picture.version(of: RookeryPaths.ring) == nil {
@@ -183,7 +196,7 @@ extension ControllerPlanner {
         operations.append(picture.writing(data ?? Bytes(), to: path))
     }
 
-    /// The configuration's, under an epoch that no ring of this cluster had.
+    /// The ring of the configuration file, with an epoch that no ring of this cluster has had.
     private func firstRing(_ picture: DecodedTables, _ epochSeen: RingEpoch) -> Ring {
         let ring = foundation.ring
         let before = max(epochSeen, picture.deltas.last ?? epochSeen)

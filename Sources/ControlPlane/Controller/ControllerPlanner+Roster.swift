@@ -2,9 +2,10 @@ import Base
 import Placement
 import ZooKeeperWire
 
-/// Keeps the records of the nodes.
+/// Keeps the node list up to date, and finishes the removal of nodes.
 extension ControllerPlanner {
-    /// Writes what a registered node says of itself into its record. The state stays.
+    /// Updates the record of a node whose registration differs from it. The record's `state` is
+    /// kept.
     func record(_ picture: DecodedTables) -> ControllerChange? {
         guard picture.format?.has(.roster) == true, picture.version(of: RookeryPaths.roster) != nil
         else { return nil }
@@ -22,8 +23,12 @@ extension ControllerPlanner {
         return nil
     }
 
-    /// A node that is gone can never hand its files over. One that runs removes them as soon as
-    /// the leaders have released them. One that is away matters only while history is lost.
+    /// Whether a leaving node may have the only copy of a history file or an attachment part. Its
+    /// removal must then wait, because a node that is `gone` can never hand its files over.
+    ///
+    /// A running node deletes its files as soon as the groups' leaders no longer need them, so the
+    /// removal waits for that. An absent node holds up its removal only while another node reports
+    /// lost history.
     private func mayHaveLastCopy(_ node: NodeID, _ picture: DecodedTables) -> Bool {
         guard picture.version(of: RookeryPaths.hasHistory(of: node)) != nil,
             picture.version(of: RookeryPaths.lossAccepted(of: node)) == nil
@@ -42,7 +47,8 @@ extension ControllerPlanner {
             && picture.version(of: RookeryPaths.lossAccepted(of: node)) == nil
     }
 
-    /// Ends the removal of a node that has no arcs, and that no group has or should have.
+    /// Marks a leaving node as `gone` once it owns no arcs, and is neither an assigned nor an
+    /// actual voter of any group.
     func removal(_ picture: DecodedTables) -> ControllerChange? {
         for (id, var record) in picture.roster where record.state == .leaving {
             let voters = picture.groups.values.map(\.voters) + picture.facts.votersInForce.values

@@ -5,7 +5,8 @@ import ZooKeeperWire
 /// The controller's steps of a split. They read what the groups have done, not what was planned, so
 /// they also repair a tree that has lost the plan.
 extension ControllerPlanner {
-    /// Gives their partitions to successors that have had a leader.
+    /// Updates a partition map, so that the successors of a split get their partitions once they
+    /// have had a leader.
     func publication(_ picture: DecodedTables) -> ControllerChange? {
         if let old = picture.partitions, let map = Self.map(after: old, picture) {
             return ControllerChange(
@@ -20,7 +21,8 @@ extension ControllerPlanner {
             operations: [picture.writing(map.encoded(), to: RookeryPaths.accounts)])
     }
 
-    /// Nil if no successor of the map's kind is new, or a parent would keep some of its partitions.
+    /// Returns the map in which the successors that have had a leader own their partitions. Nil if
+    /// that changes nothing, or if a parent would keep some of its partitions.
     static func map(after old: PartitionMap, _ picture: DecodedTables) -> PartitionMap? {
         let isAccounts = old.messageGroups.contains(where: GroupNumbers.storesAccounts)
         let begun = picture.groups.keys.filter { id in
@@ -31,12 +33,14 @@ extension ControllerPlanner {
         let (before, shares) = (old.shares, old.succeeded(by: begun).shares)
         let whole = Set(before + begun)
         guard shares != before, shares.allSatisfy(whole.contains) else { return nil }
-        // One epoch for each split, so that a map that is derived anew is as new as the lost one.
+        // The epoch increases by one for each split, so that a lost map can be rebuilt with the
+        // same epoch.
         let splitsCount = max(1, shares.count - before.count)
         return PartitionMap(epoch: old.epoch + UInt64(splitsCount), shares: shares)
     }
 
-    /// Deletes a group whose partitions have passed on, when no successor waits for it any more.
+    /// Deletes the assignment of a split group, once its successors have all its partitions and
+    /// none of them names it as its parent any more.
     func retirement(_ picture: DecodedTables) -> ControllerChange? {
         let serving = Set(
             [picture.partitions, picture.accounts].flatMap { $0?.messageGroups ?? [] })
@@ -68,12 +72,13 @@ extension ControllerPlanner {
         do throws(DecodeFailure) {
             return try GroupRecovery(decoding: znode.data)
         } catch {
-            // No node follows such bytes, and each reports them.
+            // No node acts on an undecodable recovery, and each node reports it, so it is ignored
+            // here.
             return nil
         }
     }
 
-    /// Children first.
+    /// The operations that delete `root` and its descendants, children first.
     private static func deletions(of root: ZnodePath, _ picture: DecodedTables) -> [MultiOperation]
     {
         picture.facts.znodes.filter { $0.key == root || $0.key.isDescendant(of: root) }.reversed()

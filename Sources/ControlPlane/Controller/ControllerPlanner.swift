@@ -3,15 +3,16 @@ import Base
 import Settings
 import ZooKeeperWire
 
-/// From what is to what should be, one change at a time: looks, decides, remembers nothing.
+/// Compares the tree with the desired state, and returns the next change to the ring or to the
+/// cluster's other tables. It has no state of its own. `GroupPlanner` moves replicas and leaders.
 struct ControllerPlanner: Sendable {
     let foundation: ControllerFoundation
     let settings: ControllerSettings
 
     // MARK: The ring
 
-    /// The ring's next epoch and the delta that leads to it. Who is given arcs must be registered
-    /// as it was when this was planned.
+    /// Returns the change that writes the ring's next epoch and its delta. The change fails if the
+    /// registration of a node that receives arcs has changed since the planning.
     func ring(
         _ picture: DecodedTables, nodes: [RingNode], voluntaryArcsMaximum: Int
     ) -> ControllerChange? {
@@ -42,7 +43,7 @@ struct ControllerPlanner: Sendable {
     private func deltas(_ picture: DecodedTables, _ delta: RingDelta) -> [MultiOperation] {
         let path = RookeryPaths.delta(delta.epoch)
         var operations: [MultiOperation] = []
-        // A delta that is longer than its ring is of no use.
+        // A delta that is longer than the largest possible ring is not stored.
         if delta.encodedBytes < Ring.encodedBytesMaximum {
             operations.append(picture.writing(delta.encoded(), to: path))
         }

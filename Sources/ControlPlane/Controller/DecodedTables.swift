@@ -2,7 +2,8 @@ import Placement
 import Base
 import ZooKeeperWire
 
-/// The facts, read: what decodes as what it should be, and what does not.
+/// The znodes of `ControllerFacts`, decoded into tables. Znodes that cannot be decoded are listed
+/// in `undecodable`. The planners call a value of this type a `picture` of the cluster.
 struct DecodedTables: Sendable {
     struct Member: Hashable, Sendable {
         /// Nil if it does not decode: the node is there, with unknown properties.
@@ -12,10 +13,11 @@ struct DecodedTables: Sendable {
     }
 
     private(set) var facts: ControllerFacts
-    /// Nil when it is not there, is empty, or does not decode.
+    /// Nil if the znode is missing, is empty, or cannot be decoded.
     private(set) var ring: Ring?
     private(set) var partitions: PartitionMap?
-    /// While its znode is vacant, `g1` has all partitions. Nil if it does not decode.
+    /// If the znode is missing or empty, this map gives all partitions to `g1`. Nil if the znode
+    /// cannot be decoded.
     private(set) var accounts: PartitionMap?
     private(set) var formatTable: FormatTable?
     private(set) var settings: SettingsTable?
@@ -29,7 +31,8 @@ struct DecodedTables: Sendable {
     private(set) var deltas: [RingEpoch] = []
     private(set) var undecodable = SortedMap<ZnodePath, DecodeFailure>()
 
-    /// - Parameter earlier: what it says of znodes that did not change is taken over.
+    /// - Parameter earlier: the previous tables. Their values are reused for unchanged znodes, to
+    ///   save the decoding.
     init(_ facts: ControllerFacts, after earlier: DecodedTables?) {
         self.facts = facts
         ring = take(RookeryPaths.ring, earlier?.ring, from: earlier) {
@@ -88,12 +91,14 @@ struct DecodedTables: Sendable {
 
     func isDiskLow(on node: NodeID) -> Bool { version(of: RookeryPaths.lowDisk(of: node)) != nil }
 
-    /// Whether it is missing or was emptied, which asks the controller to create it again.
+    /// Whether the znode is missing or empty. Emptying a table asks the controller to create it
+    /// again.
     func isVacant(_ path: ZnodePath) -> Bool { facts.znodes[path]?.data.isEmpty ?? true }
 
     func version(of path: ZnodePath) -> Int32? { facts.znodes[path]?.version }
 
-    /// The partitions of a group with an assignment; nil if that does not say them.
+    /// The partitions of a group; nil if its assignment does not list them. `g1` has all by
+    /// default.
     func share(of group: ReplicaGroupID) -> GroupShare? {
         let whole: PartitionRange? = group == GroupNumbers.membership ? .allPartitions : nil
         return (groups[group]?.partitions ?? whole).map { GroupShare(group, partitions: $0) }
@@ -105,19 +110,21 @@ struct DecodedTables: Sendable {
     /// Whether the node must give up its replicas.
     func isLeaving(_ node: NodeID) -> Bool { [.leaving, .gone].contains(state(of: node)) }
 
-    /// Creates the znode, or replaces the version that this picture has.
+    /// An operation that creates the znode, or overwrites it if it still has the version seen here.
     func writing(_ data: Bytes, to path: ZnodePath) -> MultiOperation {
         version(of: path).map { .setData(SetDataRequest(path: path, data: data, version: $0)) }
             ?? .create(CreateRequest(path: path, data: data, mode: .persistent))
     }
 
-    /// Replaces a group's assignment. Every change of its voters must be written with this.
+    /// An operation that replaces a group's assignment. Every change of voters must be written with
+    /// it, because it records the dropped voters in `formerVoters`.
     func assigning(_ next: GroupAssignment, to group: ReplicaGroupID) -> MultiOperation {
         let stored = next.superseding(groups[group], in: format ?? .first)
         return writing(stored.encoded(), to: RookeryPaths.group(group))
     }
 
-    /// Lets a multi fail if the znode has changed since this picture; nil if it is missing.
+    /// An operation that makes a multi fail if the znode has changed since these tables were
+    /// decoded; nil if the znode is missing.
     func checking(_ path: ZnodePath) -> MultiOperation? {
         version(of: path).map { .check(CheckRequest(path: path, version: $0)) }
     }

@@ -3,16 +3,20 @@ import Placement
 import Settings
 import ZooKeeperWire
 
-/// The changes of voters that a group needs: it has lost one, lacks one, or has one that must go.
+/// Plans the changes of voters that a group needs because it has lost a voter, has too few or too
+/// many, or has a voter that must go.
 extension GroupPlanner {
-    // MARK: The way back
+    // MARK: Cancelling a change
 
-    /// Takes back a change that cannot end: the voters in force become the assigned ones.
+    /// Cancels a change of voters that cannot finish, by assigning the group's present voters
+    /// again. That happens if a new voter is away, is being removed, has a low disk or receives
+    /// nothing, or if at least half of the assigned voters are away.
     ///
-    /// Such a change would hold up splits and other moves for ever. There is no limit on the time
-    /// of a change that advances, since that would throw away large copies shortly before their
-    /// end. If the change ends after all, the way back is an ordinary move, and can go back too.
-    /// It may even have ended already, unreported, so its targets stay in `formerVoters`.
+    /// Such a change would hold up splits and other moves for ever. A change that makes progress
+    /// has no time limit, since a limit would throw away large copies shortly before their end. If
+    /// the cancelled change finishes after all, the return to the old voters is an ordinary move,
+    /// which can be cancelled too. The change may even have finished already, unreported, so its
+    /// targets stay in `formerVoters`.
     func wayBack(of group: ReplicaGroupID) -> ControllerChange? {
         let voters = inForce(group)
         guard let assignment = groups[group], voters != assignment.voters,
@@ -27,7 +31,8 @@ extension GroupPlanner {
             return nil
         }
         var next = assignment.goingBack(to: voters, avoiding: failed.map(\.node))
-        // An order keeps the number of voters, but no operator has chosen this number.
+        // `orderedEpoch` would freeze the number of voters, but the operator did not choose the
+        // number to which the group returns.
         if voters.count != assignment.voters.count { next.orderedEpoch = nil }
         let stall = RookeryPaths.stalled(group)
         return ControllerChange(
@@ -56,7 +61,8 @@ extension GroupPlanner {
 
     // MARK: Lost, missing and leaving voters
 
-    /// Replaces a lost voter. In a group that moves, the voter that was to go stays instead.
+    /// Replaces a voter that has been away for `replicaGrace`. If the group is in the middle of a
+    /// move, the voter that was to leave stays as the replacement.
     func repair(of group: ReplicaGroupID) -> ControllerChange? {
         guard !mayBeUncreated(group), let lost = assigned(group).first(where: isLost) else {
             return nil
@@ -67,10 +73,11 @@ extension GroupPlanner {
         }
     }
 
-    /// Whether a group of a new cluster has had no leader yet. A lost voter may have created it
-    /// just before it went away. Other voters would create it again, with another first entry.
-    /// The coordination group exists, or there would be no controller, and a successor begins with
-    /// its parent's state.
+    /// Whether this is a group of a new cluster that has had no leader yet. Its voters must not be
+    /// replaced: a lost voter may have created the group just before it went away, and other voters
+    /// would create it again, with another first log entry. This cannot happen to the coordination
+    /// group, which exists if a controller runs, or to a successor, which begins with its parent's
+    /// state.
     private func mayBeUncreated(_ group: ReplicaGroupID) -> Bool {
         picture.facts.votersInForce[group] == nil
             && group != GroupNumbers.coordination && !GroupNumbers.isSuccessor(group)
@@ -82,7 +89,8 @@ extension GroupPlanner {
             let node = newcomer(to: group, replacing: nil, within: budget)
         else { return nil }
         var voters: [NodeID] = assignment.voters + [node]
-        // Two voters both have to store, so beside a bad disk they could never take a third.
+        // A group of two voters needs both to commit. If the first voter's disk is bad, the group
+        // could never commit the addition of a third. So two voters are added at once.
         if voters.count == 2, wanted > 2, !hasSoundDisk(voters[0]) {
             let others: [NodeID] = receivers(for: group).filter { $0 != node }
             voters += [moves.newcomer(to: group, replacing: nil, among: others)].compactMap(\.self)
@@ -91,11 +99,12 @@ extension GroupPlanner {
         return change((group, next), .voterAdded(group, node), given: node)
     }
 
-    /// Replaces a voter whose node leaves or has lost its role, or drops it if the group has
-    /// enough without it.
+    /// Replaces a voter whose node is being removed or has lost its role, or drops it if the group
+    /// has enough voters without it.
     ///
-    /// A voter that runs stays until the group has had a leader, because it may be creating the
-    /// group right now. One that is away does not: its removal is how an operator ends the wait.
+    /// A running voter stays until the group has had a leader, because it may be creating the group
+    /// right now. An absent voter is replaced even before that, because removing its node is how an
+    /// operator ends the group's wait for it.
     func evacuation(of group: ReplicaGroupID) -> ControllerChange? {
         let leaving = assigned(group).filter {
             picture.isLeaving($0)
@@ -109,8 +118,9 @@ extension GroupPlanner {
             }
     }
 
-    /// The group needs a voter, so it takes an avoided node if there is no other. It waits for a
-    /// busy node rather than take one in a more crowded zone or host.
+    /// Chooses the node for a voter that the group needs. It takes an avoided node if there is no
+    /// other. If the best node is busy with other moves, it waits rather than take a node whose
+    /// zone or host has more voters of the group.
     private func newcomer(
         to group: ReplicaGroupID, replacing old: NodeID?, within budget: MoveBudget
     ) -> NodeID? {
@@ -122,9 +132,10 @@ extension GroupPlanner {
 
     // MARK: Low disks
 
-    /// Moves the largest replica that fits elsewhere away from a low disk. One moves at a time,
-    /// since that may be enough. Only a full disk, on which the voter is of no use, is worth a
-    /// more crowded zone or host.
+    /// Moves the largest replica that fits elsewhere away from a low disk. Only one replica leaves
+    /// a node at a time, since that may free enough space. The move may put more of the group's
+    /// voters into one zone or onto one host only if the disk is full, because the voter is useless
+    /// there.
     func relief(among free: [ReplicaGroupID]) -> ControllerChange? {
         return balance.lowDisks(at: now).firstResult { node in
             let isGiving = moving.contains {
@@ -152,7 +163,8 @@ extension GroupPlanner {
 
     // MARK: Too many voters
 
-    /// Drops the voter that the group misses least.
+    /// Drops a voter from a group that has too many. It prefers a voter that is away, then one that
+    /// cannot store entries, then one with a low disk, then one on a draining or flapping node.
     func reduction(of group: ReplicaGroupID) -> ControllerChange? {
         guard mayChangeCount(of: group) else { return nil }
         let voters = assigned(group)
@@ -173,16 +185,18 @@ extension GroupPlanner {
         return change((group, next), .voterRemoved(group, node), given: nil)
     }
 
-    /// Whether the staying voters would store entries without this node, or the node is no help
-    /// either. A low disk may be full soon, so a group does not trade a sound disk for it.
+    /// Whether the group can drop this voter without harm. A majority of the staying voters must be
+    /// able to store entries, unless this voter cannot either and is not expected back. A low disk
+    /// may be full soon, so a voter with a sound disk is dropped only if a majority of the staying
+    /// voters has sound disks.
     private func canSpare(_ node: NodeID, beside staying: [NodeID]) -> Bool {
         let mayReturn = !watch.isPresent(node) && !isLost(node) && !picture.isLeaving(node)
         return (staying.hasMajority(where: canStore) || !canStore(node) && !mayReturn)
             && (staying.hasMajority(where: hasSoundDisk) || !hasSoundDisk(node))
     }
 
-    /// Takes back a reduction that the group's leader refuses, because a staying voter has turned
-    /// out unable to store. The next reduction drops that voter instead.
+    /// Cancels a reduction that the group's leader refuses, because a staying voter has turned out
+    /// unable to store. The next reduction drops that voter instead.
     func cancelledReduction(of group: ReplicaGroupID) -> ControllerChange? {
         let (voters, staying) = (inForce(group), assigned(group))
         guard staying.allSatisfy(voters.contains), voters.count <= Limits.votersMaximum,
@@ -191,7 +205,8 @@ extension GroupPlanner {
             let node = staying.first(where: { watch.isPresent($0) && !canStore($0) }),
             var next = groups[group]?.goingBack(to: voters, avoiding: [])
         else { return nil }
-        // An order keeps the number of voters, but no operator has chosen this number.
+        // `orderedEpoch` would freeze the number of voters, but the operator did not choose the
+        // number to which the group returns.
         next.orderedEpoch = nil
         return ControllerChange(
             reason: .wayBack(
@@ -202,7 +217,8 @@ extension GroupPlanner {
             ].compactMap(\.self))
     }
 
-    /// Nil while the settings are unreadable. Groups then keep the number that they have.
+    /// The number of voters that the group should have. Nil while the settings are unreadable, and
+    /// groups then keep their present number.
     private func wantedCount(of group: ReplicaGroupID) -> Int? {
         guard let replicas = picture.settings?.replicas else { return nil }
         guard group == GroupNumbers.coordination else { return replicas }
@@ -210,7 +226,8 @@ extension GroupPlanner {
         let count = VoterSpread.coordinationVotersCount(
             among: picture.roster.staying(with: .coordination), replicas: replicas
         ) { node in
-            // Once the group has left three voters, a short absence must not send it back there.
+            // Once the group has more than three voters, a node's short absence must not shrink it
+            // to three again.
             able.contains(node)
                 || assigned(group).count > 3 && picture.state(of: node) == .active && !isLost(node)
                     && !picture.isDiskLow(on: node)

@@ -13,17 +13,18 @@ struct GroupPlanner {
     let balance: BalanceWatch
     let settings: ControllerSettings
     let now: Instant
-    /// Without parents, whose voters never move.
+    /// The assignments, except those of groups that are being split, whose voters never move.
     private(set) var groups = SortedMap<ReplicaGroupID, GroupAssignment>()
-    /// The groups that are on their way to the assigned voters, and the others.
+    /// The groups that are changing to their assigned voters. All others are `settled`.
     private(set) var moving: [ReplicaGroupID] = []
     private var settled: [ReplicaGroupID] = []
-    /// The room that the replicas need which are on their way to each node's host. Its nodes may
-    /// share a disk, and then each of them reports the same room.
+    /// For each node, the bytes of the replicas that are being moved to its host. They are counted
+    /// by host because the nodes of a host may share a disk, and then all report the same free
+    /// space.
     private var incomingBytes = SortedMap<NodeID, Int>()
     let moves: ReplicaMoves
     private(set) var budget = MoveBudget()
-    /// Only other repairs make a repair wait.
+    /// A separate budget for the replacement of lost voters, so that other moves never delay it.
     private(set) var repairBudget = MoveBudget()
 
     init(
@@ -36,7 +37,8 @@ struct GroupPlanner {
             groups[id] = assignment
             let voters = picture.facts.votersInForce[id] ?? assignment.voters
             let targets = assignment.voters.filter { !voters.contains($0) }
-            // A group that only lacks voters that are away does not move: it needs others.
+            // If a group only lacks assigned voters that are away, no data is being copied, so it
+            // does not count as moving. It needs other voters.
             let isMoving =
                 !voters.allSatisfy(assignment.voters.contains)
                 || targets.contains(where: watch.isPresent)
@@ -52,7 +54,8 @@ struct GroupPlanner {
         repairBudget = makeBudget(beside: repairs)
     }
 
-    /// The nodes that have reported their space, since only they can lack room.
+    /// The nodes on the host of `node` that have reported their free space. Other nodes are assumed
+    /// to have room.
     private static func nodes(
         onHostOf node: NodeID, in picture: DecodedTables, _ watch: NodeWatch
     ) -> [NodeID] {
@@ -94,7 +97,8 @@ struct GroupPlanner {
         let unable = groups.values.map(\.preferredLeader).filter {
             watch.isAway($0, for: settings.leaderGrace, at: now) || picture.state(of: $0) != .active
         }
-        // Who only starts anew gives up what it leads by itself, and is back before this matters.
+        // A node that only restarts hands its leaderships over by itself, and is back within
+        // `leaderGrace`. So only nodes that drain for longer lose them in the assignments.
         let stopping = watch.draining(for: settings.leaderGrace, at: now)
         let better = moves.betterLeader(
             able: Set(picture.members.keys.filter(isUsable)), unable: stopping.union(unable),
@@ -107,8 +111,9 @@ struct GroupPlanner {
 
     // MARK: Splits
 
-    /// Plans what `clusterctl group split` would, if nothing speaks against it that would refuse
-    /// that order. The leader vouches for the voters' logs with `GroupSize.isRipe`.
+    /// Plans the split that `clusterctl group split` would, under the conditions that this command
+    /// checks. Only the leader knows whether the voters' logs are up to date, and it reports that
+    /// with `GroupSize.isRipe`.
     private func split(of group: ReplicaGroupID) -> ControllerChange? {
         guard groups.count == picture.groups.count,
             balance.isCalm(at: now), let assignment = groups[group], assignment.parent == nil,
@@ -116,7 +121,8 @@ struct GroupPlanner {
             assignment.formerVoters.isEmpty, assignment.voters.allSatisfy(canSplit),
             let share = picture.share(of: group), share.partitions.count > 1
         else { return nil }
-        // A recovered tree may lack groups whose numbers are taken.
+        // A tree that was recovered from an old replica may lack the newest groups. A split would
+        // then use their numbers a second time.
         let isAccounts = GroupNumbers.storesAccounts(group)
         let known = picture.facts.votersInForce.keys + groups.keys
         guard let newest = known.filter({ GroupNumbers.storesAccounts($0) == isAccounts }).max(),
@@ -142,8 +148,8 @@ struct GroupPlanner {
 
     // MARK: Placement and balance
 
-    /// Takes what has expired out of the table, so that the next controller does not wait for it
-    /// again.
+    /// Removes an expired `orderedEpoch` or `avoided` list from an assignment, so that the next
+    /// controller does not wait for its expiry again.
     private func release() -> ControllerChange? {
         let (orders, avoidances) = (
             balance.expiredOrders(at: now), balance.expiredAvoidances(at: now)
@@ -157,8 +163,8 @@ struct GroupPlanner {
         }
     }
 
-    /// The groups whose replicas may move although nothing is lost or leaving. That waits until
-    /// the cluster is at rest, since a node that joins or returns may make it needless.
+    /// The groups whose replicas may move for balance or for a better spread. Such moves wait until
+    /// the cluster is at rest, since a node that joins or returns may make them needless.
     private var movable: [ReplicaGroupID] {
         let isAwaited = { (node: NodeID) in
             !picture.isLeaving(node) && !watch.isPresent(node) && !isLost(node)
@@ -188,8 +194,8 @@ struct GroupPlanner {
             $0 != GroupNumbers.coordination
                 && picture.version(of: RookeryPaths.sharedRuns(of: $0)) == nil
         }
-        // A move to the second emptiest node may have to be passed on later, so balance waits
-        // while the best target is busy.
+        // If the best target is busy, balance waits for it. A replica that went to the second
+        // emptiest node instead might have to move again later.
         return moves.balancingMove(
             among: groups, from: picture.members.keys.filter(isUsable), to: soundNodes(.storage),
             where: { hasRoom($0, for: $1) && !isAvoided($0, by: $1) }
@@ -200,7 +206,7 @@ struct GroupPlanner {
 
     func assigned(_ group: ReplicaGroupID) -> [NodeID] { groups[group]?.voters ?? [] }
 
-    /// The assigned voters stand in until a leader has written the voters down.
+    /// The group's present voters, or its assigned voters if no leader has reported any yet.
     func inForce(_ group: ReplicaGroupID) -> [NodeID] {
         picture.facts.votersInForce[group] ?? assigned(group)
     }
@@ -230,7 +236,8 @@ struct GroupPlanner {
         }.map(\.key)
     }
 
-    /// Every node has a replica of the coordination group already.
+    /// Whether the node's disk has room for a replica of the group. The coordination group needs
+    /// none, because every node has a replica of it already.
     private func hasRoom(_ node: NodeID, for group: ReplicaGroupID) -> Bool {
         guard group != GroupNumbers.coordination, let space = picture.spaces[node] else {
             return true
@@ -266,8 +273,8 @@ struct GroupPlanner {
         return change((move.group, next), reason, given: move.to)
     }
 
-    /// - Parameter given: the node that gets something. Its registration and its record must be as
-    ///   they are known here.
+    /// - Parameter given: the node that gets a replica or a leadership. The change fails if that
+    ///   node's registration or record has changed since the planning.
     func change(
         _ change: ReplicaMoves.Change, _ reason: ControllerChange.Reason, given: NodeID?
     ) -> ControllerChange {

@@ -5,19 +5,22 @@ public import Settings
 /// What the leader of a group writes into `/rookery/groups/<id>/size`, as
 /// `{"state":1048576,"history":0,"ripe":false}`.
 public struct GroupSize: Hashable, Sendable {
-    /// A split of accounts is rarer and may pause for longer, so their groups grow larger.
+    /// Membership groups may have this many times `splitStateBytes`, because their splits are rarer
+    /// and may pause the group for longer.
     private static let accountsFactor = 8
-    /// A split must take this fraction of a limit off the larger successor.
+    /// A split is worthwhile only if the larger successor is smaller than its parent by more than
+    /// the limit divided by this number.
     private static let gainDivisor = 8
     /// Smaller changes are not written, so small groups write nothing.
     private static let stepBytesMinimum = 1 << 20
 
-    /// Of its last snapshot.
+    /// The size of the group's last snapshot.
     public var stateBytes: Int
-    /// Of its runs and attachments.
+    /// The size of the group's history files and attachments.
     public var historyBytes: Int
-    /// The leader finds that the group should split now: it is over a limit, a split would make it
-    /// smaller, all voters are in step, and it shares no runs.
+    /// Whether the leader finds the group ready to split: it is over a limit, a split would make it
+    /// smaller, all voters are up to date, and it no longer shares history files with another group
+    /// after an earlier split.
     public var isRipe: Bool
 
     public init(stateBytes: Int = 0, historyBytes: Int = 0, isRipe: Bool = false) {
@@ -55,7 +58,8 @@ public struct GroupSize: Hashable, Sendable {
         return limit > 0 && stateBytes > 2 * limit
     }
 
-    /// Whether it should replace what the tree has: a size has changed by a tenth, or `isRipe` has.
+    /// Whether this value should replace `written` in the tree: `isRipe` has changed, or a size has
+    /// changed by a tenth and by at least `stepBytesMinimum`.
     public func supersedes(_ written: GroupSize) -> Bool {
         let pairs = [(stateBytes, written.stateBytes), (historyBytes, written.historyBytes)]
         return isRipe != written.isRipe

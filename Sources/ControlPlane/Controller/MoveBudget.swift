@@ -5,7 +5,8 @@ import Settings
 ///
 /// A move counts for its target and for each running voter, since any voter may supply the data.
 struct MoveBudget {
-    /// Whether the cluster has room for a move that is necessary, or for one that is optional.
+    /// Whether another necessary move may begin. `allowsBalance` says the same for an optional
+    /// move.
     private(set) var allowsMove = true
     private(set) var allowsBalance = true
     private var busy: Set<NodeID> = []
@@ -17,7 +18,8 @@ struct MoveBudget {
         let scale = max(1, nodesCount / settings.nodesPerMove)
         allowsMove = moves.count < settings.groupsMovingMaximum * scale
         allowsBalance = moves.count < scale
-        // With few nodes, the cluster's bound is also that of each node.
+        // In a small cluster the limit for the whole cluster equals the limit for one node, so no
+        // node needs to be marked as busy.
         guard scale > 1 else { return }
         busy = Set(moves.joined()).filter { node in
             moves.count { $0.contains(node) } >= settings.groupsMovingMaximum

@@ -4,11 +4,12 @@ import Placement
 /// What a node writes into `/rookery/roster/<id>/space`, as
 /// `{"free":8000000000,"room":6600000000,"full":false}`.
 public struct NodeSpace: Hashable, Sendable {
-    /// Smaller changes are not written, and smaller groups do not write their size.
+    /// The smallest change of space that is written to the tree. It is also the size assumed for a
+    /// group that is too small to report its size.
     private static let stepBytesMinimum = 1 << 20
 
     public let freeBytes: Int
-    /// What the disk can take before it counts as low.
+    /// The bytes that can still be written before the disk counts as low.
     public let roomBytes: Int
     /// Whether the node rejects writes.
     public let isFull: Bool
@@ -19,12 +20,14 @@ public struct NodeSpace: Hashable, Sendable {
 
     /// The room that a new replica needs: the group's size, and a quarter more for its growth.
     public static func bytesNeeded(for size: GroupSize?) -> Int {
-        // Any client with the right to do so can write a size, so sums of them must not overflow.
+        // A ZooKeeper client with the permission can write any size, so each is capped to keep sums
+        // from overflowing.
         let parts = [size?.stateBytes, size?.historyBytes].map { min($0 ?? 0, 1 << 48) }
         return max(parts[0] + parts[1], stepBytesMinimum) / 4 * 5
     }
 
-    /// Whether it should replace what the tree has: the room has changed by a tenth, or `isFull`.
+    /// Whether this value should replace `written` in the tree: `isFull` has changed, or
+    /// `roomBytes` has changed by a tenth and by at least `stepBytesMinimum`.
     public func supersedes(_ written: NodeSpace) -> Bool {
         isFull != written.isFull
             || abs(roomBytes - written.roomBytes)

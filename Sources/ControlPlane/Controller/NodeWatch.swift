@@ -3,20 +3,22 @@ import Base
 import Settings
 import ZooKeeperWire
 
-/// Which nodes are registered, since when, and which come and go. The tree alone does not say.
+/// Tracks since when each node has been registered or absent, and which nodes are flapping. The
+/// tree shows only which nodes are registered now.
 struct NodeWatch: Sendable {
     fileprivate struct Record {
-        /// The last that could be read.
+        /// The node's last registration that could be decoded.
         var registration: NodeRegistration?
-        /// Whether the present one can be.
+        /// Whether the present registration can be decoded.
         var isReadable = true
-        /// Of the present or the last registration.
+        /// The transaction that created the present or the last registration; nil if this watch has
+        /// never seen the node.
         var created: Zxid?
         var presentSince: Instant?
         var absentSince: Instant
-        /// Since when it has said that it is about to go.
+        /// Since when the node's registration has announced that the node is about to stop.
         var drainingSince: Instant?
-        /// The latest, oldest first.
+        /// The latest times at which the node's registration ended, oldest first.
         var departures: [Instant] = []
     }
 
@@ -37,7 +39,7 @@ struct NodeWatch: Sendable {
         self.startedAt = startedAt
     }
 
-    /// - Parameter named: nodes that the tables speak of.
+    /// - Parameter named: the nodes that occur in the ring, an assignment or the node list.
     /// - Returns: the nodes that began to flap.
     mutating func update(
         _ members: SortedMap<NodeID, DecodedTables.Member>, roster: SortedMap<NodeID, NodeRecord>,
@@ -54,22 +56,22 @@ struct NodeWatch: Sendable {
         return flapping
     }
 
-    /// True when it came back once too often.
+    /// Records that the node is registered. Returns true if it has just come back and is flapping.
     private mutating func arrive(
         _ id: NodeID, _ member: DecodedTables.Member, at now: Instant
     ) -> Bool {
         var record = records[id] ?? Record(absentSince: now)
-        let isNewLife = record.created != member.created
+        let isNewRegistration = record.created != member.created
         let wasKnown = record.created != nil
-        if isNewLife, record.presentSince != nil { record.recordDeparture(at: now) }
-        if isNewLife || record.presentSince == nil { record.presentSince = now }
+        if isNewRegistration, record.presentSince != nil { record.recordDeparture(at: now) }
+        if isNewRegistration || record.presentSince == nil { record.presentSince = now }
         record.created = member.created
         record.isReadable = member.registration != nil
         record.registration = member.registration ?? record.registration
         let isDraining = record.registration?.isDraining == true
         record.drainingSince = isDraining ? record.drainingSince ?? now : nil
         records[id] = record
-        return isNewLife && wasKnown && isFlapping(record, at: now)
+        return isNewRegistration && wasKnown && isFlapping(record, at: now)
     }
 
     private mutating func depart(_ id: NodeID, at now: Instant) {
@@ -80,7 +82,8 @@ struct NodeWatch: Sendable {
         records[id] = record
     }
 
-    /// Nodes that are gone, own nothing, and whose flapping is long ago.
+    /// Drops the records of absent nodes that no table names, once their last departure no longer
+    /// counts for flapping.
     private mutating func forget(named: Set<NodeID>, at now: Instant) {
         for (id, record) in records where record.presentSince == nil && !named.contains(id) {
             let isRecent = record.departures.last.map { now - $0 <= settings.flapWindow } ?? false
@@ -92,7 +95,7 @@ struct NodeWatch: Sendable {
         record.departures.count { now - $0 <= settings.flapWindow } > settings.departuresMaximum
     }
 
-    // MARK: What may be asked
+    // MARK: Queries
 
     func isPresent(_ id: NodeID) -> Bool { records[id]?.presentSince != nil }
 
@@ -105,16 +108,18 @@ struct NodeWatch: Sendable {
             ?? registration(of: id).map { PlacementNode(id: id, host: $0.host, zone: $0.zone) }
     }
 
-    /// Whether enough voters are there to agree on another voter.
+    /// Whether a majority of the voters is registered, which a change of voters needs.
     func hasQuorum(_ voters: [NodeID]) -> Bool { voters.count(where: isPresent) > voters.count / 2 }
 
-    /// Whether so many voters have been away for so long that this is worth telling.
+    /// Whether at least half of the voters have been away for `crashGrace`. A shorter loss of the
+    /// quorum is not reported.
     func hasLostQuorum(_ voters: [NodeID], at now: Instant) -> Bool {
         let lost = voters.count { isAway($0, for: settings.crashGrace, at: now) }
         return voters.count - lost <= voters.count / 2
     }
 
-    /// Present, known as what, and not so briefly that it may be gone again.
+    /// Whether the node is registered, its registration can be decoded, and it is not flapping or
+    /// has stayed for `flapDelay` since.
     func isSteady(_ id: NodeID, at now: Instant) -> Bool {
         records[id].map { isSteady($0, at: now) } ?? false
     }
@@ -129,7 +134,7 @@ struct NodeWatch: Sendable {
         return now - record.absentSince >= graceOnceSeen(record, grace)
     }
 
-    /// The nodes that are there and have been about to go for so long.
+    /// The registered nodes that have been draining for at least `grace`.
     func draining(for grace: Duration, at now: Instant) -> Set<NodeID> {
         Set(
             records.filter { _, record in
@@ -142,7 +147,8 @@ struct NodeWatch: Sendable {
     func ringNodes(owners: [NodeID], at now: Instant) -> [RingNode] {
         records.compactMap { id, record in
             var state = state(record, isOwner: owners.contains(id), at: now)
-            // Nobody waits for a node that an operator has drained.
+            // If an operator has drained the node and it is absent, its arcs move without a grace
+            // period.
             if roster[id]?.state ?? .active != .active { state = isPresent(id) ? .draining : nil }
             guard let state else { return nil }
             return registration(of: id)?.ringNode(id, state: state)
@@ -150,7 +156,7 @@ struct NodeWatch: Sendable {
         }
     }
 
-    /// Nil for nodes that are gone.
+    /// Nil for an absent node that owns no arcs, or whose grace period has ended.
     private func state(_ record: Record, isOwner: Bool, at now: Instant) -> RingNode.State? {
         guard record.presentSince != nil else {
             return isOwner && now - record.absentSince < ringGrace(record) ? .away : nil
@@ -160,7 +166,7 @@ struct NodeWatch: Sendable {
         return isSteady(record, at: now) ? .active : .unsteady
     }
 
-    /// When the answers above change by themselves, after `now`; nil if they do not.
+    /// The next time after `now` at which a grace period or delay ends; nil if there is none.
     func nextDeadline(after now: Instant) -> Instant? {
         var deadlines: [Instant] = []
         for record in records.values {

@@ -1,16 +1,17 @@
 public import Base
 public import ZooKeeperWire
 
-/// Where the cluster keeps in the coordination tree what all nodes agree on.
+/// The paths of the cluster's own tables in the coordination tree. Each comment says what the znode
+/// holds.
 public enum RookeryPaths {
     public static let root: ZnodePath = "/rookery"
-    /// Below it an ephemeral for each node that is there: a `NodeRegistration`.
+    /// Has an ephemeral child with a `NodeRegistration` for each running node.
     public static let nodes: ZnodePath = "/rookery/nodes"
-    /// Below it a `NodeRecord` for each node, also for removed ones.
+    /// The node list. It has a child with a `NodeRecord` for each node, also for removed nodes.
     public static let roster: ZnodePath = "/rookery/roster"
     /// A `Ring`.
     public static let ring: ZnodePath = "/rookery/ring"
-    /// Below it a `RingDelta` for each of the latest epochs.
+    /// Has a child with a `RingDelta` for each of the latest epochs.
     public static let deltas: ZnodePath = "/rookery/ring/deltas"
     /// A `PartitionMap` of the message groups.
     public static let partitions: ZnodePath = "/rookery/partitions"
@@ -22,7 +23,7 @@ public enum RookeryPaths {
     public static let settings: ZnodePath = "/rookery/settings"
     /// When the last backup was completed; missing if none was.
     public static let backup: ZnodePath = "/rookery/backup"
-    /// Below it a `GroupAssignment` for each replica group.
+    /// Has a child with a `GroupAssignment` for each replica group.
     public static let groups: ZnodePath = "/rookery/groups"
 
     public static func node(_ id: NodeID) -> ZnodePath { nodes.child(named: Bytes(id.digits)) }
@@ -37,7 +38,7 @@ public enum RookeryPaths {
         groups.child(named: Bytes(id.digits))
     }
 
-    /// The voters in force, as the group's leader has written them.
+    /// The group's present voters, as its leader has reported them.
     public static func voters(of group: ReplicaGroupID) -> ZnodePath {
         self.group(group).child(named: "voters")
     }
@@ -52,7 +53,8 @@ public enum RookeryPaths {
         self.group(group).child(named: "recovered")
     }
 
-    /// Exists while the group's leader reads runs that it shares with another group.
+    /// Exists while the group's leader reads history files that it shares with another group after
+    /// a split.
     public static func sharedRuns(of group: ReplicaGroupID) -> ZnodePath {
         self.group(group).child(named: "shared-runs")
     }
@@ -72,27 +74,30 @@ public enum RookeryPaths {
         record(of: node).child(named: "low-disk")
     }
 
-    /// Exists while the node lacks runs or attachments of a group that should split.
+    /// Exists while the node lacks history files or attachments of a group that should split.
     public static func lacksHistory(of node: NodeID) -> ZnodePath {
         record(of: node).child(named: "lacks-history")
     }
 
-    /// Exists while the node has any run or part.
+    /// Exists while the node has any history file or attachment part.
     public static func hasHistory(of node: NodeID) -> ZnodePath {
         record(of: node).child(named: "has-history")
     }
 
-    /// Exists while the node needs a run or a part that no other supplies.
+    /// Exists while the node needs a history file or an attachment part that no other node
+    /// supplies.
     public static func lostHistory(of node: NodeID) -> ZnodePath {
         record(of: node).child(named: "lost-history")
     }
 
-    /// Exists if an operator has let the node leave although it may have last copies.
+    /// Exists if an operator has let the node leave although it may have the last copy of some
+    /// data.
     public static func lossAccepted(of node: NodeID) -> ZnodePath {
         record(of: node).child(named: "loss-accepted")
     }
 
-    /// The number that the znode right below `parent` is named after; nil for any other path.
+    /// Parses the name of a child of `parent` as an id, such as 4 in `/rookery/nodes/4`. Nil for
+    /// any other path.
     static func number<ID: Identifier>(_ path: ZnodePath, below parent: ZnodePath) -> ID? {
         guard path.parent == parent, let digits = path.name.text else { return nil }
         return ID(digits: digits)

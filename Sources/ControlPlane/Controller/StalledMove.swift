@@ -5,7 +5,7 @@ import Placement
 /// nothing for a long time, as `{"node":4,"epoch":7}`.
 public struct StalledMove: Hashable, Sendable {
     public let target: NodeID
-    /// The epoch of the group's assignment. The mark says nothing about a later move.
+    /// The epoch of the group's assignment, so that the report is not applied to a later move.
     public let epoch: UInt64
 
     public init(to target: NodeID, epoch: UInt64) { (self.target, self.epoch) = (target, epoch) }
