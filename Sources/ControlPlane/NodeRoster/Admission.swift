@@ -3,45 +3,49 @@ package import Placement
 internal import Peering
 internal import Settings
 
-/// The records of all nodes that the cluster has or had.
+/// The node list: the records of all nodes that the cluster has or had.
 package typealias Roster = SortedMap<NodeID, NodeRecord>
 
-/// What a node answers to one that calls it with its registration.
+/// A node's answer to another node that calls it with a registration, to ask whether the caller
+/// belongs to the cluster.
 package enum Admission: Equatable, Sendable {
-    /// The roster has the caller as it is.
+    /// The node list has the caller, with its present addresses and roles.
     case admitted(Roster)
-    /// Ask again: the record is being written, or this node cannot tell now. The roster may be
-    /// outdated.
+    /// Ask again: the caller's record is being written, or this node cannot tell now. The node list
+    /// may be outdated.
     case later(Roster)
     case removed
     case alive(Incarnation, at: String)
     /// The cluster writes this format, in which the caller cannot join.
     case format(ClusterFormat)
-    /// The caller has no record, and other hashes than these.
+    /// The caller is new, and its configuration or secrets differ from the cluster's, which have
+    /// these hashes.
     case otherFiles(FileHashes)
     case full
-    /// The caller has the data of another cluster with this name and secret.
+    /// The caller's disk has the data of another cluster with the same name and secret.
     case otherClusterID
 }
 
-/// What a node knows when it is called.
+/// What a node knows when another node asks for admission, and the decision that follows from it.
 package struct AdmissionFacts: Sendable {
-    /// How this node stands to those that would create g0, according to its file.
+    /// Whether the initial voters of `g0`, by this node's configuration file, include this node,
+    /// and otherwise whether it has a link to any of them.
     package enum InitialVoters: Sendable { case includeThisNode, linked, unlinked }
 
     package var known: Roster
     package var format: ClusterFormat
     package var files: FileHashes
-    /// The roster of the tree; nil unless this node is registered and has read all tables.
+    /// The node list in the tree; nil unless this node is registered and has read all tables.
     package var current: Roster?
-    /// The process of the caller's node that this node hears, or is.
+    /// The process with the caller's node id from which this node currently hears. If that id is
+    /// this node's own, it is this process.
     package var running: Incarnation?
-    /// The process that is registered for the caller's node.
+    /// The process that is registered in the tree under the caller's node id.
     package var registered: Incarnation?
     /// Whether this node's replica of the tree has any entry.
     package var hasTree = false
     package var initialVoters: InitialVoters = .includeThisNode
-    /// When this node's cluster was founded; nil unless the node takes part and has read the tree.
+    /// When this node's cluster was created; nil unless the node takes part and has read the tree.
     package var founded: WallTime?
     /// The time on which the cluster's clocks agree.
     package var time = WallTime(milliseconds: 0)
@@ -53,7 +57,8 @@ package struct AdmissionFacts: Sendable {
         self.files = files
     }
 
-    /// The answer, and a record that the tree needs first.
+    /// Returns the answer to the caller, and the record to write to the tree if the caller's record
+    /// is missing or outdated.
     package func decide(
         on caller: NodeRegistration, of node: NodeID
     ) -> (answer: Admission, write: NodeRecord?) {
@@ -70,7 +75,8 @@ package struct AdmissionFacts: Sendable {
             if let running, running != caller.incarnation {
                 return (.alive(running, at: record.peerAddress), nil)
             }
-            // It may live where this node does not hear it. Otherwise its session soon ends.
+            // Another process is registered under this id, and may be alive although this node does
+            // not hear it. If it is dead, its session soon ends, so the caller should ask again.
             if current != nil, let registered, registered != caller.incarnation {
                 return (.later(known), nil)
             }
@@ -83,12 +89,14 @@ package struct AdmissionFacts: Sendable {
             if record.describes(caller) { return (.admitted(known), nil) }
             return (.later(known), NodeRecord(caller, state: record.state))
         }
-        // The nodes that began the cluster get their records first.
-        // So does a node with a link: it is in this node's file, and registers by itself.
+        // The controller writes the records of the cluster's first nodes, so the caller waits for
+        // that. It also waits if it has a link already: it is then in this node's configuration
+        // file, and will register by itself.
         if record == nil, current.isEmpty || running == caller.incarnation {
             return (.later(known), nil)
         }
-        // Data without a life is older than cluster ids, and this cluster has never had that node.
+        // A caller that has data but no nonce in its cluster id is from before cluster ids. This
+        // cluster has no record of that node, so the data is another cluster's.
         guard ids.own.nonce == nil || ids.caller.nonce != nil || ids.caller.origin == nil else {
             return (.otherClusterID, nil)
         }
@@ -118,7 +126,7 @@ extension NodeRecord {
         return state == .gone
     }
 
-    /// Whether it has the addresses, the place and the roles of the registration.
+    /// Whether the record has the addresses, host, zone and roles of the registration.
     func describes(_ registration: NodeRegistration) -> Bool {
         var other = NodeRecord(registration, state: state)
         other.formats = formats
@@ -180,7 +188,7 @@ extension Admission {
         try reader.expectEnd()
     }
 
-    /// For each node its id, and its record as the tree has it, with a length.
+    /// Writes for each node its id, and then the length and the bytes of its record in the tree.
     package static func encode(_ roster: Roster) -> Bytes {
         var writer = ByteWriter(reserving: roster.count * 256)
         for (node, record) in roster {

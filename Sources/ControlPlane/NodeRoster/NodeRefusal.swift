@@ -1,19 +1,20 @@
 public import Base
 
-/// Why the cluster does not take this node. Another start would meet the same.
+/// Why the cluster refuses this node. The node stops, and a restart alone would not help.
 public enum NodeRefusal: Hashable, Sendable, CustomStringConvertible {
     case removed(NodeID)
-    /// Another process with this id takes part.
+    /// Another process with this node id is running in the cluster.
     case alive(NodeID, at: String)
     case otherCluster(seed: String)
-    /// All seeds have proved another cluster id than this node's disk has.
+    /// All seeds have shown, in authenticated answers, another cluster id than this node's disk
+    /// has.
     case otherClusterID(seed: String, ClusterID, own: ClusterID)
     case otherSecret(seed: String)
     /// The cluster writes this format, and must be upgraded before it takes this node.
     case oldFormat(ClusterFormat)
     /// The cluster writes this format, which this program does not read.
     case otherFormat(ClusterFormat)
-    /// The names of what differs from the files of a node of the cluster.
+    /// The names of the settings or secrets in which this node differs from a node of the cluster.
     case otherFiles([String])
     case full
     /// Each seed takes connections and closes them without an answer.

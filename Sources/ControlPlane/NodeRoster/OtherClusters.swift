@@ -1,8 +1,10 @@
 public import Base
 
-/// The nodes of other clusters with this name and secret that this node has heard lately.
+/// The nodes from which this node has heard lately that have the same cluster name and secret, but
+/// another cluster id. They are reported as the problem `other_cluster`.
 public struct OtherClusters: Sendable {
-    /// The other cluster has this node in its roster, and this cluster began with empty disks.
+    /// Says that the other cluster lists this node as its own. That happens if nodes have lost
+    /// their disks and have created a new cluster.
     public enum Claim: Hashable, Sendable {
         case ofOlderCluster
         /// The caller has not said when its cluster was founded.
@@ -31,14 +33,15 @@ public struct OtherClusters: Sendable {
         }
     }
 
-    /// A running node is heard every few seconds.
+    /// How long a sighting is kept. A running node is heard every few seconds.
     private static let memory: Duration = .seconds(30)
     private static let sightingsMaximum = 16
 
     private var sightings: [(sighting: Sighting, at: Instant)] = []
 
     mutating func record(_ sighting: Sighting, at now: Instant) {
-        // The same node also calls its seeds, and those calls claim nothing.
+        // The same node also calls its seeds, and those calls carry no claim. They must not replace
+        // a sighting that has one.
         let isClaimed = recent(at: now).contains {
             $0.address == sighting.address && $0.claim != nil
         }

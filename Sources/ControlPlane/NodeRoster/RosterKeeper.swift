@@ -3,40 +3,46 @@ package import Peering
 package import Placement
 package import Settings
 
-/// Knows the nodes of the cluster, also before this node can read the tree, and finds out whether
-/// this node is one of them.
+/// Keeps the node list (the roster), also before this node can read the tree, and finds out whether
+/// this node belongs to the cluster.
 ///
-/// A node calls others with its registration while it is not registered or its record is wrong. The
-/// answer has the roster, or says why the cluster does not take it. It also asks its seeds once at
-/// each start, to notice that they belong to another cluster by now.
+/// The node list is in the tree, but a node needs its peers' addresses to get the tree. So while a
+/// node is not registered or its record is wrong, it calls other nodes with its registration. The
+/// answer has the node list, or says why the cluster refuses the node. For example, a new n4 calls
+/// its seed n1, which writes n4's record and answers `later`. When the record is in the tree, n4's
+/// next call is answered with `admitted` and the node list. A node also asks its seeds once at each
+/// start, to notice if they belong to another cluster by now.
 ///
-/// A registered node calls the peers to which it has no link. One of them may have lost its disk,
-/// and with a file that names only itself it would otherwise found a second cluster. Between
-/// these calls it tries its seeds: the peer may have a new address, and no seeds of its own.
+/// A registered node calls the peers to which it has no link. Such a peer may have lost its disk,
+/// and with a configuration file that names only itself it would otherwise create a second cluster.
+/// Between these calls the node tries its seeds, because the peer may have a new address and no
+/// seeds of its own.
 ///
-/// A replica of the tree may be old, so no record is ever forgotten, `gone` is final, and only a
-/// current roster changes a record in other ways.
+/// A replica of the tree may be outdated. So no record is ever forgotten, `gone` is final, and only
+/// an up-to-date node list changes a record in other ways.
 package struct RosterKeeper: Sendable {
     package enum Target: Hashable, Sendable {
-        /// A seed, and the place of an address among those of its name.
+        /// A seed's name, and the index of one of the addresses to which that name resolves.
         case seed(String, Int)
         case node(NodeID)
     }
 
     package enum Directive: Equatable, Sendable {
         case call(Target)
-        /// `known` has changed.
+        /// `known` has changed, so the node must bring its links and its saved copy up to date.
         case follow
         case adopt(ClusterID)
-        /// The node has become one that joins.
+        /// This empty node must join an existing cluster and wait for its node list, instead of
+        /// creating a cluster.
         case awaitRoster
-        /// The node's cluster, which has this life, is new and gives way to that of the caller.
+        /// Stop taking part in this node's cluster, whose id has this nonce. That cluster is new,
+        /// and `caller` lists this node as a node of an older cluster.
         case standAside(nonce: UInt64, caller: NodeID)
         case refuse(NodeRefusal)
         case observe(RosterObservation)
     }
 
-    /// How this node stands in the cluster.
+    /// Whether this node is registered, and with which peers it is connected.
     package struct Standing: Sendable {
         package var isRegistered: Bool
         /// The peers to which a link is open.
@@ -47,20 +53,24 @@ package struct RosterKeeper: Sendable {
         }
     }
 
-    /// How long an empty node waits for a call before it founds a cluster.
+    /// How long an empty node waits before it creates a cluster. If it has only lost its disk, a
+    /// node of its old cluster calls it within this time.
     package static let foundingDelay: Duration = .seconds(1)
     private static let joinInterval: Duration = .milliseconds(200)
-    /// Short enough that an empty peer is called before it founds a cluster.
+    /// Short enough that an empty peer is called before it creates a cluster.
     private static let callInterval: Duration = foundingDelay / 2
     /// A seed that hangs delays the calls to silent peers, so the search among seeds is slower.
     private static let searchInterval: Duration = .seconds(3)
     /// A node that starts gets this time to register before it calls its peers.
     private static let firstCallDelay: Duration = .seconds(1)
-    /// A process that has just died counts as alive for 1.5 s.
+    /// How long another process with this node's id must be reported before this node gives up. A
+    /// process that has just died still counts as alive for 1.5 s.
     private static let aliveDelay: Duration = .seconds(2)
-    /// An empty node takes the initial voters for absent after this time without a link to any.
+    /// An empty node assumes that the initial voters of `g0` are absent after this time without a
+    /// link to any of them.
     private static let initialVotersTimeout: Duration = .seconds(5)
-    /// For this long after its founding, a cluster gives way to an older one that had its nodes.
+    /// For this long after its creation, a cluster stands aside if an older cluster claims its
+    /// nodes.
     private static let foundingGraceMilliseconds: Int64 = 10 * 60 * 1_000
 
     private enum Comparison: Sendable { case hasIDOfSeeds, unrelated, unanswered }
@@ -70,37 +80,41 @@ package struct RosterKeeper: Sendable {
     private let registrations: [NodeRegistration]
     private var seeds: SeedList
     private let fileNodes: [NodeDescription]
-    /// Empty while the cluster's tables have no roster, and until a new node is admitted.
+    /// The node list as this node knows it. Empty while the cluster's tables have no node list, and
+    /// until a new node is admitted.
     package private(set) var known: Roster
-    /// As far as this node knows it.
+    /// The cluster id, as far as this node knows it. Its origin or its nonce may be missing.
     package var clusterID: ClusterID
     package private(set) var otherClusters = OtherClusters()
-    /// The life of a new cluster that the operator keeps, although an older one had its nodes.
+    /// The nonce that the operator has given with `--keep-log`. The cluster with this nonce does
+    /// not stand aside, although an older cluster claims its nodes.
     package var keptNonce: UInt64?
     /// Whether another node may have counted this one among the initial voters of a new cluster.
     private var mayBeInitialVoter = false
-    /// When this node started, or last had a link to an initial voter while it was claimed.
+    /// When this node started, or when a call from another cluster last found it linked to an
+    /// initial voter of `g0`.
     private var initialVoterSeenAt: Instant
-    /// The peers that were called since all seeds have proved another cluster id, and what each
-    /// call has shown.
+    /// If all seeds have shown another cluster id, this node calls its peers to find out whether
+    /// they have that id too. These are the results so far.
     private var peersOfSeeds = SortedMap<NodeID, Comparison>()
-    /// Until the node is registered and has asked all its seeds.
+    /// True until the node is registered and has asked all its seeds.
     private var isStarting = true
     private var nextCall: Instant
-    /// Whether the last look found somebody to call.
+    /// Whether the last `callIfNeeded` found a seed or peer to call.
     private var isCalling: Bool
     private var called: Target?
     private var callsCount = 0
-    /// When a registered node next looks for silent peers among its seeds, and how often it has.
+    /// When a registered node next calls a seed to find a silent peer, and the number of such calls
+    /// so far.
     private var search: (next: Instant, count: Int)
-    /// Another process of this node, and when a peer named it first.
+    /// Another process with this node's id, and when a peer first reported it.
     private var rival: (process: Incarnation, since: Instant)?
     private var isRefused = false
     private var directives = DirectiveQueue<Directive>()
 
     /// - Parameters:
     ///   - fileNodes: the nodes that the configuration file names, including this one.
-    ///   - saved: the copy in the data directory.
+    ///   - saved: the copy of the node list in the data directory.
     package init(
         of own: NodeID, _ registration: NodeRegistration, fileNodes: [NodeDescription],
         seeds: [String], saved: Roster, clusterID: ClusterID, at now: Instant
@@ -120,17 +134,17 @@ package struct RosterKeeper: Sendable {
 
     // MARK: The nodes
 
-    /// The node has seeds, and no roster yet.
+    /// Whether the node has seeds, but no node list yet.
     package var isJoining: Bool { !seeds.isEmpty && known.isEmpty }
 
-    /// Those of the file and of the roster that were not removed, ascending.
+    /// The nodes of the configuration file and of the node list that were not removed, ascending.
     package var nodes: [NodeID] {
         Set(fileNodes.map(\.id) + known.keys).filter { known[$0]?.isGone != true }.sorted()
     }
 
     package var peers: [NodeID] { nodes.filter { $0 != own } }
 
-    /// Where the roster says that the other nodes are.
+    /// The addresses of the other nodes, according to the node list.
     package var peerAddresses: SortedMap<NodeID, String> {
         var addresses = SortedMap<NodeID, String>()
         for (node, record) in known where node != own && !record.isGone {
@@ -139,7 +153,8 @@ package struct RosterKeeper: Sendable {
         return addresses
     }
 
-    /// Where clients are sent. Each node knows its own URL best.
+    /// The URL of each node for clients. This node's own URL is from its configuration file, which
+    /// may be newer than its record.
     package var clientURLs: SortedMap<NodeID, String> {
         var urls = SortedMap<NodeID, String>()
         for node in fileNodes { urls[node.id] = node.clientURL }
@@ -149,9 +164,13 @@ package struct RosterKeeper: Sendable {
         return urls
     }
 
-    /// - Parameter isCurrent: whether a registered node has read it.
+    /// Merges `roster` into the known node list.
+    ///
+    /// - Parameter isCurrent: whether a registered node has read it from the tree, so that it is up
+    ///   to date and may replace known records.
     package mutating func learn(_ roster: Roster, isCurrent: Bool) {
-        // Once both share their storage, the next comparison reads no record.
+        // The assignment of an equal value makes both share their storage, so that the next
+        // comparison reads no record.
         guard roster != known else { return known = roster }
         var next = known
         for (node, record) in roster where next[node]?.isGone != true {
@@ -175,7 +194,7 @@ package struct RosterKeeper: Sendable {
 
     // MARK: Other clusters
 
-    /// The peer has another cluster id than this node.
+    /// Records that `peer` has another cluster id than this node.
     package mutating func metOtherCluster(_ id: ClusterID, as peer: NodeID, at now: Instant) {
         let address = known[peer]?.peerAddress ?? fileNodes.first { $0.id == peer }?.peerAddress
         metOtherCluster(id, at: address ?? "\(peer)", at: now)
@@ -192,13 +211,15 @@ package struct RosterKeeper: Sendable {
 
     // MARK: Being called
 
-    /// A peer's replica of g0 has sent a message. To a node without an id, that is a bootstrap.
+    /// Call this when a peer's replica of `g0` has sent a message. If this node has no cluster id
+    /// yet, the message is part of the bootstrap of a new cluster.
     package mutating func heardCoordinationGroup() {
         mayBeInitialVoter = true
         if isPlanted(.claimDuringBootstrap) { mayBeInitialVoter = false }
     }
 
-    /// The answer to a call, and a record that the tree needs first.
+    /// Returns the answer to a call, and the record to write to the tree if the caller's record is
+    /// missing or outdated.
     package mutating func decide(
         on registration: NodeRegistration, of caller: PeerCaller, _ facts: AdmissionFacts,
         at now: Instant
@@ -216,7 +237,8 @@ package struct RosterKeeper: Sendable {
         if decision.answer == .otherClusterID {
             metOtherCluster(caller.clusterID, at: registration.peerAddress, claim: claim, at: now)
         }
-        // If a majority has moved, nobody can write records before the nodes have found each other.
+        // If a majority of the nodes has new addresses, no record can be written until they have
+        // found each other. So this node takes the caller's new address from the call.
         if facts.current == nil, case .later = decision.answer, let record = known[node],
             node != own, !record.isReserved, !record.describes(registration)
         {
@@ -227,13 +249,14 @@ package struct RosterKeeper: Sendable {
         return decision
     }
 
-    /// A node that this one does not know says that both are members of its cluster. If this node
-    /// has lost its disk, it joins through the caller as through a seed.
+    /// Handles a claim: an unknown caller says that this node belongs to the caller's cluster. If
+    /// this node has lost its disk, it joins that cluster with the caller as its seed.
     private mutating func joinIfEmpty(
         _ caller: PeerCaller, at address: String, _ facts: AdmissionFacts, at now: Instant
     ) {
-        // Links spread an id. During a bootstrap, the new cluster would get that of the older one.
-        // Only the initial voters know of a bootstrap, so other nodes leave the claim to them.
+        // Links spread a cluster id from node to node. If this node adopted the caller's id during
+        // a bootstrap, the new cluster would get the id of the older cluster. Only the initial
+        // voters know of a bootstrap, so other nodes leave the decision to them.
         if facts.initialVoters == .linked { initialVoterSeenAt = now }
         let mayDecide: Bool =
             facts.initialVoters == .includeThisNode
@@ -247,15 +270,17 @@ package struct RosterKeeper: Sendable {
         directives.append(.adopt(caller.clusterID))
     }
 
-    /// The caller counts this node as a member, but this node already belongs to another cluster.
-    /// Returns nil if this node's cluster is restored, or is the older one.
+    /// Handles a claim on a node that already belongs to another cluster, which stands aside if it
+    /// is new. Returns nil if this node's cluster was restored from a backup, or is the older
+    /// cluster.
     private mutating func giveWayIfNew(
         to caller: PeerCaller, founded callerFounded: WallTime?, _ facts: AdmissionFacts
     ) -> OtherClusters.Claim? {
         guard !clusterID.fits(caller.clusterID), !clusterID.isRestored, let nonce = clusterID.nonce,
             let founded = facts.founded, callerFounded ?? founded <= founded
         else { return nil }
-        // A founding time far in the future is from a wrong clock, and must not extend the grace.
+        // A creation time far in the future is from a wrong clock, and must not extend the grace
+        // period.
         let age = (facts.time.milliseconds &- founded.milliseconds).magnitude
         if age < Self.foundingGraceMilliseconds, keptNonce != nonce {
             directives.append(.observe(.calledTooLate(by: caller.node, nonce: nonce)))
@@ -271,7 +296,8 @@ package struct RosterKeeper: Sendable {
         seeds.resolved(seed, addressesCount: addressesCount)
     }
 
-    /// A node with nobody to call looks again when it wakes anyway, each second.
+    /// There is no deadline while there is nobody to call, because the node wakes each second
+    /// anyway.
     package var nextDeadline: Instant? {
         if hasDirectives { return Instant(nanoseconds: 0) }
         return isCalling && called == nil && !isRefused ? nextCall : nil
@@ -292,7 +318,7 @@ package struct RosterKeeper: Sendable {
             return
         }
         if let seed = seedToSearch(beside: targets, at: now) {
-            // The peers lose no turn.
+            // `nextCall` stays due, so that the call to the seed does not postpone the next peer's.
             (called, nextCall, search) = (seed, now, (now + Self.searchInterval, search.count + 1))
             return directives.append(.call(seed))
         }
@@ -301,7 +327,7 @@ package struct RosterKeeper: Sendable {
         directives.append(.call(target))
     }
 
-    /// The next seed, if only silent peers are called and the time for one has come.
+    /// The next seed to call, if `targets` has only silent peers and `searchInterval` has passed.
     private func seedToSearch(beside targets: [Target], at now: Instant) -> Target? {
         if isPlanted(.seedsCountOnce) { return nil }
         guard search.next <= now else { return nil }
@@ -363,7 +389,8 @@ package struct RosterKeeper: Sendable {
             }
         seeds.record(result, refusal, from: seed, index)
         endIfSeedsAreStrangers()
-        // Anybody can cause the other refusals, so they never end a node of the cluster.
+        // The remaining refusals are not authenticated, so anybody could cause them. They stop only
+        // a node that has not joined yet.
         guard isJoining, !isRefused else { return }
         if let refusal = seeds.refusalOfJoin { return refuse(refusal) }
         switch result {
@@ -374,7 +401,7 @@ package struct RosterKeeper: Sendable {
         }
     }
 
-    /// The other cluster id that all seeds have proved during the start.
+    /// The other cluster id that all seeds have shown during this node's start, if there is one.
     private var idOfSeeds: ClusterID? {
         guard isStarting, case .otherClusterID(_, let id, _) = seeds.otherClusterID else {
             return nil
@@ -391,7 +418,7 @@ package struct RosterKeeper: Sendable {
             + peers.filter { peersOfSeeds[$0] == .unanswered }
     }
 
-    /// A call that makes a peer stand aside also restarts it, often before its answer has left. So
+    /// A peer that stands aside because of a call restarts, often before it has sent its answer. So
     /// a peer that gives no answer is called a second time, after all others.
     private mutating func compareWithSeeds(
         _ peer: NodeID, _ result: PeerCallResult, otherID: ClusterID?
@@ -406,6 +433,7 @@ package struct RosterKeeper: Sendable {
             }
     }
 
+    /// Stops this node if all seeds belong to another cluster and none of them is one of its peers.
     /// If the seeds are peers that have lost their disks, this node may have the last replicas. It
     /// then keeps running, so that its calls make them stand aside.
     private mutating func endIfSeedsAreStrangers() {
@@ -417,16 +445,18 @@ package struct RosterKeeper: Sendable {
         }
     }
 
-    /// - Parameter id: of the node that answers. It fits this node's.
+    /// - Parameter id: the cluster id of the answering node. It does not contradict this node's id.
     private mutating func take(_ answer: Admission, of id: ClusterID, at now: Instant) {
-        // An empty node or a cluster without an id knows nothing about this cluster.
+        // If this node's cluster id has a nonce and the answering node's has none, that node is
+        // empty or from before cluster ids, and knows nothing about this cluster.
         guard id.nonce != nil || clusterID.nonce == nil else { return }
         switch answer {
         case .admitted(let roster):
             rival = nil
             learn(roster, of: id, isCurrent: true)
         case .later(let roster):
-            // A node that has only lost its disk may be needed for the majority that admits it.
+            // A node that has only lost its disk uses the node list before it is admitted, because
+            // the majority that admits it may need this very node.
             if !isJoining || roster[own]?.describes(registration) == true {
                 learn(roster, of: id, isCurrent: false)
             }
@@ -445,7 +475,8 @@ package struct RosterKeeper: Sendable {
         }
     }
 
-    /// A node with data takes a life, and the roster with it, only from a cluster that names it.
+    /// Adopts the answering node's cluster id if this node's id has no nonce yet. A node with data
+    /// does so only if `roster` names it, and otherwise ignores `roster` too.
     private mutating func learn(_ roster: Roster, of id: ClusterID, isCurrent: Bool) {
         if id.nonce != nil, clusterID.nonce == nil {
             guard clusterID == .unknown || roster[own] != nil else { return }

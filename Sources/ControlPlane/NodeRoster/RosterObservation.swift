@@ -1,14 +1,15 @@
 public import Base
 
-/// How a node finds its place in the cluster, for operators.
+/// What happens while a node joins its cluster or meets another cluster, for operators.
 public enum RosterObservation: Hashable, Sendable, Loggable {
     case seedSilent(String)
     /// The seed has answered, but has not admitted this node yet.
     case waiting(seed: String)
     case joined
-    /// A member has called this empty node, which therefore founds no cluster.
+    /// A node of an existing cluster has called this empty node, which therefore creates no
+    /// cluster.
     case called(by: NodeID)
-    /// That call came just after this node had founded a cluster of its own.
+    /// A node of an older cluster has called just after this node had created a new cluster.
     case calledTooLate(by: NodeID, nonce: UInt64)
     case otherCluster(OtherClusters.Sighting)
     case undecodable(DecodeFailure)

@@ -4,12 +4,12 @@ internal import Peering
 /// A node's seeds, and what each of their addresses has said last.
 ///
 /// The name of a seed may stand for many nodes, this one among them. So a single address decides
-/// nothing: the node ends only if all addresses of a name refuse it.
+/// nothing: the node gives up only if all addresses of a name refuse it.
 struct SeedList: Sendable {
     private enum Reply: Equatable, Sendable {
         case notAsked
         case itself
-        /// It is silent, or has nothing against this node.
+        /// The address is silent, or has not refused this node.
         case other
         case hangUps(Int)
         case refusal(NodeRefusal)
@@ -40,14 +40,15 @@ struct SeedList: Sendable {
         }
     }
 
-    /// The name has other addresses than before, or its first ones.
+    /// Call this when a seed's name was resolved for the first time, or to other addresses than
+    /// before.
     mutating func resolved(_ name: String, addressesCount: Int) {
         for place in seeds.indices where seeds[place].name == name {
             seeds[place].replies = Array(repeating: .notAsked, count: max(1, addressesCount))
         }
     }
 
-    /// - Parameter refusal: what the result means for this node, if that is its end.
+    /// - Parameter refusal: the refusal that `result` amounts to, if any.
     mutating func record(
         _ result: PeerCallResult, _ refusal: NodeRefusal?, from name: String, _ index: Int
     ) {
@@ -65,7 +66,7 @@ struct SeedList: Sendable {
         }
     }
 
-    /// The refusal if all seeds have proved another cluster id.
+    /// The refusal if all seeds have shown another cluster id.
     var otherClusterID: NodeRefusal? {
         let refusal = Self.refusal(among: seeds.flatMap(\.replies))
         let areProved = seeds.flatMap(\.replies).allSatisfy {
@@ -87,7 +88,7 @@ struct SeedList: Sendable {
         return allHangUp && !others.isEmpty ? .seedsHangUp : nil
     }
 
-    /// The first refusal, if all replies but this node's own are refusals.
+    /// The first refusal, if all addresses except this node's own have refused it.
     private static func refusal(among replies: [Reply]) -> NodeRefusal? {
         let others = replies.filter { $0 != .itself }
         let refusals = others.compactMap {
