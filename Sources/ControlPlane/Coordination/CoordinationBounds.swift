@@ -1,7 +1,7 @@
 public import ZooKeeperWire
 
 /// Limits on the work of one log entry, so that no entry keeps the replicas busy for long. All
-/// replicas must use the same, so a change needs a new version of `MachineRules`.
+/// replicas must use the same limits, so a change needs a new version of `MachineRules`.
 public enum CoordinationBounds {
     /// Ephemeral znodes deleted by one entry. A session with more is closed by several entries, see
     /// `CoordinationCommand.continueClosing`.
@@ -22,7 +22,7 @@ public enum CoordinationBounds {
 extension ZooKeeperError {
     /// The write would make the tree larger than the rules allow.
     ///
-    /// `quotaExceeded` would say more, but kazoo and ZooKeeper's own clients before 3.7 end at an
-    /// error that they do not know.
+    /// `quotaExceeded` would say more, but kazoo and ZooKeeper's own clients before 3.7 fail on an
+    /// error code that they do not know.
     public static let treeIsFull = ZooKeeperError.systemError
 }

@@ -7,7 +7,8 @@ public enum ZnodeAccess: Hashable, Sendable {
     case open
     case listed([AccessEntry])
 
-    /// - Precondition: `entries` is not empty. The entries keep their buffers.
+    /// - Precondition: `entries` is not empty. They are not copied, so the caller must detach them
+    ///   from a received frame.
     init(_ entries: [AccessEntry]) {
         self = entries == AccessEntry.openToAll ? .open : .listed(entries)
     }
@@ -19,7 +20,7 @@ public enum ZnodeAccess: Hashable, Sendable {
         }
     }
 
-    /// Bytes that the ACL takes in a snapshot and, more or less, in memory.
+    /// The approximate bytes that the ACL takes in a snapshot and in memory.
     var storedBytes: Int {
         guard case .listed(let entries) = self else { return 0 }
         return entries.reduce(0) { $0 + $1.identity.storedBytes }
@@ -54,7 +55,8 @@ public enum ZnodeAccess: Hashable, Sendable {
 }
 
 extension AccessIdentity {
-    /// With the lengths of both parts, and the permissions of its entry.
+    /// The bytes of an ACL entry with this identity: the scheme, the id, their two lengths, and the
+    /// permissions.
     var storedBytes: Int { 12 + scheme.count + id.count }
 }
 

@@ -26,7 +26,8 @@ public enum CoordinationCommand: Hashable, Sendable {
     case write(CoordinationWrite)
 }
 
-/// A session to expire, and the attachment during which it fell silent.
+/// A session to expire. `attachment` is the zxid at which the session was opened or last moved to a
+/// connection. If the client has reconnected since, the zxids differ and the session stays.
 public struct ExpiringSession: Hashable, Sendable {
     public var session: CoordinationSessionID
     public var attachment: Zxid

@@ -28,7 +28,8 @@ public enum CoordinationOperation: Hashable, Sendable {
 }
 
 extension CoordinationOperation {
-    /// At most how many bytes its ACLs take in the tree if a client with `identities` requests it.
+    /// The most bytes that the operation's ACLs can take in the tree if a client with `identities`
+    /// requests it.
     public func accessBytes(for identities: [AccessIdentity]) -> Int {
         switch self {
         case .one(let operation): Self.accessBytes(of: operation, for: identities)

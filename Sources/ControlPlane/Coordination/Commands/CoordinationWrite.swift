@@ -9,8 +9,8 @@ public struct CoordinationWrite: Hashable, Sendable {
     /// `/rookery`.
     public var identities: [AccessIdentity]
     public var operation: CoordinationOperation
-    /// Whether hard quotas may refuse it. The command's tag says so. Older writes keep their
-    /// results when a log is applied again.
+    /// Whether hard quotas may refuse this write. It is encoded in the command's tag. Writes from
+    /// before quotas were enforced lack it, so they keep their results when an old log is replayed.
     public var obeysQuotas = false
 
     public init(

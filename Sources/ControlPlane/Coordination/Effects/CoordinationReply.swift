@@ -18,14 +18,14 @@ public struct CoordinationReply: Hashable, Sendable {
 public enum CoordinationOutcome: Hashable, Sendable {
     case sessionOpened(timeoutMilliseconds: Int32)
     case sessionAttached(timeoutMilliseconds: Int32)
-    /// All its ephemeral znodes are deleted.
+    /// The session has ended, and all its ephemeral znodes are deleted.
     case sessionClosed
     /// The session has ended, but some of its ephemeral znodes are left. An effect answers the
     /// requester once `continueClosing` has deleted the last one.
     case sessionClosing
-    /// Of operation 1.
+    /// The result of `create`.
     case created(ZnodePath)
-    /// Of operations 15, 19 and 21.
+    /// The result of `create2`, `createContainer` and `createTTL`.
     case createdWithStat(ZnodePath, ZnodeStat)
     case deleted
     case dataSet(ZnodeStat)

@@ -67,7 +67,8 @@ extension CoordinationMachine {
     mutating func expire(
         _ expiring: [ExpiringSession], term: Term, into effects: inout [CoordinationEffect]
     ) -> Int {
-        // Ignore a leader that was replaced by one that has expired sessions since.
+        // Ignore the command of a deposed leader if a leader of a later term has expired sessions
+        // already.
         guard term >= expiryTerm else { return 0 }
         expiryTerm = term
         var budget = CoordinationBounds.ephemeralsDeletedPerEntryMaximum
@@ -88,7 +89,8 @@ extension CoordinationMachine {
         var budget = maximum
         while let id = closing.first, let state = sessions[id], let rest = state.closing {
             let count = rest.remaining.count
-            // Znodes that one entry can delete are deleted by one entry.
+            // If this session's znodes fit into one entry but not into the rest of this one, leave
+            // them all to the next entry, so that they disappear together.
             if count > budget, count <= maximum { return }
             guard deleteRemaining(of: id, budget: &budget, into: &effects) else { return }
             sessions[id] = nil
@@ -125,7 +127,8 @@ extension CoordinationMachine {
         return isDone
     }
 
-    /// Returns false if some are left.
+    /// Deletes the session's remaining ephemeral znodes, up to `budget`. Returns false if some are
+    /// left.
     private mutating func deleteRemaining(
         of id: CoordinationSessionID, budget: inout Int,
         into effects: inout [CoordinationEffect]

@@ -203,8 +203,9 @@ extension CoordinationMachine {
         guard mayRepair else { throw .noAuth }
     }
 
-    /// Refuses to let the tree grow beyond its limits. A tree above them can shrink. The cluster's
-    /// own znodes are never refused, so that clients cannot stop it.
+    /// Refuses to let the tree grow beyond its limits. A tree that exceeds them can still shrink.
+    /// The cluster's own znodes are never refused, so that clients cannot stop the cluster by
+    /// filling the tree.
     func requireSpace(
         for bytes: Int, znodes: Int = 0, at path: ZnodePath
     ) throws(ZooKeeperError) {

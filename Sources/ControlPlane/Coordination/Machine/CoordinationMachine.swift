@@ -3,7 +3,18 @@ import Settings
 public import ZooKeeperWire
 
 /// The state machine of the coordination group: a tree of znodes with ZooKeeper's rules, and the
-/// sessions that own its ephemeral znodes. The zxid of a change is its log index.
+/// sessions that own its ephemeral znodes.
+///
+/// All nodes must agree on which nodes are alive and what each node owns, and ZooKeeper's clients
+/// need the same agreement for their locks. So every change to the tree or to a session is a
+/// command in the log of `g0`, and every replica applies these commands in the same order. The zxid
+/// of a change is its log index. The machine never decides that a client is dead, because replicas
+/// would disagree on that. The leader decides it, and proposes `expireSessions`.
+///
+/// For example, n2 creates the ephemeral znode `/rookery/nodes/2` with log entry 40, so the znode's
+/// `czxid` is 40. Later n2 crashes. After the timeout of its session, the leader proposes
+/// `expireSessions` as entry 95. Each replica deletes the znode when it applies that entry, and
+/// emits a `changed` effect with zxid 95, which fires the watches on its own node.
 public struct CoordinationMachine: ReplicatedMachine {
     public typealias Effect = CoordinationEffect
     public typealias Reply = CoordinationReply
@@ -13,7 +24,7 @@ public struct CoordinationMachine: ReplicatedMachine {
     var sessions = SessionTable()
     /// Ended sessions that still have znodes to delete, in the order in which they ended.
     var closing: [CoordinationSessionID] = []
-    /// The latest term that expired sessions.
+    /// The highest term whose leader has expired sessions. Expiries from earlier terms are ignored.
     public internal(set) var expiryTerm = Term.zero
     /// The changes of the current multi, to be undone in reverse order if it fails; nil outside of
     /// a multi.

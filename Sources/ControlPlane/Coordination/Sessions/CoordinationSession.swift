@@ -8,10 +8,10 @@ public struct CoordinationSession: Hashable, Sendable {
     public let timeoutMilliseconds: Int32
     /// The only connection whose requests are accepted.
     public let owner: CoordinationOwner
-    /// The change that opened the session or last attached it. An expiry names it, so that a
-    /// session that was attached since does not expire.
+    /// The zxid at which the session was opened or last moved to a new connection. `expireSessions`
+    /// names it, so that a session does not expire if its client has reconnected meanwhile.
     public let attachment: Zxid
-    /// In the group's log time.
+    /// When the session was opened, by the time that the leader gave to that log entry.
     public let openedAt: WallTime
     public let ephemeralsCount: Int
     /// The session has ended, but some of its ephemeral znodes still wait for `continueClosing`.

@@ -62,7 +62,8 @@ extension CoordinationMachine {
     private mutating func restoreNode(
         from reader: inout ByteReader, under parent: UInt32, after previous: UInt32
     ) throws(DecodeFailure) -> UInt32 {
-        // Depth-first order: the parent is the previous znode or one of its ancestors.
+        // Znodes were written in depth-first order, so the parent must be the previous znode or one
+        // of its ancestors.
         var above = previous
         while above != parent, above != Znode.none { above = tree[above].parent }
         try reader.expect(above == parent, "a znode's parent")

@@ -1,9 +1,9 @@
 internal import Base
 
-/// Finds the slot of a znode by its path.
+/// Finds the slot of a znode, which is its index in `ZnodeTree.nodes`, by the znode's path.
 ///
-/// It consists of 256 indexes, so that growing moves only a few entries at a time. Snapshots do not
-/// contain it.
+/// It consists of 256 hash indexes, so that growing one of them rehashes only a few entries and
+/// never stalls the node. Snapshots do not contain it.
 struct PathIndex: Sendable {
     private var buckets = [HashIndex](repeating: HashIndex(), count: 256)
 

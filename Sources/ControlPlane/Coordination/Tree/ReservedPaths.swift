@@ -16,7 +16,7 @@ enum ReservedPaths {
 
     /// Returns whether only the cluster may write to the path, apart from repairs by the superuser.
     static func isReservedForCluster(_ path: ZnodePath) -> Bool {
-        // The second byte rules out most paths.
+        // A fast check: most paths differ from `/rookery` in their second byte.
         guard path.bytes.count >= 8, path.bytes[1] == UInt8(ascii: "r") else { return false }
         return path == cluster || path.isDescendant(of: cluster)
     }

@@ -1,9 +1,9 @@
 internal import Base
 
-/// The slots of some znodes, ascending, four bytes each.
+/// A sorted set of znodes, each given by its slot, which is its index in `ZnodeTree.nodes`.
 ///
-/// Slot numbers depend on a replica's history, snapshots included, so their order must never be
-/// observable.
+/// Slots differ between replicas, for example after one has restored a snapshot. So their order
+/// must never affect a reply or the replicated state.
 struct SlotSet: Sendable {
     private(set) var slots: [UInt32] = []
 

@@ -56,7 +56,7 @@ struct SubtreeIndex: Sendable {
         }
     }
 
-    /// - Parameter slot: of the znode at `path`, if there is one.
+    /// - Parameter slot: the slot of the znode at `path`, if that znode exists.
     mutating func set(_ quota: SubtreeQuota?, at path: ZnodePath, slot: UInt32?) {
         quotasByPath[path] = quota
         if let slot { quotasBySlot[slot] = quota }

@@ -1,7 +1,8 @@
 internal import Base
 internal import ZooKeeperWire
 
-/// The znodes of a subtree, with its top, and the bytes of their data.
+/// The size of a subtree: the number of its znodes, including its root, and the bytes of their
+/// data.
 struct SubtreeSize: Equatable, Sendable {
     var count: Int
     var bytes: Int
@@ -17,12 +18,12 @@ struct SubtreeSize: Equatable, Sendable {
 struct SubtreeQuota: Sendable {
     static let limitsName: Bytes = "zookeeper_limits"
     static let statisticsName: Bytes = "zookeeper_stats"
-    /// Room for all four limits. A longer text sets none.
+    /// Enough for all four limits. A longer text sets no limit.
     private static let textBytesMaximum = 256
 
-    /// Beyond these, the leader warns.
+    /// The limits beyond which the leader logs a warning.
     private(set) var soft = SubtreeSize.unlimited
-    /// Beyond these, writes are refused.
+    /// The limits beyond which writes are refused.
     private(set) var hard = SubtreeSize.unlimited
 
     /// Reads `count=5,bytes=-1=;byteHardLimit=100;countHardLimit=-1`. A field that is missing,
@@ -47,7 +48,7 @@ struct SubtreeQuota: Sendable {
     /// Returns `/a/b` for `/zookeeper/quota/a/b/<name>`, and nil for other paths. The root, the
     /// quotas themselves and the cluster's znodes have no quota.
     static func subject(of path: ZnodePath, named name: Bytes) -> ZnodePath? {
-        // The second byte rules out most paths.
+        // A fast check: most paths differ from `/zookeeper` in their second byte.
         guard path.bytes.count > 1, path.bytes[1] == UInt8(ascii: "z"), path.name == name,
             let parent = path.parent, parent.isDescendant(of: ReservedPaths.quotas)
         else { return nil }

@@ -11,7 +11,7 @@ enum ZnodeKind: Hashable, Sendable {
     /// Until it has had no children and no change for this long.
     case timeToLive(milliseconds: Int64)
 
-    /// Whether the leader may have it reaped.
+    /// Whether the command `reap` may delete a znode of this kind.
     var isReapable: Bool {
         switch self {
         case .container, .timeToLive: true
@@ -85,8 +85,8 @@ struct Znode: Sendable {
     /// The bytes of the path and the data.
     var contentBytes: Int { path.bytes.count + (data?.count ?? 0) }
 
-    /// What the znode adds to the size of the tree that the rules limit. An ACL counts for each
-    /// znode, shared or not, so that equal trees have equal sizes.
+    /// What the znode counts towards `treeBytesMaximum`. An ACL counts for each znode even if its
+    /// memory is shared, so that equal trees have equal sizes on all replicas.
     var storedBytes: Int { contentBytes + access.storedBytes }
 
     /// Returns the version after `version`. It skips -1, which means any version in requests.

@@ -2,11 +2,12 @@ internal import Base
 import Settings
 internal import ZooKeeperWire
 
-/// The znodes by slot, linked to their parents, siblings and first children, and indexed by path.
-/// The tree only keeps its structure; `CoordinationMachine` decides what may change.
+/// All znodes, linked to their parents, siblings and first children, and indexed by path. A znode's
+/// index in `nodes` is called its slot. The tree only keeps its structure consistent, and
+/// `CoordinationMachine` decides what may change.
 ///
-/// Copying `nodes` costs a reference, and the first change after that copies one chunk. So a
-/// snapshot does not change while the tree does.
+/// `nodes` is copy-on-write in chunks. So taking a snapshot copies only a reference, and a later
+/// change copies only the chunk that it modifies.
 struct ZnodeTree: Sendable {
     static let root: UInt32 = 0
 
