@@ -17,19 +17,21 @@ public enum CoordinationServiceDirective: Hashable, Sendable {
     /// reach the log in this order or not at all: when one is lost, call `commandFailed` and let no
     /// later command of the stream follow it. Only `applied` reports the result of a command.
     ///
-    /// A command that names a term must reach the log in no other term. Its loss need not be
-    /// reported if that term is over.
+    /// If `term` is set, the command must reach the log in that term or not at all. Its loss need
+    /// not be reported if that term is over.
     case propose(Bytes, CoordinationStream, term: Term? = nil)
     /// Asks for an index that was committed after this directive was issued. Answer it exactly
     /// once, with `readReached` or `readFailed`.
     case readBarrier(CoordinationBarrier)
-    /// Tells the leader, through its `touched`, which sessions were active here. A later
-    /// `readBarrier` must not overtake this message. If it may be lost, call `leaderChanged`.
+    /// Tells the leader which sessions were active on this node. Deliver it to `touched` there. A
+    /// later `readBarrier` must not overtake this message. If the message may have been lost, call
+    /// `leaderChanged`.
     case tellLeader(NodeID, [CoordinationSessionID])
     /// Changes the group's voters and publishes the new configuration for this requester. Call
     /// `reconfigurationRefused` if that is not possible.
     indirect case reconfigure(CoordinationReconfiguration)
-    /// A four-letter word. Answer it with `answer(_:on:vitals:machine:into:)`.
+    /// A client has sent a four-letter word, such as `ruok`. Answer it with
+    /// `answer(_:on:vitals:machine:into:)`.
     case word(ConnectionID, FourLetterWord)
     case observe(CoordinationServiceObservation)
 }
@@ -81,7 +83,7 @@ public enum CoordinationLeadership: Hashable, Sendable {
 public enum CommandFailure: Hashable, Sendable {
     /// The command is in no log and never will be.
     case noLeader
-    /// The same, and no other leader is expected soon.
+    /// Like `noLeader`, but no other leader is expected soon, so a retry would not help.
     case overloaded
     /// The command may still be applied.
     case unknown

@@ -15,7 +15,7 @@ public enum CoordinationServiceObservation: Hashable, Sendable {
     case clientStuck(ConnectionID)
     /// A connection was closed because the leader has not confirmed its session in time.
     case sessionUnconfirmed(ConnectionID)
-    /// This process did not run for that long; all deadlines moved.
+    /// This process did not run for that long, so all deadlines of sessions were postponed.
     case pauseNoticed(milliseconds: Int64)
     case sessionsExpiring(count: Int)
     /// A client gave a password that is not the session's.

@@ -11,25 +11,26 @@ import ZooKeeperWire
 struct ClientConnection: Sendable {
     enum Stage: Sendable {
         case fresh
-        /// A four-letter word is being answered.
+        /// A four-letter word, such as `ruok`, is being answered.
         case answeringWord
-        /// Waits for a leader, and until this node has applied what the client has already seen.
-        /// If that is still missing once `barrier` is passed, the cluster has lost it.
+        /// The handshake waits for a leader, and until this node has applied the last zxid that the
+        /// client has seen. If that zxid is still missing once `barrier` is passed, the cluster has
+        /// lost it.
         case waiting(ConnectRequest, since: Instant, barrier: CoordinationBarrier)
         case opening(ConnectRequest)
         case open
     }
 
     let id: ConnectionID
-    /// `127.0.0.1:36880`, for operators.
+    /// The client's address and port, such as `127.0.0.1:36880`, for operators.
     let address: Bytes
-    /// `127.0.0.1`
+    /// The client's address alone, such as `127.0.0.1`.
     let host: Bytes
-    /// The node's own session, to which the limits of hosts do not apply.
+    /// Whether this is the node's own session, to which the limits for each host do not apply.
     var isInternal = false
-    /// The position of its host's `HostUsage` in the table.
+    /// The index of the host's `HostUsage` in the `ConnectionTable`.
     var account = 0
-    /// The bytes in `decoder` that count for its host.
+    /// The bytes of an incomplete request in `decoder`, as last added to the host's usage.
     var unfinishedBytes = 0
     var isLive = true
     var stage = Stage.fresh
@@ -39,12 +40,14 @@ struct ClientConnection: Sendable {
     var queue = RequestQueue()
     /// The number of the last proposed command.
     var sequence: Int32 = 0
-    /// The leader epoch in which the last command was proposed; 0 after one has failed.
+    /// The service's `leaderEpoch` when the last command was proposed; 0 after a command has
+    /// failed.
     var leaderEpoch: UInt64 = 0
     /// The only term in which the proposed commands can reach the log; nil if they name none.
     var proposalTerm: Term?
     var isAwaitingBarrier = false
-    /// The answers of this turn are so large that the next one waits for the next turn.
+    /// The replies of this iteration of the event loop are so large that the next reply waits for
+    /// the next iteration.
     var isAwaitingTurn = false
     /// The client does not read fast enough, so no request is served.
     var isBacklogged = false
@@ -59,10 +62,10 @@ struct ClientConnection: Sendable {
     /// Reads are answered without a read barrier.
     var readsLocally = false
     var sasl: DigestExchange?
-    /// What the next auth packet of scheme `rookery` has to answer.
+    /// The challenge that the next auth packet of scheme `rookery` must answer.
     var challenge: Bytes?
     var watches: [ZnodePath: WatchKinds] = [:]
-    /// What `watches` takes in memory, more or less.
+    /// The approximate bytes that `watches` takes in memory.
     var watchBytes = 0
     /// A ping waits for a leader. One reply answers any number of them.
     var isPingPending = false
@@ -70,7 +73,8 @@ struct ClientConnection: Sendable {
     var lastReceivedAt: Instant
     /// Whether the client sent anything since the leader was last informed.
     var isTouched = false
-    /// Nil for a read-only connection, and for the node's own session, which has its own fence.
+    /// Nil for a read-only connection, and for the node's own session, which the fence of
+    /// `ClusterNode` protects instead.
     var lease: SessionLease?
     var counters: ConnectionCounters
 

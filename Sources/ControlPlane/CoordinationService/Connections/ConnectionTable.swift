@@ -1,25 +1,27 @@
 import Base
 import ZooKeeperWire
 
-/// What the connections from one address hold on this node.
+/// The resources that the connections from one address use on this node.
 struct HostUsage: Sendable {
     /// Nil for the node's own session.
     let host: Bytes?
-    /// Connections, and closed ones that still have watches.
+    /// The number of open connections, plus the closed connections whose watches are not removed
+    /// yet.
     var slotsCount = 0
     var connectionsCount = 0
     var watchBytes = 0
     var unfinishedBytes = 0
 }
 
-/// All connections, modified in place. The slots of closed connections are reused.
+/// All connections, modified in place. A connection's index in the table is called its slot. The
+/// slots of closed connections are reused.
 struct ConnectionTable: Sendable {
     private var slots: [ClientConnection] = []
     private var free: [Int32] = []
     private var index = HashTable<ConnectionID, Int32>()
     private var accounts: [HostUsage] = []
     private var freeAccounts: [Int] = []
-    /// Positions in `accounts`.
+    /// The index of each host in `accounts`.
     private var hosts: [Bytes?: Int] = [:]
 
     var count: Int { index.count }
@@ -77,7 +79,8 @@ struct ConnectionTable: Sendable {
         accounts[slots[slot].account].watchBytes += bytes
     }
 
-    /// Counts what the connection's decoder holds now. Returns whether that has grown.
+    /// Adds the bytes that the connection's decoder holds now to its host's usage. Returns whether
+    /// they have grown.
     mutating func countUnfinished(_ slot: Int) -> Bool {
         let growth = slots[slot].decoder.heldBytes - slots[slot].unfinishedBytes
         slots[slot].unfinishedBytes += growth
@@ -85,7 +88,8 @@ struct ConnectionTable: Sendable {
         return growth > 0
     }
 
-    /// The slot keeps the connection's watches, and is free once these are gone: see `vacate`.
+    /// Removes a closed connection. Its slot keeps the watches until they are removed, and `vacate`
+    /// then frees the slot.
     mutating func remove(_ slot: Int) {
         let account = slots[slot].account
         accounts[account].connectionsCount -= 1

@@ -9,7 +9,8 @@ struct PendingRequest: Sendable {
         case write(CoordinationOperation)
         case closeSession
         case reconfigure(ReconfigRequest)
-        /// Proposed under this number of the connection. A write is kept for the next leader.
+        /// Proposed with this sequence number of the connection. A write's operation is kept, so
+        /// that it can be proposed again to the next leader.
         case proposed(sequence: Int32, CoordinationOperation?)
         /// To be answered from the local tree once `barrier` is passed; `none` if it needs no
         /// barrier.

@@ -1,9 +1,12 @@
 import Base
 
-/// Delays reads until the local tree is at least as new as any reply given before they arrived.
+/// Makes reads linearizable: it delays each read until the local tree is at least as new as any
+/// reply that any node gave before the read arrived.
 ///
-/// Each read waits for a barrier that is requested after the read arrives. All reads of a turn
-/// share one barrier, and a later barrier also serves earlier reads.
+/// A barrier asks the leader for its commit index (Raft's ReadIndex), and is passed when this node
+/// has applied that index. Each read waits for a barrier that is requested after the read arrives.
+/// All reads of one iteration of the event loop share one barrier, and a later barrier also serves
+/// earlier reads.
 struct ReadBarriers: Sendable {
     private struct Reached: Sendable {
         let barrier: CoordinationBarrier
@@ -64,7 +67,8 @@ struct ReadBarriers: Sendable {
         if let at = retryAt, at <= now { retryAt = nil }
     }
 
-    /// Returns whether barriers are passed now that everything through `index` is applied.
+    /// Call this when the log is applied through `index`. Returns whether that passes another
+    /// barrier.
     mutating func advance(through index: LogIndex) -> Bool {
         guard !reached.isEmpty else { return false }
         let before = passed

@@ -3,8 +3,8 @@ import ZooKeeperWire
 
 /// The unanswered requests of a connection, in the order of their arrival.
 ///
-/// Those at the front that are already proposed are counted: another write may be proposed only
-/// directly after them.
+/// The requests at the front may already be proposed to the log. Another write may be proposed only
+/// if it directly follows them, so that it overtakes no read.
 struct RequestQueue: Sendable {
     private var requests: [PendingRequest?] = []
     private var head = 0
@@ -61,7 +61,8 @@ struct RequestQueue: Sendable {
         return request
     }
 
-    /// Removes `next`, ahead of the requests before it.
+    /// Removes the request `next`, although earlier requests are still waiting. Only a planted
+    /// fault does that.
     mutating func removeNext() {
         bytes -= requests.remove(at: head + proposedCount)?.bytes ?? 0
     }

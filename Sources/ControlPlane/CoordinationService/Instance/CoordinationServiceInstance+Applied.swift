@@ -3,7 +3,7 @@ public import Base
 import Settings
 import ZooKeeperWire
 
-// Applied log entries. Only here do watches, replies and reads meet, and they leave in this order.
+// Handles applied log entries. Watch events, replies to writes, and reads are sent in this order.
 extension CoordinationServiceInstance {
     /// This node's replica has applied entries.
     ///
@@ -35,7 +35,8 @@ extension CoordinationServiceInstance {
         into directives: inout [CoordinationServiceDirective]
     ) {
         advanceClock(to: moment, into: &directives)
-        // A new replica begins below the one that it replaces, and after a recovery stays there.
+        // This may lower both values: a new replica begins at a lower index than the replica that
+        // it replaces, and after a recovery that lost entries it does not catch up.
         (appliedThrough, zxid) = (index, machine.zxid)
         for slot in table.indices where table[slot].isLive {
             switch table[slot].stage {

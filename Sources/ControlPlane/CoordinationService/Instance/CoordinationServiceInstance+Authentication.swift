@@ -58,8 +58,9 @@ extension CoordinationServiceInstance {
         return add(AccessIdentity(scheme: "super", id: Bytes()), slot)
     }
 
-    /// Each command carries the identities of its requester, so they are limited. Further ones than
-    /// `identitiesMaximum` are ignored. Returns false if they would take too many bytes.
+    /// Adds an identity to the connection. Identities are limited, because each of the connection's
+    /// commands carries them all into the log. Identities beyond `identitiesMaximum` are ignored.
+    /// Returns false if the identities would take too many bytes.
     private mutating func add(_ identity: AccessIdentity, _ slot: Int) -> Bool {
         let known = table[slot].identities
         guard !known.contains(identity), known.count < Self.identitiesMaximum else { return true }

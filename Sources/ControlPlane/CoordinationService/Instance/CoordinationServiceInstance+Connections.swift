@@ -10,7 +10,7 @@ extension CoordinationServiceInstance {
     /// - Parameters:
     ///   - address: `127.0.0.1:36880`, or `[::1]:36880`.
     ///   - identities: identities besides the address. The cluster's own clients, which have no
-    ///     socket, pass `rookery`. They count for no host.
+    ///     socket, pass `rookery`. The limits for each host do not apply to them.
     public mutating func connected(
         _ id: ConnectionID, address: Bytes, identities: [AccessIdentity] = [], at moment: Moment,
         into directives: inout [CoordinationServiceDirective]
@@ -40,7 +40,8 @@ extension CoordinationServiceInstance {
     ) {
         advanceClock(to: moment, into: &directives)
         guard let slot = table.slot(of: id), table[slot].takesRequests else { return }
-        // Further bytes of a frame give it no more time.
+        // Only a frame's first bytes restart the timeout, so that a client cannot keep a connection
+        // by sending a frame byte by byte.
         if table[slot].isOpen, table[slot].decoder.heldBytes == 0 {
             table[slot].lastReceivedAt = moment.monotonic
         }
@@ -57,7 +58,8 @@ extension CoordinationServiceInstance {
         advanceClock(to: moment, into: &directives)
         guard let slot = table.slot(of: id) else { return }
         if table[slot].isPaused, bytes < table[slot].backlogBytes {
-            // The client's pings are not read now, but it takes its answers.
+            // The node does not read a paused connection's pings. The client is reading its
+            // replies, so that counts as activity instead.
             table[slot].lastReceivedAt = now.monotonic
             recordActivity(slot)
         }
@@ -111,7 +113,7 @@ extension CoordinationServiceInstance {
         }
     }
 
-    /// Closes a connection whose incomplete request is more than its host may hold.
+    /// Closes the connection if the incomplete requests of its host now take too many bytes.
     private mutating func limitUnfinished(
         _ slot: Int, into directives: inout [CoordinationServiceDirective]
     ) {
@@ -129,7 +131,7 @@ extension CoordinationServiceInstance {
             && table[slot].queue.bytes < Self.outstandingBytesMaximum
     }
 
-    /// Bytes of the unanswered requests of one connection. Then the node stops reading from it.
+    /// The node stops reading from a connection whose unanswered requests have this many bytes.
     private static let outstandingBytesMaximum = 4 << 20
 
     private mutating func pause(

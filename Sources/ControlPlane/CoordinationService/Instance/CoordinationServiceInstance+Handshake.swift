@@ -73,7 +73,8 @@ extension CoordinationServiceInstance {
             return true
         }
         table[slot].stage = .opening(request)
-        // A node's fence relies on the timeout that it asks for.
+        // The node's own session gets the timeout that it asks for, because the node uses that
+        // timeout to decide when to fence itself.
         let timeout: Int32 =
             table[slot].isInternal
             ? request.timeoutMilliseconds : negotiated(request.timeoutMilliseconds)
@@ -129,7 +130,7 @@ extension CoordinationServiceInstance {
                 password: passwords.password(of: session),
                 isReadOnly: request.acceptsReadOnly == nil ? nil : false)
             open(response, slot)
-            // After a slow handshake, its answer needs a confirmation as well.
+            // After a slow handshake the lease is too old to cover the response. A touch renews it.
             if table[slot].lease?.covers(now.monotonic) == false { table[slot].isTouched = true }
         case .refused(.sessionExpired): refuse(request, slot, into: &directives)
         case .refused, .sessionClosed, .sessionClosing, .created, .createdWithStat, .deleted,

@@ -3,9 +3,13 @@ import Base
 import Settings
 import ZooKeeperWire
 
-// Touches, their confirmation, and the output that waits for it. See `SessionLease`.
+// Renews the leases of sessions, and holds output back while a lease is too old.
+//
+// A touch tells the leader that a session's client was active. A read barrier that follows the
+// touch confirms that the leader has received it, and renews the `SessionLease`.
 extension CoordinationServiceInstance {
-    /// The client has shown that it lives.
+    /// Records that the client was active. If its lease is too old for a reply, the touch is sent
+    /// at the end of this iteration of the event loop, and not with the next periodic report.
     mutating func recordActivity(_ slot: Int) {
         if !table[slot].isTouched, table[slot].lease?.covers(now.monotonic) == false {
             awaitingTouch.append(slot)
@@ -20,7 +24,8 @@ extension CoordinationServiceInstance {
         touch(table.indices, and: closed, into: &directives)
     }
 
-    /// Reports those of `slots` that were active. On the leader itself, updates its tracker.
+    /// Sends touches for the active connections among `slots`, and for the sessions in `closed`. On
+    /// the leader itself, it updates the tracker directly.
     private mutating func touch(
         _ slots: some Sequence<Int>, and closed: [CoordinationSessionID] = [],
         into directives: inout [CoordinationServiceDirective]
@@ -47,7 +52,8 @@ extension CoordinationServiceInstance {
         }
     }
 
-    /// The leader or the link to it has changed, so a barrier says nothing about earlier touches.
+    /// Call this when the leader or the link to it has changed. Earlier touches may be lost, and a
+    /// new barrier would not confirm them, so they are sent again.
     mutating func repeatUnconfirmedTouches() {
         touchRounds = []
         for slot in table.indices {
@@ -57,14 +63,15 @@ extension CoordinationServiceInstance {
         }
     }
 
-    // MARK: The end of a turn
+    // MARK: The end of an iteration of the event loop
 
     var hasConfirmedTouches: Bool {
         touchRounds.first?.barrier.map { $0 <= barriers.passed } ?? false
     }
 
-    /// Extends the leases whose barriers are passed. This waits for the end of the turn: if a later
-    /// leader has answered the barrier, `leaderChanged` follows the `applied` that passes it.
+    /// Renews the leases whose barriers are passed. It runs only in `endTurn`, because a barrier
+    /// that a later leader has answered confirms no touch, and `leaderChanged` is called only after
+    /// the `applied` that passes such a barrier.
     mutating func extendLeases(into directives: inout [CoordinationServiceDirective]) {
         while hasConfirmedTouches {
             let round: TouchRound = touchRounds.removeFirst()
@@ -73,18 +80,19 @@ extension CoordinationServiceInstance {
                 if !lease.hasEnded(at: now.monotonic) {
                     table[slot].lease?.confirmedAt = round.sentAt
                 } else {
-                    // An expiry may be in the log and not yet committed. Only a new handshake is
-                    // ordered with it.
+                    // The confirmation is too late: the session's expiry may be in the log, not yet
+                    // committed. The client must reconnect, because its handshake goes through the
+                    // log and so comes after such an expiry.
                     closeUnconfirmed(slot, into: &directives)
                 }
             }
         }
     }
 
-    /// Returns whether the connection's output has to wait for a confirmation.
+    /// Returns whether the connection's output must wait until the lease is renewed.
     ///
-    /// A client that is silent itself gets its events at once: a touch on its behalf would prolong
-    /// a dead session. `closeLostLeases` ends its trust in time.
+    /// A silent client gets its watch events at once, because a touch on its behalf would prolong a
+    /// dead session. `closeLostLeases` closes its connection before the session can expire.
     mutating func holdOutput(_ slot: Int) -> Bool {
         guard var lease = table[slot].lease else { return false }
         defer { table[slot].lease = lease }
@@ -103,8 +111,8 @@ extension CoordinationServiceInstance {
         return true
     }
 
-    /// Sends the touches that cannot wait for the next report, and joins a barrier for all touches
-    /// of this turn.
+    /// Sends the touches that cannot wait for the next periodic report. Then it asks for one
+    /// barrier that confirms all touches of this iteration of the event loop.
     mutating func requestConfirmation(into directives: inout [CoordinationServiceDirective]) {
         if !awaitingTouch.isEmpty {
             let slots: [Int] = awaitingTouch
@@ -119,7 +127,7 @@ extension CoordinationServiceInstance {
 
     // MARK: Giving up
 
-    /// Call this every quarter of a tick.
+    /// Closes the connections whose leases could not be renewed. Call this every quarter of a tick.
     mutating func closeLostLeases(into directives: inout [CoordinationServiceDirective]) {
         for slot in table.indices
         where table[slot].lease?.isLost(at: now.monotonic, margin: settings.tick / 2) == true {

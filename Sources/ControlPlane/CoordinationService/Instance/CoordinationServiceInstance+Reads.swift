@@ -107,7 +107,8 @@ extension CoordinationServiceInstance {
         return .nothing
     }
 
-    /// `throttledOp` would say more, but older clients end at an error that they do not know.
+    /// Throws if the connection or its host has too many watches. The error `throttledOp` would say
+    /// more, but older clients fail on an error code that they do not know.
     private func admitWatches(
         _ slot: Int, into directives: inout [CoordinationServiceDirective]
     ) throws(ZooKeeperError) {
@@ -119,7 +120,7 @@ extension CoordinationServiceInstance {
         }
     }
 
-    /// Bytes that the watches of one connection take before it gets no more of them.
+    /// A connection whose watches take this many bytes gets no further watch.
     private static let watchBytesMaximum = 64 << 20
 
     /// Answers `exists`, and sets its watch whether or not the znode exists.

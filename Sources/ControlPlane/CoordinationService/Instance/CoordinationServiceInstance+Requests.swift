@@ -70,8 +70,9 @@ extension CoordinationServiceInstance {
         append(work, xid: frame.xid, for: operation, bytes: bytes, slot)
     }
 
-    /// Why the log may not take the write. Its frame and its requester's identities have limits of
-    /// their own, but an ACL may name all identities many times.
+    /// The error with which to refuse a write before it is proposed; nil if it may go into the log.
+    /// The frame and the connection's identities have limits of their own, but each `auth` entry of
+    /// an ACL expands to all identities, so ACLs are checked here.
     private func refusal(of write: CoordinationOperation, _ slot: Int) -> ZooKeeperError? {
         switch write {
         case .one(let operation): if createsLongPath(operation) { return .badArguments }
@@ -146,7 +147,8 @@ extension CoordinationServiceInstance {
             case .closeSession:
                 guard proposeClosing(slot, into: &directives) else { return }
             case .reconfigure(let request):
-                // A refusal does not come through the log, and would overtake earlier writes.
+                // Wait for earlier writes. A refused `reconfig` is not answered through the log, so
+                // its reply could overtake theirs.
                 guard canPropose(slot), table[slot].queue.proposedCount == 0 else { return }
                 reconfigure(request, slot, into: &directives)
             case .proposed: return
@@ -167,7 +169,7 @@ extension CoordinationServiceInstance {
         guard !table[slot].isBacklogged else { return false }
         guard !table[slot].isDirty || table[slot].output.count < settings.backlogBytesPausing
         else {
-            // Output that is held back asks for a turn when it leaves.
+            // If the output waits for the lease, `holdOutput` calls `awaitTurn` when it is sent.
             if table[slot].lease?.heldSince == nil { awaitTurn(slot) }
             return false
         }
@@ -181,14 +183,15 @@ extension CoordinationServiceInstance {
         return false
     }
 
-    /// Answers no more in this turn, so that a client that asks for much gets it piece by piece.
+    /// Answers no more requests of this connection in this iteration of the event loop, so that a
+    /// client that asks for much data does not delay the others.
     mutating func awaitTurn(_ slot: Int) {
         guard !table[slot].isAwaitingTurn else { return }
         table[slot].isAwaitingTurn = true
         awaitingTurn.append(slot)
     }
 
-    /// Continues with connections whose answers waited for this turn.
+    /// Continues with the connections whose replies `awaitTurn` has postponed.
     mutating func continueAnswers(
         _ machine: CoordinationMachine, into directives: inout [CoordinationServiceDirective]
     ) {

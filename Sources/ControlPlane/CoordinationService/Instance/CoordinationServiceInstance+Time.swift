@@ -85,7 +85,8 @@ extension CoordinationServiceInstance {
                 drop(slot, into: &directives)
                 continue
             }
-            // Repeat touches that may be lost. An old one would only prolong a dead session.
+            // Send touches again that may have been lost. A new leader gets them only for recent
+            // activity, because an old touch would prolong a dead session.
             let isRecent = now.monotonic - table[slot].lastReceivedAt < settings.tick
             if table[slot].isOpen, isSameLeader || isRecent { table[slot].isTouched = true }
             answerPendingPing(slot)
@@ -95,10 +96,12 @@ extension CoordinationServiceInstance {
         continueClosing(machine, into: &directives)
     }
 
-    /// `applied` has reported an entry of the present leader's own term. Unanswered commands that
-    /// name an earlier term are lost for certain, and are proposed again. Those that name none may
-    /// be delayed on a slow link, so their connections are closed and the clients reconnect. The
-    /// timeout in `isWriteOverdue` covers leaders that return in the same term.
+    /// Call this when `applied` has reported an entry of the present leader's own term.
+    ///
+    /// Unanswered commands that were bound to an earlier term are now lost for certain, and are
+    /// proposed again. Commands without a term may still be on a slow link, so their connections
+    /// are closed and the clients reconnect. If a leader returns in the same term, the timeout in
+    /// `isWriteOverdue` closes the connection instead.
     public mutating func leaderSettled(
         machine: CoordinationMachine, at moment: Moment,
         into directives: inout [CoordinationServiceDirective]
@@ -106,7 +109,8 @@ extension CoordinationServiceInstance {
         advanceClock(to: moment, into: &directives)
         guard let present = leadership.term else { return }
         for slot in table.indices where table[slot].isLive && hasUnansweredOfEarlierLeader(slot) {
-            // A session with many znodes has ended some entries before its client is answered.
+            // A `closeSession` may be applied and still unanswered, while further entries delete
+            // the session's znodes. It must not be proposed again.
             guard let term = table[slot].proposalTerm,
                 machine.session(table[slot].session)?.isClosing == false
             else {
@@ -120,14 +124,15 @@ extension CoordinationServiceInstance {
     /// Returns what the next leader has to `inherit` after this node transferred the leadership.
     public mutating func takeSilentSessions() -> SilentSessions? { silentSessions.take() }
 
-    /// The previous leader gave these sessions a whole timeout and heard nothing of them. They get
-    /// only the rest of it, unless they were active since.
+    /// Call this on a new leader with the sessions from which the previous leader never heard. They
+    /// get only the rest of their timeout, unless they were active since. Otherwise repeated
+    /// transfers of the leadership would keep a dead session alive.
     public mutating func inherit(
         _ silent: SilentSessions, at moment: Moment,
         into directives: inout [CoordinationServiceDirective]
     ) {
         advanceClock(to: moment, into: &directives)
-        // A leader in between may have heard of them.
+        // Only the direct predecessor's list counts. A leader in between may have heard from them.
         guard ownTerm?.rawValue == silent.term.rawValue &+ 1 else { return }
         for session in silent.sessions { tracker.shorten(session, at: now.monotonic) }
     }
@@ -222,8 +227,9 @@ extension CoordinationServiceInstance {
 
     // MARK: Expiry
 
-    /// Selects sessions to expire. This node first proves that it still leads, by a barrier that it
-    /// joins only now.
+    /// Selects the sessions to expire. They expire only after a new barrier has proved that this
+    /// node still leads, because a deposed leader gets no touches and would find live sessions
+    /// silent.
     private mutating func beginExpiry(into directives: inout [CoordinationServiceDirective]) {
         guard let term = ownTerm, expiry == nil else { return }
         let overdue = tracker.overdue(

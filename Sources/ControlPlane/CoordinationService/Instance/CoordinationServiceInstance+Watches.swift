@@ -83,17 +83,19 @@ extension CoordinationServiceInstance {
 
     // MARK: Closed connections
 
-    /// A connection with no more watches than this loses them when it closes.
+    /// Up to this many watches are removed at once when their connection closes. More are removed
+    /// in steps.
     static var watchesAtOnce: Int { 64 }
     private static var watchesPerTurn: Int { 1_000 }
 
-    /// A client may leave hundreds of thousands of watches behind.
+    /// Removes the next batch of a closed connection's watches. A client may leave hundreds of
+    /// thousands behind, and removing them all at once would stall the node.
     mutating func removeLeftWatches() {
         guard let slot = leaving.last else { return }
         if removeWatches(slot, maximum: Self.watchesPerTurn) { leaving.removeLast() }
     }
 
-    /// Returns whether none is left, and the slot free.
+    /// Removes up to `maximum` watches. Returns true if none is left, and then frees the slot.
     @discardableResult
     mutating func removeWatches(_ slot: Int, maximum: Int) -> Bool {
         for (path, kinds) in Array(table[slot].watches.prefix(maximum)) {
@@ -186,7 +188,8 @@ extension CoordinationServiceInstance {
         of field: KeyPath<ZnodeStat, Zxid>
     ) -> ChangeSince {
         do throws(ZooKeeperError) {
-            // A client can name any path and zxid, whether or not it had this watch before.
+            // Read with the connection's permissions. A client can name any path and zxid here, and
+            // could otherwise find out when a protected znode was written.
             let stat = try machine.stat(at: path, for: table[slot].identities)
             return stat[keyPath: field] > zxid ? .changed : .nothing
         } catch {

@@ -27,7 +27,8 @@ extension CoordinationServiceInstance {
         return sequence
     }
 
-    /// Numbers a command. All unanswered commands of a connection name the same term, or none.
+    /// Returns the sequence number for the connection's next command. All its unanswered commands
+    /// are bound to the same term, or to none.
     private mutating func nextSequence(_ slot: Int) -> Int32 {
         if table[slot].queue.proposedCount == 0 {
             table[slot].proposalTerm = format.has(.checkedTreeWrites) ? leadership.term : nil
@@ -48,7 +49,8 @@ extension CoordinationServiceInstance {
 
     /// Sends the unanswered commands of a connection to the present leader.
     ///
-    /// - Precondition: an entry of a later term than they name is applied, so they never will be.
+    /// - Precondition: this node has applied an entry of a later term than the commands are bound
+    ///   to, so the first proposals can never be applied.
     mutating func proposeAgain(_ slot: Int, into directives: inout [CoordinationServiceDirective]) {
         table[slot].proposalTerm = leadership.term
         for request in table[slot].queue.proposed {
@@ -136,12 +138,12 @@ extension CoordinationServiceInstance {
         advanceReady(machine, into: &directives)
     }
 
-    /// A command of a stream will not be applied, or its outcome is unknown. No new command
-    /// of the stream is proposed while an earlier one is unanswered.
+    /// A command of a stream will not be applied, or its outcome is unknown. No new command of the
+    /// stream is proposed while an earlier one is unanswered.
     ///
-    /// Commands that name their term wait for the next leader, up to `lostWriteTimeout`. Otherwise
-    /// the connection is closed, as ZooKeeper's clients expect. Once they have reconnected,
-    /// commands of the old connection that are still under way are refused.
+    /// Commands that are bound to a term wait for the next leader, up to `lostWriteTimeout`.
+    /// Otherwise the connection is closed, as ZooKeeper's clients expect. Once they have
+    /// reconnected, commands of the old connection that are still under way are refused.
     public mutating func commandFailed(
         _ stream: CoordinationStream, why: CommandFailure, at moment: Moment,
         into directives: inout [CoordinationServiceDirective]

@@ -6,9 +6,9 @@ import ZooKeeperWire
 /// Serves ZooKeeper's clients on one node: their connections, requests and watches. On the node
 /// that leads the group, it also tracks which sessions are silent and expires them.
 ///
-/// The node reports events, calls `endTurn` after all events of a turn, and carries the directives
-/// out in order. `machine` is always this node's replica of the tree, in the state that the last
-/// `applied` reported and never ahead of it.
+/// The node reports events, calls `endTurn` after all events of an iteration of its event loop (a
+/// turn), and carries the directives out in order. `machine` is always this node's replica of the
+/// tree, in the state that the last `applied` reported and never ahead of it.
 public struct CoordinationServiceInstance: Sendable {
     public let node: NodeID
     let incarnation: Incarnation
@@ -21,7 +21,7 @@ public struct CoordinationServiceInstance: Sendable {
     var barriers = ReadBarriers()
     var tracker: SessionTracker
     var origins = SessionOrigins()
-    /// Sessions that were silent throughout the term in which this node has just led.
+    /// After this node has lost the leadership: the sessions that were silent throughout its term.
     var silentSessions: SilentSessions?
     /// The format that all nodes read.
     public var format = ClusterFormat.first
@@ -35,8 +35,9 @@ public struct CoordinationServiceInstance: Sendable {
     var isReadOnlyMode = false
     /// The last entry whose effects were handled.
     var appliedThrough = LogIndex.zero
-    /// The zxid in replies to reads: that of the last command. A barrier reaches no further, so a
-    /// later entry, such as a new leader's first one, may be missing on a node that has passed it.
+    /// The zxid in replies to reads. It is that of the last command, and not of the last log entry,
+    /// because a barrier only guarantees commands. Another node that has passed a barrier may lack
+    /// a later entry, such as a new leader's first one.
     var zxid: Zxid = .zero
     /// The moment of the latest event.
     var now: Moment
@@ -48,15 +49,15 @@ public struct CoordinationServiceInstance: Sendable {
     var ready: [Int] = []
     /// Slots whose next request waits for a barrier.
     var awaitingBarrier: [Int] = []
-    /// Slots whose next request waits for the next turn.
+    /// Slots whose next request waits for the next iteration of the event loop.
     var awaitingTurn: [Int] = []
-    /// Slots whose touches are sent at the end of the turn, since their leases cover no answer.
+    /// Slots whose touches `endTurn` sends, because their leases are too old to allow any output.
     var awaitingTouch: [Int] = []
     /// Unconfirmed touches to the present leader, the oldest first.
     var touchRounds: [TouchRound] = []
     /// Slots of closed connections whose watches are being removed.
     var leaving: [Int] = []
-    /// Connections whose handshakes wait. There are few.
+    /// Connections whose handshakes wait for a leader or for log entries. There are few.
     var awaitingState: [ConnectionID] = []
     /// Sessions that were active since the last tick and whose connections are closed.
     var disconnected: [CoordinationSessionID] = []
@@ -95,7 +96,8 @@ public struct CoordinationServiceInstance: Sendable {
         return min(nextTick, retryAt)
     }
 
-    /// Nodes of release 0.7 also report entries that are no commands.
+    /// Whether this node has applied the zxid that a client has seen. It compares with the last log
+    /// entry and not the last command, because nodes of release 0.7 also report other entries.
     func hasApplied(_ seen: Zxid) -> Bool {
         seen <= Zxid(Int64(bitPattern: appliedThrough.rawValue))
     }
@@ -115,17 +117,17 @@ public struct CoordinationServiceInstance: Sendable {
         }
     }
 
-    // MARK: Turns
+    // MARK: Iterations of the event loop
 
-    /// Returns the barrier that the reads of this turn wait for, if there are any. A node that
-    /// already knows the committed index calls this, then `readReached`, then `endTurn`.
+    /// Returns the barrier that the latest reads wait for, if there are any. A node that already
+    /// knows the commit index calls this, then `readReached`, then `endTurn`.
     public mutating func takeBarrier() -> CoordinationBarrier? {
         guard hasLeader else { return nil }
         return barriers.request(maximum: settings.barriersMaximum)
     }
 
-    /// Ends a turn after all its events: sends what was written to connections, and requests the
-    /// barrier of the turn's reads.
+    /// Call this at the end of each iteration of the event loop. It sends what was written to
+    /// connections, and requests one barrier for the reads of this iteration.
     public mutating func endTurn(into directives: inout [CoordinationServiceDirective]) {
         if let barrier = takeBarrier() { directives.append(.readBarrier(barrier)) }
         extendLeases(into: &directives)
@@ -144,17 +146,19 @@ public struct CoordinationServiceInstance: Sendable {
         }
         dirty.removeAll(keepingCapacity: true)
         dirty += held
-        // The barrier of these touches is requested in the next turn, when they have left.
+        // The barrier for these touches is requested in the next iteration, so that it cannot
+        // overtake them.
         requestConfirmation(into: &directives)
     }
 
     // MARK: Writing to a connection
 
-    /// What one answer may take: a client that leaves more unread is disconnected.
+    /// The largest reply. With a larger one, the connection's unsent output could exceed
+    /// `backlogBytesMaximum`, which closes it.
     var answerBytesMaximum: Int { settings.backlogBytesMaximum - settings.backlogBytesPausing }
 
-    /// Appends to the output that is sent at the end of the turn. Adds nothing to an output that is
-    /// too large to be sent: the turn ends with the connection.
+    /// Appends to the output that `endTurn` sends. If that output is too large already, it appends
+    /// nothing, because `endTurn` will close the connection.
     @inline(__always)
     mutating func write(_ slot: Int, _ body: (inout ByteWriter) -> Void) {
         if !table[slot].isDirty {
@@ -168,7 +172,7 @@ public struct CoordinationServiceInstance: Sendable {
         body(&table[slot].output)
     }
 
-    /// Closes a connection whose client leaves too much unread. What this turn wrote is not sent.
+    /// Closes a connection whose client leaves too much unread, and discards the pending output.
     mutating func closeStuck(_ slot: Int, into directives: inout [CoordinationServiceDirective]) {
         directives.append(.observe(.clientStuck(table[slot].id)))
         table[slot].isDirty = false
@@ -188,7 +192,8 @@ public struct CoordinationServiceInstance: Sendable {
         forget(slot)
     }
 
-    /// Removes a closed connection. Its watches go now if they are few, or in later turns.
+    /// Removes a closed connection. Its watches are removed now if they are few, and otherwise in
+    /// later iterations of the event loop.
     mutating func forget(_ slot: Int) {
         if table[slot].isTouched, !table[slot].isReadOnly, let session = authenticatedSession(slot)
         {

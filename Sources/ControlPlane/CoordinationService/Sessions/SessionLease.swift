@@ -1,12 +1,19 @@
 import Base
 
-/// What a node knows of the time for which a connection's session is certain to live.
+/// The time until which a node knows that a connection's session cannot have expired.
 ///
-/// A client trusts its session for two thirds of its timeout after the last byte that it has
-/// received. So a node may answer it only early in the lease: in the first quarter, which leaves a
-/// twelfth for the way to the client.
+/// A client assumes that it holds its locks for two thirds of its timeout after the last byte that
+/// it has received. If a node that is cut off from the leader went on answering, the leader could
+/// expire the session and give a lock to a second client meanwhile. So a node answers only in the
+/// first quarter of the lease, which leaves a twelfth for the network.
+///
+/// For example, the timeout is 12 s, and the last confirmed touch (a report to the leader that the
+/// client was active) was sent at 0 s. The session cannot expire before 12 s. The node answers
+/// until 3 s, so the client gives its locks up at 11 s, plus the network's delay. Later output
+/// waits until another touch is confirmed.
 struct SessionLease: Sendable {
-    /// When the handshake or the last confirmed touch was sent. No leader's timeout began earlier.
+    /// When the handshake or the last confirmed touch was sent to the leader. No leader counts the
+    /// session's timeout from an earlier moment.
     var confirmedAt: Instant
     /// When the last touch was sent to the present leader.
     var touchedAt: Instant
@@ -26,16 +33,19 @@ struct SessionLease: Sendable {
 
     var awaitsConfirmation: Bool { touchedAt > confirmedAt }
 
-    /// Whether a client that is answered at this time stops trusting its session in time.
+    /// Whether output may be sent at this time: the client's trust in its session would then end
+    /// before the lease does.
     func covers(_ time: Instant) -> Bool { time < confirmedAt + timeout / 4 }
 
     /// Whether the connection must be closed.
     ///
     /// - Parameter margin: more than the time until the next call.
     func isLost(at now: Instant, margin: Duration) -> Bool {
-        // The client has the rest of the lease to move its session to another node.
+        // Output has waited too long. Closing now leaves the client time to move its session to
+        // another node.
         if let heldSince, now - heldSince >= timeout / 3 { return true }
-        // A silent client got an event, so its own timer would run out too late.
+        // A silent client got a watch event late in the lease, which restarted its timer. Only a
+        // closed connection tells it in time that its session may expire.
         return !covers(sentAt) && hasEnded(at: now + margin)
     }
 }

@@ -10,8 +10,8 @@ struct SessionPasswords: Sendable {
 
     init(secret: Bytes) { code = HMAC(key: secret) }
 
-    /// Returns the id for a new session: the byte 1 and 56 pseudorandom bits. An id that followed
-    /// from the zxid would return after a restore, and its password with it.
+    /// Returns the id for a new session: the byte 1 and 56 pseudorandom bits. An id derived from
+    /// the zxid would be issued again after a restore, and its old client would know the password.
     func newSession(for owner: CoordinationOwner, at time: WallTime) -> CoordinationSessionID {
         var writer: ByteWriter = ByteWriter(reserving: 40)
         writer.writeRaw(Bytes("new id  "))
@@ -21,7 +21,7 @@ struct SessionPasswords: Sendable {
         return CoordinationSessionID(bytes.reduce(Int64(1)) { $0 << 8 | Int64($1) })
     }
 
-    /// 16 bytes.
+    /// The session's password, which has 16 bytes.
     func password(of session: CoordinationSessionID) -> Bytes {
         var writer = ByteWriter(reserving: 24)
         writer.writeRaw(Bytes("session "))

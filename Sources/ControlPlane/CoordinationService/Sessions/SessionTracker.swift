@@ -5,10 +5,10 @@ import ZooKeeperWire
 /// Tracks on the leader when each session was last active, and finds those that have been silent
 /// for too long.
 ///
-/// Deadlines are rounded up to the next tick, with one bucket of sessions per tick. A touch changes
-/// only the session's own deadline. When a bucket's tick has come, sessions with a later deadline
-/// move to the bucket of that deadline. `pause` stops the tracker's clock for the time in which the
-/// node did not run.
+/// Deadlines are rounded up to the next tick, with one bucket of sessions per tick. A touch, which
+/// reports a client's activity, changes only the session's own deadline. When a bucket's tick has
+/// come, sessions with a later deadline move to the bucket of that deadline. `pause` stops the
+/// tracker's clock for the time in which the node did not run.
 struct SessionTracker: Sendable {
     private struct Key: RawRepresentable, Sendable {
         let rawValue: UInt64
@@ -22,8 +22,9 @@ struct SessionTracker: Sendable {
         var deadline: Int64
         var timeoutMilliseconds: Int32
         var attachment: Zxid
-        /// While a session that was taken over stays silent: the end of its timeout, in nanoseconds
-        /// of the tracker's clock. It is not rounded, since each transfer would add to it.
+        /// The end of the timeout, in nanoseconds of the tracker's clock, for a session that has
+        /// been silent since this node became the leader. It is not rounded to a tick, since each
+        /// transfer of the leadership would round it up again.
         var silentUntil: Int64?
     }
 
@@ -69,7 +70,8 @@ struct SessionTracker: Sendable {
         return Array(all.prefix(SilentSessions.sessionsMaximum))
     }
 
-    /// Leaves a session that is still silent only the time that it had under the previous leader.
+    /// Shortens the timeout of a session that is still silent to what was left of it under the
+    /// previous leader.
     mutating func shorten(_ silent: SilentSessions.Session, at now: Instant) {
         let id = silent.attached.session
         let end = running(now) + Int64(silent.millisecondsLeft) * 1_000_000

@@ -2,8 +2,9 @@ public import Base
 import Coordination
 import ZooKeeperWire
 
-/// The sessions that a leader took over and never heard of, for the leader that it transferred the
-/// group to.
+/// The sessions from which a leader heard nothing throughout its term. It sends them to the next
+/// leader when it transfers the leadership. Otherwise each transfer would restart their timeouts,
+/// and a dead client could keep its locks for ever.
 public struct SilentSessions: Sendable {
     struct Session: Sendable {
         let attached: ExpiringSession
@@ -11,7 +12,8 @@ public struct SilentSessions: Sendable {
         let millisecondsLeft: Int32
     }
 
-    /// So that they fit into one message. Further sessions get a whole timeout again.
+    /// The most sessions that are sent, so that they fit into one message. Further sessions get a
+    /// whole timeout again.
     static let sessionsMaximum = 100_000
 
     let term: Term

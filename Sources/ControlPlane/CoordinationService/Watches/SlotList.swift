@@ -1,6 +1,6 @@
 import Base
 
-/// Slots of connections, ascending, each once.
+/// A sorted set of connections, each given by its slot, which is its index in `ConnectionTable`.
 struct SlotList: Sendable {
     private(set) var slots: [Int32] = []
 

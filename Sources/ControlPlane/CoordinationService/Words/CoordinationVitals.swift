@@ -13,7 +13,8 @@ public struct CoordinationVitals: Sendable {
     public var mode = Mode.standalone
     /// Since the start of the process.
     public var uptime: Duration = .zero
-    /// On the leader: the learners and voters that follow, the voters among them, and the rest.
+    /// Only on the leader: the number of all other replicas (ZooKeeper's "learners"), and how many
+    /// of them are voters and observers.
     public var learnersCount = 0
     public var syncedFollowersCount = 0
     public var syncedObserversCount = 0
@@ -30,11 +31,11 @@ public struct CoordinationVitals: Sendable {
     /// File descriptors of the process, and their limit.
     public var openDescriptorsCount: Int?
     public var descriptorsMaximum: Int?
-    /// It holds the log as well.
+    /// The node's data directory, which holds the log as well.
     public var dataDirectory: String?
-    /// Of the snapshots, runs and attachments of all groups of the node.
+    /// The size of the snapshots, history files and attachments of all groups on the node.
     public var dataBytes: Int?
-    /// Of the write-ahead log, which all groups share.
+    /// The size of the write-ahead log, which all groups share.
     public var logBytes: Int?
 
     public init() {}

@@ -1,5 +1,6 @@
-/// The lines of a long reply to a four-letter word. Anybody may ask for it, and clients decide how
-/// long it would be, so it ends at a limit.
+/// The lines of a long reply to a four-letter word such as `dump`. The reply is cut off at a limit,
+/// because anybody may ask for it, and clients can make it arbitrarily long with sessions and
+/// watches.
 struct ListText {
     private static let bytesMaximum = 16 << 20
 
