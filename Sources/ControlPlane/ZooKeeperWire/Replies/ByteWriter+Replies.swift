@@ -11,8 +11,8 @@ extension ByteWriter {
         endFrame(from: start)
     }
 
-    /// Ends a SASL exchange with `authFailed` and a null token. Java's client reads one whatever
-    /// the error is; otherwise it takes the connection for broken and tries again.
+    /// Ends a SASL exchange with `authFailed` and a null token. The Java client reads a token
+    /// whatever the error is. Without one it takes the connection for broken and tries again.
     public mutating func write(failedExchange xid: Xid, zxid: Zxid) {
         let start = beginFrame()
         ReplyHeader(xid: xid, zxid: zxid, error: .authFailed).encode(into: &self)

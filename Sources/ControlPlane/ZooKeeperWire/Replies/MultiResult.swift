@@ -2,9 +2,9 @@ public import Base
 
 /// The result of one operation of a multi or multiRead.
 public enum MultiResult: Hashable, Sendable {
-    /// Of operation 1.
+    /// The result of `create`.
     case created(ZnodePath)
-    /// Of operations 15, 19 and 21.
+    /// The result of `create2`, `createContainer` and `createTTL`.
     case createdWithStat(ZnodePath, ZnodeStat)
     case deleted
     case dataSet(ZnodeStat)

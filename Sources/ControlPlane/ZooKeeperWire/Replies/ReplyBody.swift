@@ -1,32 +1,32 @@
 public import Base
 
-/// The body of a successful reply.
+/// The body of a successful reply. Each case names the operations that it answers.
 public enum ReplyBody: Hashable, Sendable {
-    /// Of delete, ping, auth, setWatches, setWatches2, checkWatches, removeWatches, closeSession.
+    /// For delete, ping, auth, setWatches, setWatches2, checkWatches, removeWatches, closeSession.
     case nothing
-    /// Of operation 1 the path of the new znode, of sync the requested path.
+    /// For create, the path of the new znode. For sync, the requested path.
     case path(ZnodePath)
-    /// Of operations 15, 19 and 21.
+    /// For create2, createContainer and createTTL.
     case created(ZnodePath, ZnodeStat)
-    /// Of exists, setData and setACL.
+    /// For exists, setData and setACL.
     case stat(ZnodeStat)
-    /// Of getData and reconfig.
+    /// For getData and reconfig.
     case data(Bytes?, ZnodeStat)
     case access([AccessEntry], ZnodeStat)
-    /// Of getChildren: names.
+    /// For getChildren: the children's names.
     case children([Bytes])
-    /// Of getChildren2: names.
+    /// For getChildren2: the children's names, and the parent's stat.
     case childrenWithStat([Bytes], ZnodeStat)
     case ephemerals([ZnodePath])
-    /// Of getAllChildrenNumber.
+    /// For getAllChildrenNumber.
     case count(Int32)
-    /// Of multi and multiRead, even if operations failed.
+    /// For multi and multiRead, even if operations failed.
     case results([MultiResult])
-    /// Of addWatch, the only reply that repeats the header's error code 0.
+    /// For addWatch, the only reply that repeats the header's error code 0.
     case watchAdded
-    /// Of whoAmI.
+    /// For whoAmI.
     case identities([AccessIdentity])
-    /// Of sasl.
+    /// For sasl.
     case token(Bytes?)
 }
 

@@ -1,6 +1,7 @@
 public import Base
 
-/// A reply. Only the receiver knows to which operation.
+/// A reply with its body still encoded. A reply does not name its operation, so only the client
+/// that sent the request can decode the body.
 public struct ZooKeeperReply: Hashable, Sendable {
     public var header: ReplyHeader
     /// The bytes after the header, sharing the frame's storage.

@@ -6,7 +6,7 @@ public import Base
 /// Its encoding is the operation code and the record, as they follow the xid in a frame. A decoded
 /// request shares the frame's storage.
 public enum ZooKeeperRequest: Hashable, Sendable {
-    /// Operations 1, 15, 19 and 21.
+    /// The operations create, create2, createContainer and createTTL.
     case create(CreateRequest)
     case delete(DeleteRequest)
     case exists(ReadRequest)

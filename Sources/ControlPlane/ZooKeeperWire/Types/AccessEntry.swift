@@ -105,7 +105,8 @@ extension ByteReader {
         guard left >= bytesCount else { return false }
         var ahead = self
         let isOpen = try ahead.readRaw(bytesCount).withUnsafeBytes { entry in
-            // 31, 5, "world", 6, "anyone"; the last word overlaps the one before.
+            // The bytes are: permissions 31, length 5, "world", length 6, "anyone". The third read
+            // overlaps the second by one byte.
             entry.long(at: 0) == 0x0000_001F_0000_0005
                 && entry.long(at: 8) == 0x776F_726C_6400_0000
                 && entry.long(at: 15) == 0x0006_616E_796F_6E65
