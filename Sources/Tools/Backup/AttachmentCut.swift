@@ -3,22 +3,25 @@ import Membership
 import MessageWire
 import Messages
 
-/// Compares the attachments that the messages and pictures of a cut use with the claims on them.
+/// Checks that a backup has every attachment that its messages and pictures use.
 ///
-/// A use without a claim has two causes, which one cut cannot tell apart. The owner may have
-/// deleted the upload, and then the cluster lacks the file too. Or the attachment's group was
-/// captured before the claim, and the message's group after the message. A second cut settles it:
-/// a use that the first cut had was claimed before the second one began.
+/// A backup captures the groups one after the other, and one such set of states is a cut. A message
+/// that uses an attachment needs a claim on it, which is a reference in the attachment's group that
+/// keeps the file. A use without a claim has two possible causes. The owner may have deleted the
+/// upload, and then the cluster lacks the file too. Or the attachment's group was captured before
+/// the claim, and the message's group after the message. A second cut tells the two apart: a use
+/// that was in the first cut had been claimed before the second cut began.
 ///
-/// It keeps a hash of each use and claim, so that it needs 8 bytes for each.
+/// Only a hash of each use and claim is kept, which takes 8 bytes.
 public struct AttachmentCut: Sendable {
     private var uses: [UInt64] = []
     private var claims: [UInt64] = []
 
-    /// Without any state.
+    /// Creates an empty cut, to which the groups' states are added.
     public init() {}
 
-    /// Whether each use has its claim, or was already in a cut that ended before this one began.
+    /// Whether each use has its claim, or was already in `earlier`, a cut that ended before this
+    /// one began.
     public func isComplete(after earlier: AttachmentCut = AttachmentCut()) -> Bool {
         var known = claims + earlier.uses
         known.sort()
@@ -28,7 +31,8 @@ public struct AttachmentCut: Sendable {
         }
     }
 
-    /// A message group has the pictures of its chats too, but only until the outbox replaces them.
+    /// Adds the pictures of users and group chats. Message groups also store the pictures of their
+    /// chats, but those copies may be outdated until the outbox is delivered, so they do not count.
     mutating func add(_ accounts: MembershipMachine) {
         accounts.forEachUserPicture { uses.append(Self.hash($1, in: .userPicture($0))) }
         accounts.forEachGroupPicture { uses.append(Self.hash($1, in: .groupPicture($0))) }

@@ -9,7 +9,7 @@ public enum BackupFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case otherCluster(found: String, expected: String)
     /// The group does not continue the history that the backup has of it.
     case otherHistory(ReplicaGroupID)
-    /// The backup has an ancestor of the group instead.
+    /// The backup was made before the split that created this group, so it only has an ancestor.
     case beforeSplit(ReplicaGroupID)
     case lacksGroup(ReplicaGroupID)
     /// The restored cluster cannot keep its attachments at this address.

@@ -7,9 +7,9 @@ public struct BackupGroups: Hashable, Sendable {
     let accounts: PartitionMap
     let messages: PartitionMap
 
-    /// Nil unless the groups of each kind have each partition once, in order.
+    /// Returns nil unless the groups of each kind cover each partition once, in order.
     ///
-    /// - Parameter accounts: the membership groups; none if the first one was not split.
+    /// - Parameter accounts: the membership groups; empty if `g1` was never split.
     public init?(_ messages: [GroupShare], accounts: [GroupShare] = []) {
         let first = PartitionMap.firstAccounts.shares
         let accounts = accounts.isEmpty ? first : accounts
@@ -33,7 +33,8 @@ public struct BackupGroups: Hashable, Sendable {
 
     private var shares: [GroupShare] { accounts.shares + messages.shares }
 
-    /// Nodes learn of a split one after the other. This gives each partition to the newer group.
+    /// Combines the views of two nodes, which may have learnt of different splits so far. Each
+    /// partition goes to the newer group.
     public func merged(with other: BackupGroups) -> BackupGroups {
         BackupGroups(
             valid: messages.succeeded(by: other.messages.shares).shares,

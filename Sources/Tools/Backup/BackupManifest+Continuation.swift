@@ -5,11 +5,14 @@ import Placement
 import Replication
 import Settings
 
-/// A folder gives its backup up only for one of the same history. A successor continues the log
-/// indexes, seals and timelines of its ancestors, so it continues their backups too.
+/// Checks that a new backup continues the history of an older backup, which it may only then
+/// replace. Otherwise a cluster that has lost its data could overwrite its last good backup. A
+/// split does not break a history, because a successor continues the log indexes, flushes and
+/// timelines of its ancestors.
 extension BackupManifest {
-    /// Refuses a group that has begun anew or gone back, as far as a capture shows that before its
-    /// state is read. Only the state names the ancestors of a successor.
+    /// Refuses a group whose history has restarted or gone back. This is an early check, before the
+    /// group's state is downloaded. An unknown successor passes, because only its state names its
+    /// ancestors.
     public func expectContinuation(
         of group: ReplicaGroupID, at index: LogIndex, lineage: UInt64
     ) throws(BackupFailure) {
@@ -20,7 +23,7 @@ extension BackupManifest {
         else { throw .otherHistory(group) }
     }
 
-    /// Whether the cluster of this backup has passed through each of the `earlier` ones.
+    /// Whether the cluster of this backup once had the state of each of the `earlier` backups.
     ///
     /// - Parameter readState: gives the state of one group of this backup.
     public func continues(
@@ -39,10 +42,11 @@ extension BackupManifest {
         }
     }
 
-    /// This backup's entry for the group or for an ancestor, if the timelines of the group's state
-    /// lead through it; nil if the state has another history.
+    /// Returns this backup's entry for `group` or for an ancestor, if the history of `group`
+    /// includes the state that this backup has saved; nil if it has another history.
     ///
-    /// A return to copied data directories begins no timeline, so only the seals show it.
+    /// A cluster that was rolled back to copies of its data directories begins no new timeline. So
+    /// the random stamps of the flushes are compared too.
     func group(continuedBy group: Group, timelines: Timelines, stamps: FlushStamps?) -> Group? {
         let history = KnownHistory(in: group.scope, through: group.flush, stamps: stamps)
         let own = Ancestor(group.share, lastIndex: group.index, lastFlush: group.flush)

@@ -2,8 +2,9 @@ import Base
 import HistoryStorage
 public import LogStorage
 
-/// An operator can accept that a backup lacks runs and parts. The states still need these files,
-/// so a restored cluster reports them as lost, and takes a copy if one turns up.
+/// An operator can accept that a backup lacks history files (runs) and attachment parts. The states
+/// still need these files, so a restored cluster reports them as lost, and takes a copy if one
+/// turns up.
 extension BackupManifest {
     public var hasLosses: Bool {
         groups.contains { !$0.lostFlushes.isEmpty || !$0.lostParts.isEmpty }
@@ -11,7 +12,8 @@ extension BackupManifest {
 
     public var losses: [String] { groups.flatMap(\.losses) }
 
-    /// A backup with losses displaces neither a whole one, nor one that has what it lacks.
+    /// Whether this backup may replace `older`. A backup with losses never replaces a complete
+    /// backup, or a backup that has one of its lost files.
     public func mayReplace(_ older: BackupManifest) -> Bool {
         guard hasLosses else { return true }
         let runs = older.runs.map(\.name)
@@ -24,14 +26,14 @@ extension BackupManifest {
             && Set(groups.flatMap(\.lostParts)).isDisjoint(with: older.parts)
     }
 
-    /// See `Group.without(_:)`.
+    /// Returns this manifest with `files` recorded as lost.
     public func without(_ files: Set<FileName>) -> BackupManifest {
         BackupManifest(cluster: cluster, time: time, groups: groups.map { $0.without(files) })
     }
 }
 
 extension BackupManifest.Group {
-    /// Names each lost part, and each range of lost seals.
+    /// Describes each lost attachment part, and each range of flushes whose messages are lost.
     public var losses: [String] {
         lostFlushes.map {
             "the messages of \(id) in the seals \($0.lowerBound) to \($0.upperBound)"
@@ -39,7 +41,8 @@ extension BackupManifest.Group {
             + lostParts.map { "\($0.name) of the attachment \($0.attachment.text)" }
     }
 
-    /// Records these files as lost, and all seals that have no run.
+    /// Returns the group with these files recorded as lost, and with them all flushes that no
+    /// remaining history file covers.
     public func without(_ files: Set<FileName>) -> Self {
         var group = self
         let lost = Set(files.compactMap(AttachmentPart.init))

@@ -5,14 +5,14 @@ import Placement
 import Replication
 import Settings
 
-/// The files of a complete backup.
+/// The list of a backup's files. It is written last, so a backup with a manifest is complete.
 ///
-///     magic | version | cluster | time | groups | more of each group | CRC-32C
+/// magic | version | cluster | time | groups | further fields of each group | CRC-32C
 ///
-/// More of a group: its parts, its timeline, and except for `g1` its partitions and descent.
-/// The group's lost seals and parts come last.
+/// A group's further fields are its attachment parts, its timeline, its partitions and ancestors
+/// (except for `g1`), and its lost flushes and parts.
 public struct BackupManifest: Hashable, Sendable {
-    /// The state of one group, and the runs and parts that it needs.
+    /// The state of one group, and the history files (runs) and attachment parts that it needs.
     public struct Group: Hashable, Sendable {
         public let id: ReplicaGroupID
         public let index: LogIndex
@@ -22,15 +22,16 @@ public struct BackupManifest: Hashable, Sendable {
         public let stateBytes: Int
         public var runs: [Run] = []
         public internal(set) var parts: [AttachmentPart] = []
-        /// The seals that `runs` lack, ascending.
+        /// The numbers of the flushes whose messages are missing from `runs`, ascending.
         public internal(set) var lostFlushes: [ClosedRange<UInt64>] = []
-        /// The state needs them too, and they are not among `parts`.
+        /// The attachment parts that the state needs but the backup lacks. They are not among
+        /// `parts`.
         public internal(set) var lostParts: [AttachmentPart] = []
-        /// The one that `index` is of.
+        /// The timeline to which the log entry at `index` belongs.
         public internal(set) var timeline = TimelineID.unnamed
         /// Partitions of accounts for a membership group, and of chats for a message group.
         public internal(set) var partitions: PartitionRange = 0..<0
-        /// Nil for a group with which the cluster began.
+        /// The group's ancestors by splits; nil for a group with which the cluster began.
         public internal(set) var descent: Descent?
 
         var share: GroupShare { GroupShare(id, partitions: partitions) }
@@ -43,10 +44,11 @@ public struct BackupManifest: Hashable, Sendable {
             stateBytes = state.count
         }
 
-        /// Which runs it can read: its own and those of its ancestors.
+        /// The history files that the group can read: its own and those of its ancestors.
         public var scope: RunScope { RunScope(of: id, descent: descent) }
 
-        /// Named by its content, so a later backup never replaces it with other bytes.
+        /// The name of the state's file. It contains the hash of the content, so a later backup
+        /// never replaces the file with other bytes.
         public var stateFile: FileName {
             FileName(
                 made: "\(BackupManifest.statePrefix)\(id.digits)-\(HexDigits.encode(stateHash))")
@@ -81,15 +83,15 @@ public struct BackupManifest: Hashable, Sendable {
     public static let file = FileName(made: "manifest")
     private static let statePrefix = "state-"
     private static let magic: UInt64 = 0x0A4B_4142_4B4F_4F52  // "ROOKBAK\n"
-    /// Version 1 has no parts, version 2 no timelines, version 3 no successors, version 4 no
-    /// losses, and version 5 no stamps of purges. A backup is written in the oldest version from 2
-    /// on that can express it: programs of format 2 read 2.
+    /// Each version adds something: 2 attachment parts, 3 timelines, 4 successors, 5 losses, and 6
+    /// the stamps of purges. A manifest is written in the oldest version from 2 on that can express
+    /// it, so that older programs can read it if possible.
     private static let newestVersion: UInt8 = 6
 
     public let cluster: String
-    /// The backup has everything that was acknowledged before.
+    /// The backup has everything that was acknowledged before this time.
     public let time: WallTime
-    /// In the order of `BackupGroups`.
+    /// The membership groups and then the message groups, each kind in the order of its partitions.
     public let groups: [Group]
 
     public init(cluster: String, time: WallTime, groups: [Group]) {
@@ -116,7 +118,7 @@ public struct BackupManifest: Hashable, Sendable {
         BackupGroups(valid: messageGroups.map(\.share), accounts: membershipGroups.map(\.share))
     }
 
-    /// Each once, also if several successors share it.
+    /// All history files. A file that several successors share is listed once.
     public var runs: [Run] {
         var seen = Set<Run>()
         return groups.flatMap(\.runs).filter { seen.insert($0).inserted }
@@ -127,9 +129,9 @@ public struct BackupManifest: Hashable, Sendable {
         parts.reduce(statesAndRuns.map(\.bytes).reduce(0, &+)) { $0 &+ $1.range.count }
     }
 
-    /// The saved state of a group that has lost every replica.
+    /// Returns the saved state of a group, to rebuild that group after it has lost every replica.
     ///
-    /// - Parameter partitions: those that the cluster gives it; nil if it does not say them.
+    /// - Parameter partitions: the group's partitions in the running cluster; nil if unknown.
     public func group(
         _ id: ReplicaGroupID, with partitions: PartitionRange?
     ) throws(BackupFailure) -> Group {
@@ -145,7 +147,8 @@ public struct BackupManifest: Hashable, Sendable {
         return group
     }
 
-    /// Runs name their cluster.
+    /// Refuses a backup of a cluster with another name. A restore cannot rename a cluster, because
+    /// each history file contains the name.
     public func expect(cluster: String) throws(BackupFailure) {
         guard self.cluster.utf8.elementsEqual(cluster.utf8) else {
             throw .otherCluster(found: self.cluster, expected: cluster)

@@ -6,8 +6,15 @@ import Messages
 import Placement
 import Replication
 
-/// Opens the states of a backup one after the other, and finds where they disagree in a way that
-/// neither the outboxes nor the queues of notes settle. It has one state in memory at a time.
+/// Checks that the states of a backup are consistent with each other.
+///
+/// The groups are captured one after the other, and one such set of states is a cut. They may
+/// differ by changes that are still in an outbox or in a queue of cross-partition commands, because
+/// a restored cluster delivers those. Any other difference is a mismatch. For example, if version 7
+/// of a chat's members has left the outbox, and the message group's state has only version 6,
+/// nothing would ever deliver version 7.
+///
+/// It has only one state in memory at a time.
 public struct CutCheck: Sendable {
     public struct Mismatch: Hashable, Sendable {
         public let chat: ChatID
@@ -17,7 +24,8 @@ public struct CutCheck: Sendable {
         public let applied: UInt64
     }
 
-    /// The receiver lacks a note that the sender has removed, or has one from after its capture.
+    /// The receiver lacks a cross-partition command that the sender has removed from its queue, or
+    /// has a command that was queued after the sender's capture.
     public struct CrossPartitionMismatch: Hashable, Sendable {
         public let sender: ReplicaGroupID
         public let receiver: ReplicaGroupID
@@ -32,7 +40,7 @@ public struct CutCheck: Sendable {
     public private(set) var mismatches: [Mismatch] = []
     public private(set) var crossPartitionMismatches: [CrossPartitionMismatch] = []
     public private(set) var attachments = AttachmentCut()
-    /// The parts that the backup's cluster had in a bucket.
+    /// The attachment parts that the backup's cluster kept only in a bucket.
     public private(set) var coldParts: [AttachmentPart] = []
     /// The newest format of the states.
     public private(set) var format: ClusterFormat = ClusterFormat.supported.lowerBound
@@ -48,10 +56,11 @@ public struct CutCheck: Sendable {
         self.previous = previous
     }
 
-    /// Returns the group for the manifest, still without its runs.
+    /// Checks a captured state, and returns its entry for the manifest, still without history
+    /// files.
     ///
     /// - Parameter state: the bytes of a `CapturedState`.
-    /// - Precondition: the membership groups come first.
+    /// - Precondition: the membership groups are added before the message groups.
     public mutating func add(
         _ id: ReplicaGroupID, at index: LogIndex, state: Bytes
     ) throws(BackupFailure) -> BackupManifest.Group {
@@ -75,7 +84,7 @@ public struct CutCheck: Sendable {
         return added
     }
 
-    /// What the added states know of their seals, in their order.
+    /// For each added state, in order, the flushes that belong to its history.
     public var knownHistories: [KnownHistory] {
         histories.map { group, _ in
             KnownHistory(in: group.scope, through: group.flush, stamps: stamps[group.id])
@@ -84,8 +93,8 @@ public struct CutCheck: Sendable {
 
     /// Why the added states may not go into the series that ends with this backup; nil if they may.
     ///
-    /// A restored cluster continues the history of its backup. But it may be a drill beside the
-    /// real cluster, whose backups it must not prune.
+    /// A restored cluster continues the history of its backup. But it may be a test restore that
+    /// runs beside the real cluster, whose backups it must not prune.
     public func objection(toSeriesOf backup: BackupManifest) -> String? {
         for (group, timelines) in histories {
             guard
@@ -100,7 +109,7 @@ public struct CutCheck: Sendable {
         return nil
     }
 
-    /// The same for a group of a manifest. Returns the last seal of the state.
+    /// Like `add`, for a group of an existing manifest. Returns the state's last flush.
     @discardableResult
     public mutating func open(
         _ group: BackupManifest.Group, state: Bytes
@@ -108,18 +117,20 @@ public struct CutCheck: Sendable {
         try messages(of: group, in: try group.image(in: state))?.lastFlush ?? .none
     }
 
-    /// The prefix for attachments that is this address or contains it.
+    /// The attachment prefix of the backup's cluster that equals `address` or contains it, if any.
     public func attachmentPrefix(around address: String) -> String? {
         buckets.first { (address + "/").hasPrefix($0 + "/") }
     }
 
-    /// Refuses an address for the restored cluster's attachments, as far as the states show it.
+    /// Throws if the states show that the restored cluster cannot keep its attachments at
+    /// `address`.
     public func expectFit(ofFiles address: String) throws(BackupFailure) {
         guard canUseBucket else {
             let reason = "the backup is from before format 5, so it has none in a bucket"
             throw .prefix(address, reason: reason + ". Omit --files")
         }
-        // Such a prefix is empty and has no owner of its own.
+        // A prefix inside that of the backup's cluster would look empty and without an owner, so
+        // `RestoredPrefix` could not detect it.
         guard let outer = buckets.first(where: { address.hasPrefix($0 + "/") }) else { return }
         throw .prefix(address, reason: "it is inside \(outer), which the backup's cluster uses")
     }
@@ -138,7 +149,8 @@ public struct CutCheck: Sendable {
         cuts.append((group, cut))
     }
 
-    /// Nil for a membership group.
+    /// Decodes a state and compares it with the earlier states. Returns the state machine of a
+    /// message group, and nil for a membership group.
     private mutating func messages(
         of group: BackupManifest.Group, in image: StateImage
     ) throws(BackupFailure) -> MessageMachine? {

@@ -12,9 +12,9 @@ import ZooKeeperWire
 /// Makes the data directories of a new cluster from the states of a backup. Each voter gets a
 /// snapshot of its group, and a log that names it.
 ///
-/// The files follow from the backup and the configuration alone. So the directories of several
-/// calls fit together. What must differ between two restores comes from the groups' first leaders,
-/// which begin timelines.
+/// The files depend only on the backup and the configuration. So each machine can run its own
+/// restore, and the directories fit together. What must differ between two restores comes from the
+/// groups' first leaders, which begin timelines.
 public struct RestorePlan: Sendable {
     private struct Seeded: Sendable {
         let group: ReplicaGroupID
@@ -26,22 +26,23 @@ public struct RestorePlan: Sendable {
 
     private let cluster: UInt64
     private let groups: [GroupPlan]
-    /// A hash of all states so far. The ids of replicas follow from it.
+    /// A hash of all states so far, from which the ids of the replicas are derived.
     private var statesHash: UInt64 = 0
     private var seeded: [Seeded] = []
     /// The partitions of the groups so far, except `g1`, whose assignment names none.
     private var shares: [GroupShare] = []
-    /// The newest of all states so far.
+    /// The rules with the highest revision among the states so far.
     private var rules = MachineRules()
     private let files: String?
     private var local = SortedMap<ReplicaGroupID, [AttachmentPart]>()
 
-    /// The parts that must be in the prefix `files`, for all groups that have their snapshots.
+    /// The attachment parts that must be copied to the prefix `files`, for all groups whose
+    /// snapshots have been made.
     public private(set) var coldParts: [AttachmentPart] = []
 
     /// - Parameter groups: the coordination group and those of the backup, with their voters.
-    /// - Parameter files: the new cluster's bucket, which `CutCheck.expectFit` has accepted; nil
-    ///   if all parts go onto the disks.
+    /// - Parameter files: the new cluster's bucket, which `CutCheck.expectFit` has accepted; nil if
+    ///   all attachment parts go onto the disks.
     public init(cluster: String, groups: [GroupPlan], files: String? = nil) {
         self.cluster = LogIdentity.hash(ofClusterName: cluster)
         (self.groups, self.files) = (groups, files)
@@ -100,14 +101,15 @@ public struct RestorePlan: Sendable {
         return seed(group.id, with: image, at: group.index)
     }
 
-    /// The parts for the disks of a group that has its snapshot.
+    /// The attachment parts to write to the disks of a group's voters. Call `snapshot` for the
+    /// group first.
     public func localParts(of group: BackupManifest.Group) -> [AttachmentPart] {
         let lost = Set(group.lostParts)
         return (local[group.id] ?? group.parts).filter { !lost.contains($0) }
     }
 
-    /// A tree that says which groups there are, and where. It has the rules of the other groups,
-    /// from which the controller takes the cluster's limits.
+    /// The coordination group's snapshot, with a tree that lists the groups and their voters. It
+    /// has the rules of the other groups, from which the controller takes the cluster's limits.
     ///
     /// - Precondition: all groups of the manifest have their snapshots, in its order.
     public mutating func coordinationSnapshot() -> SnapshotFile {
@@ -132,7 +134,8 @@ public struct RestorePlan: Sendable {
             (RookeryPaths.partitions, PartitionMap(epoch: 1, shares: messages).encoded())
         ]
         if !accounts.isEmpty {
-            // Without this znode `g1` has all accounts, in the first epoch.
+            // A missing znode means the map of epoch 1, in which `g1` has all accounts. So this map
+            // needs a higher epoch.
             let map = PartitionMap(epoch: PartitionMap.firstAccounts.epoch + 1, shares: accounts)
             maps.append((RookeryPaths.accounts, map.encoded()))
         }
@@ -181,11 +184,12 @@ public struct RestorePlan: Sendable {
     }
 
     private func emptyLog(of node: NodeID) -> Recovery {
-        // One small segment holds all records. The node begins its own at its start.
+        // One small segment holds all records. The node begins a new segment when it starts.
         var settings = LogStorageSettings()
         (settings.segmentBytes, settings.batchBytesMaximum) = (2 << 20, 1 << 20)
         let identity = LogIdentity(cluster: cluster, node: node, incarnation: Incarnation(1))
-        // The origin keeps out the nodes from before the restore, whose origin is another or 0.
+        // The origin in the cluster id keeps out the nodes from before the restore, because they
+        // have another origin, or 0.
         return WriteAheadLog.begin(
             StoredFiles(), identity: identity, settings: settings,
             format: Feature.clusterID.format,

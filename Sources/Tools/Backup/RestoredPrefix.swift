@@ -1,11 +1,12 @@
 public import Base
 
-/// Puts the cold parts of a backup into the prefix that the restored cluster will own.
+/// Copies the attachment parts that a backup's cluster kept in a bucket into the prefix that the
+/// restored cluster will own.
 ///
-/// - The prefix must be empty, or have the marker of the same backup. So a restore can be repeated,
+/// - The prefix must be empty, or have the marker of the same backup. So a restore can be retried,
 ///   and can run on several machines at once: all write the same bytes under the same keys.
-/// - Each batch first checks that the prefix has no owner. Nothing is ever deleted.
-/// - A part counts only after it was read from the prefix intact.
+/// - Each batch first checks that no cluster owns the prefix. Nothing is ever deleted.
+/// - A part counts as copied only after it was read back intact.
 public struct RestoredPrefix: Sendable {
     /// Performs the requests in any order, and returns their results in the order of the requests.
     public typealias Perform = ([ObjectRequest]) throws -> [ObjectResult]
@@ -24,7 +25,8 @@ public struct RestoredPrefix: Sendable {
 
     /// Marks the prefix as that of this backup. Call it before `fill`.
     public func reserve(_ perform: Perform) throws {
-        // Another machine writes the marker before any part, so it is read after the listing.
+        // A restore on another machine writes the marker before any part. So if the listing shows
+        // its parts, the following read finds its marker.
         let isEmpty = try results(of: [.list(token: nil)], perform) == [.page([], next: nil)]
         guard try read([Self.markerKey], perform) != [.missing] || isEmpty else {
             throw refusal("it is not empty. Name an unused prefix")
@@ -37,8 +39,8 @@ public struct RestoredPrefix: Sendable {
         if try results(of: [write], perform) != [.exists] { try reserveByListing(perform) }
     }
 
-    /// For a server without `If-None-Match`. Each restore writes a claim before it lists them, so
-    /// at least one of two sees the other.
+    /// Reserves the prefix on a server that ignores `If-None-Match`. Each restore writes a claim
+    /// and then lists all claims, so at least one of two restores sees the other.
     private func reserveByListing(_ perform: Perform) throws {
         let folder = "\(Self.markerKey)-claims"
         _ = try results(of: [.write(key: "\(folder)/\(hash)", marker)], perform)

@@ -7,7 +7,7 @@ import Placement
 public struct StoredErasures: Sendable {
     public private(set) var deletedAccounts: [UserID] = []
     public private(set) var erasedUsers: [UserID] = []
-    /// See `DeletedMessage`.
+    /// The deleted messages. `DeletedMessage` explains the fields.
     public private(set) var messages: [(chat: ChatID, seq: SequenceNumber, notAfter: WallTime)] = []
 
     /// - Parameter state: the bytes of the group's `stateFile`.
@@ -22,7 +22,7 @@ public struct StoredErasures: Sendable {
         erasedUsers = machine.erasedUsers
         do throws(DecodeFailure) {
             let found = try machine.deletedMessages(from: 0, limit: .max).found
-            // A successor also has the notes of its siblings' chats.
+            // After a split, a successor still has the deletion records of all its parent's chats.
             let own = found.filter { group.partitions.contains(.of(chat: $0.chat)) }
             messages = own.map { ($0.chat, $0.seq, $0.notAfter) }
         } catch {

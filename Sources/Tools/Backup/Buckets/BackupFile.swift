@@ -2,7 +2,8 @@ public import Base
 public import HistoryStorage
 public import LogStorage
 
-/// A state, a run or a part, with the size that it must have.
+/// A file of a backup, with the size that it must have: a group's state, a history file (run) or an
+/// attachment part.
 public struct BackupFile: Hashable, Sendable {
     public let name: FileName
     public let bytes: Int
@@ -16,7 +17,8 @@ public struct BackupFile: Hashable, Sendable {
 
     public init(_ part: AttachmentPart) { self.init(part.file, bytes: part.range.count) }
 
-    /// Whether a run or a part can have this name. Later backups may need the same file.
+    /// Whether this is the name of a history file or an attachment part. Later backups may need the
+    /// same file.
     public static func isHistory(_ name: String) -> Bool {
         FileName(name).map { RunName($0) != nil || AttachmentPart($0) != nil } == true
     }

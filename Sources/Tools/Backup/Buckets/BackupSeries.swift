@@ -5,14 +5,15 @@ import Replication
 
 /// The backups of one history of a cluster. They share their files, in one folder of a bucket.
 public struct BackupSeries: Hashable, Sendable {
-    /// For a state that is read into memory only to describe the series.
+    /// The largest state that `restoreTime` reads into memory, since it only serves to describe the
+    /// series.
     private static let stateBytesMaximum = 256 << 20
 
-    /// With a cluster id, the name of the object by which that cluster has reserved a new series.
+    /// A cluster reserves a new series with an object whose name is this prefix and its cluster id.
     public static let reservationPrefix = "begun-by-"
 
     public let name: TimeName
-    /// The oldest first. Empty if the first backup was interrupted.
+    /// The series' backups, the oldest first. Empty if the first backup was interrupted.
     public let backups: [TimeName]
 
     public init(_ name: TimeName, backups: [TimeName] = []) {
@@ -29,7 +30,7 @@ public struct BackupSeries: Hashable, Sendable {
         self.init(name, backups: backups.sorted())
     }
 
-    /// The oldest first.
+    /// Lists all series in the bucket, the oldest first.
     public static func all(in store: some ObjectStore) throws -> [BackupSeries] {
         try store.folders().compactMap { TimeName($0) }.sorted().map { try Self($0, in: store) }
     }
@@ -40,7 +41,7 @@ public struct BackupSeries: Hashable, Sendable {
         key(of: "\(TimeName.manifestPrefix)\(backup)")
     }
 
-    /// Nil if it does not exist.
+    /// Reads a backup's manifest; nil if it does not exist.
     public func manifest(of backup: TimeName, in store: some ObjectStore) throws -> BackupManifest?
     {
         let key = key(ofManifest: backup)
@@ -67,14 +68,18 @@ public struct BackupSeries: Hashable, Sendable {
                 }
                 return origin.cause == .restore ? origin.time : nil
             } catch {
-                // The next state knows it too. `restore --check` names the damaged one.
+                // Skip a damaged state: the other states have the time too, and `restore --check`
+                // reports the damage.
                 continue
             }
         }
         return nil
     }
 
-    /// - Parameter graceStart: a time in ISO 8601, from which on parts count as `recentParts`.
+    /// Lists the series' objects.
+    ///
+    /// - Parameter graceStart: a time in ISO 8601. Attachment parts written since then count as
+    ///   `recentParts`.
     public func listing(in store: some ObjectStore, graceStart: String? = nil) throws
         -> SeriesListing
     {
@@ -100,7 +105,8 @@ public struct BackupSeries: Hashable, Sendable {
 
 /// The objects of a series at one moment.
 public struct SeriesListing: Sendable {
-    /// The parts that have their sizes. There can be many millions, so their names are not kept.
+    /// The attachment parts whose objects have the right size. There can be many millions, so they
+    /// are kept as numbers and not as names.
     fileprivate(set) var parts = Set<AttachmentPart>()
     fileprivate(set) var recentParts = Set<AttachmentPart>()
     fileprivate var archivedParts = Set<AttachmentPart>()
@@ -109,7 +115,7 @@ public struct SeriesListing: Sendable {
 
     init() {}
 
-    /// The oldest first.
+    /// The backups that have a manifest, the oldest first.
     var backups: [TimeName] { objects.keys.compactMap { TimeName(manifest: $0) } }
 
     var reservations: [String] {
@@ -121,7 +127,7 @@ public struct SeriesListing: Sendable {
             ?? (objects[file.name.text]?.bytes == file.bytes)
     }
 
-    /// These files are there, but a restore could not read them.
+    /// The manifest's files that are in an archive storage class, from which a restore cannot read.
     public func archivedFiles(of manifest: BackupManifest) -> [BackupFile] {
         manifest.statesAndRuns.filter { objects[$0.name.text]?.isArchived == true }
             + manifest.parts.filter(archivedParts.contains).map(BackupFile.init)

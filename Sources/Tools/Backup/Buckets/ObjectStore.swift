@@ -22,7 +22,7 @@ public struct StoredObject: Hashable, Sendable {
 /// An object appears whole or not at all, and a listing shows all earlier changes. A request that
 /// fails may still have had its effect.
 public protocol ObjectStore {
-    /// The first parts of all keys that have a slash.
+    /// The top-level folders: the text before the first slash of each key that has a slash.
     func folders() throws -> [String]
     /// Visits the objects page by page, so that a long listing is never in memory as a whole.
     func forEachObject(startingWith prefix: String, _ visit: (StoredObject) -> Void) throws

@@ -7,7 +7,8 @@ public enum SeriesFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case superseded
     /// No node confirms that this is the cluster's only backup.
     case unconfirmed
-    /// The series that this backup began has got a backup or a reservation from elsewhere.
+    /// Another process has written a backup or a reservation into the series that this backup
+    /// began.
     case taken(TimeName)
     case missing(FileName)
     case archived(FileName)

@@ -4,14 +4,15 @@ import LogStorage
 
 /// Deletes the older backups of a series, and the files that no backup needs.
 ///
-/// - Manifests go before files, so each backup that is listed stays whole.
-/// - A backup stays unless the newest one `mayReplace` it.
-/// - The nodes confirm before each batch of deletions that no other backup has begun, since that
-///   one could count on the files.
-/// - Objects with other names than those of a backup's files stay. A reservation goes with the
+/// - Manifests are deleted before files, so each backup that is listed stays complete.
+/// - A backup stays unless the newest backup `mayReplace` it.
+/// - Before each batch of deletions, the nodes confirm that no other backup has begun, since that
+///   backup could reuse the files.
+/// - Objects whose names are not those of a backup's files stay. A reservation is deleted with the
 ///   files of a series that never got a backup.
 public struct SeriesPruning<Store: ObjectStore> {
-    /// How long files without a manifest wait for an interrupted backup to be repeated.
+    /// How long files that no manifest names are kept, so that an interrupted backup can be retried
+    /// without uploading them again.
     private static var graceMilliseconds: Int64 { 7 * 86_400_000 }
 
     private let store: Store
@@ -29,8 +30,8 @@ public struct SeriesPruning<Store: ObjectStore> {
         WallTime(milliseconds: now.milliseconds - graceMilliseconds).iso8601
     }
 
-    /// Prunes the series that got a new backup. Of the others it takes only those without any
-    /// backup, so a cluster that began empty by mistake deletes no good one.
+    /// Prunes the series that got a new backup. Other series are only cleaned up if they have no
+    /// backup, so a cluster that began empty by mistake deletes no good backup.
     public mutating func prune(
         _ writer: SeriesWriter<Store>, keeping count: Int, standing: () throws -> BackupStanding
     ) throws {
@@ -66,7 +67,8 @@ public struct SeriesPruning<Store: ObjectStore> {
                     released.add(manifest)
                 }
             } catch SeriesFailure.unreadable {
-                // Its files count as those of no manifest.
+                // The manifest is deleted, and its files are treated like files that no manifest
+                // names.
                 continue
             }
         }

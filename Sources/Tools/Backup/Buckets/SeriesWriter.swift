@@ -2,9 +2,9 @@ public import Base
 import HistoryStorage
 import LogStorage
 
-/// What the nodes say of a backup that they have begun.
+/// The nodes' answer to whether a backup is still the cluster's current backup.
 public enum BackupStanding: Hashable, Sendable {
-    /// It is the one backup that the cluster runs.
+    /// It is the only backup that the cluster is running.
     case running
     /// Another backup runs now.
     case superseded
@@ -19,7 +19,8 @@ public enum BackupStanding: Hashable, Sendable {
 public struct SeriesWriter<Store: ObjectStore> {
     /// The limit of S3 for one PUT.
     public static var fileBytesMaximum: Int { 5 << 30 }
-    /// The end of a run has a checksum that depends on all its other bytes.
+    /// How many bytes at the end of a history file are compared with its object. They include a
+    /// checksum of the whole file.
     private static var comparedBytes: Int { 1 << 10 }
 
     private let store: Store
@@ -32,15 +33,16 @@ public struct SeriesWriter<Store: ObjectStore> {
     private var isReserved = false
     /// The series with backups that were not tried yet, the oldest first.
     private var candidates: [BackupSeries]
-    /// Why the newest backup in the bucket is not continued.
+    /// Why the new backup cannot continue the newest backup in the bucket.
     private var firstObjection: String?
-    /// After `publish` it has the new backup, so pruning needs no listing of its own.
+    /// The series' objects. After `publish` they include the new backup, so pruning needs no
+    /// listing of its own.
     private(set) var listing = SeriesListing()
     /// The files that the series has with the right bytes.
     private var stored: Set<BackupFile> = []
 
     public private(set) var series: BackupSeries
-    /// The backup that the new one must continue.
+    /// The series' last backup, which the new backup must continue; nil in a new series.
     public private(set) var previous: BackupManifest?
     public private(set) var sent: [BackupFile] = []
 
@@ -48,7 +50,7 @@ public struct SeriesWriter<Store: ObjectStore> {
     public var reasonForNewSeries: String? { previous == nil ? firstObjection : nil }
     public var otherSeries: [BackupSeries] { all.filter { $0.name != series.name } }
 
-    /// Goes on with the newest series that has a backup, until `chooseSeries` rejects it.
+    /// Selects the newest series that has a backup. `chooseSeries` may reject that choice later.
     public init(to store: Store, cluster: String, id: ClusterID, at time: WallTime) throws {
         reservation = id.nonce == nil ? nil : BackupSeries.reservationPrefix + "\(id)"
         (self.store, self.cluster, now) = (store, cluster, TimeName(time))
@@ -56,7 +58,8 @@ public struct SeriesWriter<Store: ObjectStore> {
         all = try BackupSeries.all(in: store)
         series = BackupSeries(now)
         candidates = all.filter { !$0.backups.isEmpty }
-        // Names decide which backup is the newest, and so which ones are pruned.
+        // Backups are ordered by the times in their names. With a clock that is behind, the new
+        // backup would look old and be pruned first.
         if let latest = candidates.flatMap({ [$0.name] + $0.backups }).max(), latest >= now {
             throw SeriesFailure.later(latest)
         }
@@ -64,7 +67,7 @@ public struct SeriesWriter<Store: ObjectStore> {
         try previous?.expect(cluster: cluster)
     }
 
-    /// Goes on with the newest series whose last backup the cluster continues, or begins one.
+    /// Selects the newest series whose last backup the cluster continues, or begins a new series.
     ///
     /// - Parameter objection: says why the cluster does not continue a backup; nil if it does.
     public mutating func chooseSeries(objection: (BackupManifest) -> String?) throws {
@@ -94,10 +97,10 @@ public struct SeriesWriter<Store: ObjectStore> {
         try beginSeries()
     }
 
-    /// Leaves the backups in the bucket as they are. A series without any is used again, unless
-    /// another cluster has reserved it.
+    /// Begins a new series, and leaves the existing backups as they are. If the last series has no
+    /// backup, it is used again, unless another cluster has reserved it.
     private mutating func beginSeries() throws {
-        // A name from the future would make the next backups look early.
+        // Ignore a series with a name in the future, because `init` would refuse the next backups.
         let last = all.last { $0.name < now }
         series = last.flatMap { $0.backups.isEmpty ? $0 : nil } ?? BackupSeries(now)
         (previous, stored) = (nil, [])
@@ -107,9 +110,9 @@ public struct SeriesWriter<Store: ObjectStore> {
         }
     }
 
-    /// A cluster and its restored copy have different runs under the same names, so only one may
-    /// write into a series. Each writes its reservation and then lists: of two that do so at the
-    /// same time, at least one sees the other.
+    /// A cluster and its restored copy have different history files under the same names, so only
+    /// one of them may write into a series. Each writes its reservation and then lists the series.
+    /// If both do so at the same time, at least one sees the other's reservation.
     private mutating func reserveNewSeries() throws {
         guard previous == nil, !isReserved, let reservation else { return }
         if !listing.reservations.contains(reservation) {
@@ -124,19 +127,22 @@ public struct SeriesWriter<Store: ObjectStore> {
 
     /// Whether the backup can name the file without a `send`.
     public func has(_ file: BackupFile) -> Bool {
-        // Other names have a hash of the file's bytes.
+        // The names of states and attachment parts contain a hash of their bytes, so the listing is
+        // enough for them. The name of a history file does not.
         stored.contains(file) || RunName(file.name) == nil && listing.has(file)
     }
 
-    /// Makes the series have a file that was checked. Returns whether that has started an upload.
+    /// Uploads a file that the caller has checked, unless the series has it already. Returns
+    /// whether an upload has started.
     @discardableResult
     public mutating func send(_ file: BackupFile, at path: String) throws -> Bool {
         guard file.bytes <= Self.fileBytesMaximum else { throw SeriesFailure.tooLarge(file) }
         guard !has(file) else { return false }
         try reserveNewSeries()
-        // An interrupted backup may have sent the run. But the cluster may have been restored since
-        // then, and a run of this name may now have other messages purged. A run that an older
-        // manifest names is of this history, so it differs only if the object is damaged.
+        // An interrupted backup may have uploaded a history file of this name. But the cluster may
+        // have been restored since then, and its file may now have other messages purged. So the
+        // ends of the two files are compared. A file that an older manifest names is from this
+        // history, and differs only if the object is damaged.
         let key = series.key(of: file.name.text)
         let end = max(0, file.bytes - Self.comparedBytes)..<file.bytes
         let isNeeded = try !listing.has(file) || !store.matches(key, fileAt: path, in: end)
@@ -148,8 +154,9 @@ public struct SeriesWriter<Store: ObjectStore> {
         return isNeeded
     }
 
-    /// The oldest run and the oldest part that the backup takes from earlier ones. A lifecycle rule
-    /// reaches these first, and a listing does not always show that.
+    /// The keys of the oldest state or history file, and of the oldest attachment part, that this
+    /// backup reuses from earlier backups. A lifecycle rule archives these first, and a listing
+    /// does not always show that.
     public func oldestReusedKeys(of manifest: BackupManifest) -> [String] {
         let written = { (file: BackupFile) in listing.objects[file.name.text]?.modified }
         let run = manifest.statesAndRuns.compactMap { file in written(file).map { ($0, file) } }
@@ -160,10 +167,11 @@ public struct SeriesWriter<Store: ObjectStore> {
         }
     }
 
-    /// Makes the backup count, and returns its name.
+    /// Writes the manifest, which completes the backup, and returns the backup's name.
     ///
-    /// A backup that began later does not know this one, and may prune its files. So the check is
-    /// repeated once the manifest is there: each backup that begins after that finds the manifest.
+    /// A backup that began later does not know this backup, and may prune its files. So the check
+    /// is repeated after the manifest is written. Each backup that begins after that check finds
+    /// the manifest.
     public mutating func publish(
         _ manifest: BackupManifest, standing: () throws -> BackupStanding
     ) throws -> TimeName {
@@ -179,13 +187,15 @@ public struct SeriesWriter<Store: ObjectStore> {
         throw failure
     }
 
-    /// A cluster that has failed meanwhile is no obstacle: it needs the backup all the more.
+    /// Why the manifest must not be published, if there is a reason. A cluster that no longer
+    /// answers is no reason, because it needs the backup all the more.
     private mutating func obstacle(
         to manifest: BackupManifest, writtenAs name: TimeName?, _ standing: BackupStanding
     ) throws -> SeriesFailure? {
         guard standing != .superseded else { return .superseded }
         listing = try series.listing(in: store, graceStart: graceStart)
-        // Earlier versions, and clusters without an id, reserve nothing.
+        // Earlier releases, and clusters without an id, write no reservation, so look for their
+        // backups too.
         if previous == nil, listing.backups.contains(where: { $0 != name }) {
             return .taken(series.name)
         }

@@ -11,7 +11,7 @@ public struct TimeName: Hashable, Comparable, Sendable, CustomStringConvertible 
 
     public init(_ time: WallTime) { description = time.iso8601.filter { $0 != "-" && $0 != ":" } }
 
-    /// Nil for all other texts.
+    /// Nil unless the text has the form of such a name.
     public init?(_ text: some StringProtocol) {
         let zero = UInt8(ascii: "0")
         let shape = text.utf8.map { (zero...zero + 9).contains($0) ? zero : $0 }
@@ -19,7 +19,7 @@ public struct TimeName: Hashable, Comparable, Sendable, CustomStringConvertible 
         description = String(text)
     }
 
-    /// Nil for the names of all other files.
+    /// Parses the name of a manifest's file; nil for any other name.
     public init?(manifest name: some StringProtocol) {
         guard name.hasPrefix(Self.manifestPrefix) else { return nil }
         self.init(name.dropFirst(Self.manifestPrefix.count))
