@@ -1,13 +1,13 @@
 public import Base
 
-/// What an export does not say about itself.
+/// What the operator tells about an export, because its files do not.
 public struct ExportOptions {
     /// The order of day, month and year.
     public enum DateOrder: String, CaseIterable, Sendable { case dmy, mdy, ymd }
 
-    /// Nil takes whatever the files are.
+    /// The service that made the export; nil to detect it from the files.
     public var service: ExportService?
-    /// Of local times, such as `Europe/Berlin`.
+    /// The time zone of the export's local times, such as `Europe/Berlin`.
     public var zone: String?
     public var dates: DateOrder?
     /// Gets the number of messages that are read so far.

@@ -6,7 +6,7 @@ public enum ExportService: String, CaseIterable, Sendable {
     /// Rookery's own JSON lines.
     case lines
 
-    /// A file is recognized by so much of its beginning.
+    /// How many bytes at the start of a file are read to detect its service.
     private static let startBytes = 256 << 10
 
     /// Returns the service, and the files that have its chats.
@@ -15,7 +15,8 @@ public enum ExportService: String, CaseIterable, Sendable {
     ) throws(ExportFailure) -> (ExportService, [String]) {
         var found: [(service: ExportService, path: String)] = []
         var (folders, strangers) = (Set<String>(), [String]())
-        // The folders below a chat hold what people have sent, and that may look like anything.
+        // Skip the folders below a chat. They hold files that people have sent, which could be
+        // mistaken for exports.
         for path in files.paths.sorted(by: { $0.folderPart.count < $1.folderPart.count })
         where !liesBelow(folders, path) {
             if let service = try service(of: path, in: files) {
@@ -40,7 +41,8 @@ public enum ExportService: String, CaseIterable, Sendable {
             throw ExportFailure(
                 "\(files.name) has exports of \(service) and \(other.service): choose with --from")
         }
-        // A damaged channel among the others must be refused, not passed over.
+        // An unrecognized JSON file among Discord's channels is probably a damaged channel. The
+        // reader gets it too, so that the import is refused instead of silently leaving it out.
         let places = Set(wanted.map(\.path.folderPart))
         let damaged = strangers.filter { service == .discord && places.contains($0.folderPart) }
         return (service, wanted.map(\.path) + damaged)
@@ -73,7 +75,7 @@ public enum ExportService: String, CaseIterable, Sendable {
         of path: String, in files: ExportFiles
     ) throws(ExportFailure) -> ExportService? {
         if !files.isOneFile {
-            // All that lies beside an iPhone's chat was sent in it.
+            // In WhatsApp's export from an iPhone, all files beside `_chat.txt` are attachments.
             let chat = path.folderPart + "_chat.txt"
             if files.bytesCount(of: chat) != nil { return path == chat ? .whatsapp : nil }
             if SlackReader.listings.contains(path.lastPathPart) { return .slack }
@@ -86,7 +88,7 @@ public enum ExportService: String, CaseIterable, Sendable {
         if keys.contains("kind") { return .lines }
         if !keys.isDisjoint(with: ["version", "team", "user", "post"]) { return .mattermost }
         if !keys.isDisjoint(with: ["guild", "channel"]) { return .discord }
-        // slackdump's own files have messages as well.
+        // The files of the tool slackdump also have `messages`, but with a `channel_id`.
         let isTelegram = !keys.isDisjoint(with: ["messages", "chats", "about"])
         return isTelegram && !keys.contains("channel_id") ? .telegram : nil
     }
@@ -120,7 +122,8 @@ public enum ExportService: String, CaseIterable, Sendable {
         return keys
     }
 
-    /// Then the expected reader says best what is wrong with it.
+    /// Whether the export is a single text file that is not HTML. If the operator has named a
+    /// service, that service's reader then gives the most precise error.
     private static func isOneText(_ files: ExportFiles) throws(ExportFailure) -> Bool {
         guard files.isOneFile, let path = files.paths.first else { return false }
         return try !start(of: path, in: files).hasPrefix("<")

@@ -76,7 +76,7 @@ public struct AccountFile {
         return nil
     }
 
-    /// A title such as `[Staff]` is none.
+    /// Whether the file is a JSON array. A title such as `[Staff]` does not count.
     private static func isJSONArray(_ text: TextStream) throws(ExportFailure) -> Bool {
         var json = JSONStream(text)
         guard try json.peek() == "[" else { return false }
@@ -129,7 +129,8 @@ public struct AccountFile {
             .map { String($0).cells(separatedBy: "\t")?.first ?? String($0).trimmed }
     }
 
-    /// Without a heading, a word with a capital letter is more likely a title.
+    /// Whether a line with only this text is an account's name. Without a heading, a word with a
+    /// capital letter is more likely a title.
     private static func isLoneName(_ text: Substring) -> Bool {
         AccountTable.canStandAlone(String(text)) && text == text.lowercased()
     }

@@ -2,7 +2,7 @@
 struct AccountTable {
     private enum Column { case login, name, display, first, last, email, hash, external }
 
-    /// By the letters of a heading, in lower case.
+    /// The column for each known heading, in lower case and without spaces or punctuation.
     private static let headings: [String: Column] = [
         "username": .login, "login": .login, "loginname": .login, "user": .login, "name": .name,
         "displayname": .display, "fullname": .display, "realname": .display, "firstname": .first,
@@ -25,7 +25,8 @@ struct AccountTable {
 
     var hasOnlyNames: Bool { places.count == 1 }
 
-    /// Nil unless the line names the column of names, and either one more or nothing else.
+    /// Parses a heading. Returns nil unless the line has a column for names, and has either another
+    /// known column or no other column at all.
     init?(heading line: String, at origin: Origin) throws(ExportFailure) {
         guard !line.trimmed.hasPrefix("# ") else { return nil }
         for candidate in Self.separators.unicodeScalars {
@@ -46,7 +47,7 @@ struct AccountTable {
         return nil
     }
 
-    /// A cell in quotes may go on in the next lines.
+    /// Splits a row into cells. A cell in quotes may continue in the next lines.
     func cells(
         of line: String, continuingIn text: inout TextStream
     ) throws(ExportFailure) -> [String] {
@@ -60,7 +61,7 @@ struct AccountTable {
         throw origin.failure("a quote is opened here and never closed")
     }
 
-    /// An empty row, or the heading once more.
+    /// Whether the row is empty, or repeats the heading.
     func isBlank(_ cells: [String]) -> Bool { cells.allSatisfy(\.isEmpty) || cells == heading }
 
     func account(in cells: [String]) throws(ExportFailure) -> AccountFile.Account {
@@ -70,7 +71,7 @@ struct AccountTable {
         func cell(_ column: Column) -> String? {
             places[column].flatMap { cells.dropFirst($0).first?.nonEmpty }
         }
-        // Beside a column for logging in, "name" is what people see.
+        // If there is also a column for the log-in name, the column "name" is the display name.
         let hasLogin = places[.login] != nil
         let name = cell(hasLogin ? .login : .name) ?? ""
         guard places.keys.count(where: { cell($0) != nil }) > 1 || Self.canStandAlone(name) else {

@@ -2,7 +2,7 @@ import SystemIO
 
 /// Says whether somebody can log in with a password hash of another system.
 public enum OldHash {
-    /// The methods of crypt(5), with their names and the length of their last part.
+    /// The methods of crypt(5), with their names and the length of the text after the last `$`.
     private static let methods: [Substring: (name: String, endCount: Int)] = [
         "y": ("yescrypt", 43), "gy": ("gost-yescrypt", 43), "7": ("scrypt", 43),
         "2a": ("bcrypt", 53), "2b": ("bcrypt", 53), "2x": ("bcrypt", 53), "2y": ("bcrypt", 53),
@@ -18,9 +18,9 @@ public enum OldHash {
         ("{SHA", "LDAP's SHA"), ("{MD5}", "LDAP's MD5"), ("sha1$", "Django's SHA-1"),
         ("md5$", "Django's MD5"), ("SCRAM-", "SCRAM"), ("$3$", "NT"),
     ]
-    /// By the number of hexadecimal digits.
+    /// The likely algorithm of a plain hexadecimal digest, by its number of digits.
     private static let bareDigests = [32: "MD5", 40: "SHA-1", 64: "SHA-256", 128: "SHA-512"]
-    /// Each step doubles the time of a log-in. At this one it takes seconds.
+    /// Each step of the cost doubles the time of a log-in. At 16, a log-in takes seconds.
     private static let bcryptCosts = 4...16
 
     /// The hash as a node stores it. A refusal never quotes the text, which may be a password.

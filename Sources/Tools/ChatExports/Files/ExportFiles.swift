@@ -15,9 +15,9 @@ public final class ExportFiles {
 
     private static let filesMaximum = 2_000_000
 
-    /// As the user gave it.
+    /// The export's path as the user gave it, or "standard input".
     let name: String
-    /// Sorted, and without the files that macOS adds.
+    /// The paths of the export's files, sorted, and without the `._` files that macOS adds.
     let paths: [String]
     private let place: Place
     private let encoding: String?
@@ -38,13 +38,16 @@ public final class ExportFiles {
         paths = all.filter { !$0.lastPathPart.hasPrefix("._") }.sorted()
     }
 
-    /// The same files, with their encoding applied to every text.
+    /// The same files, but with `encoding` applied even to texts that are valid UTF-8, as earlier
+    /// releases did. See `OldHistory.garbledReading`.
     init(garbling other: ExportFiles) {
         (name, paths, place, encoding) = (other.name, other.paths, other.place, other.encoding)
         appliesEncodingToUTF8 = true
     }
 
-    /// Packing an export again changes the encoding of its names, but not of its texts.
+    /// Whether texts that are valid UTF-8 are read as such despite `encoding`. That holds for a zip
+    /// file with non-Unicode names, because packing an export again changes the encoding of its
+    /// names, but not of its texts.
     var exemptsUTF8: Bool { encoding != nil && hasLegacyNames && !appliesEncodingToUTF8 }
 
     var isOneFile: Bool { if case .alone = place { true } else { false } }
@@ -53,7 +56,7 @@ public final class ExportFiles {
         if case .zip(_, let directory) = place { directory.hasLegacyNames } else { false }
     }
 
-    /// What to do if a file has not the name that the export gives it.
+    /// Advice for the operator if a file does not have the name by which the export refers to it.
     var namesAdvice: String {
         hasLegacyNames
             ? "The names in this zip file are not Unicode: give their code page, such as"
@@ -111,7 +114,7 @@ public final class ExportFiles {
         if [0x0403_4B50, 0x0605_4B50].contains(start.number(at: 0, 4)) {
             return .zip(file, try ZipDirectory(file, named: name, encoding: encoding))
         }
-        // The marks of gzip, of 7z, RAR, xz and Zstandard, and of tar.
+        // The magic numbers of gzip, of 7z, RAR, xz and Zstandard, and of tar.
         guard start.number(at: 0, 2) != 0x8B1F,
             ![0xAFBC_7A37, 0x2172_6152, 0x587A_37FD, 0xFD2F_B528].contains(start.number(at: 0, 4)),
             start.number(at: 257, 5) != 0x72_6174_7375 || start.offset(of: 0) == nil

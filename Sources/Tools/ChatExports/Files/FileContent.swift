@@ -5,7 +5,7 @@ import SystemIO
 public final class FileContent {
     private static let pieceBytes = 1 << 20
 
-    /// As refusals call it.
+    /// The file's name in error messages.
     let name: String
     private let file: DiskFile
     private var zip: (entry: ZipDirectory.Entry, inflater: Inflater)?

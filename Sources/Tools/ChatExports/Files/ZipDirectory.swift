@@ -5,13 +5,14 @@ struct ZipDirectory {
     struct Entry {
         var bytesCount: Int
         var packedCount: Int
-        /// Of its local header.
+        /// The offset of the entry's local header in the zip file.
         var offset: Int
         let checksum: UInt32
         let isDeflated: Bool
     }
 
-    /// A zip file may unpack to this many bytes, or to `growthMaximum` times its size.
+    /// A guard against zip bombs: a zip file may unpack to this many bytes, or to `growthMaximum`
+    /// times its size if that is more.
     private static let unpackedBytesAllowed = 2 << 30
     private static let growthMaximum = 100
     private static let listBytesMaximum = 128 << 20
@@ -21,11 +22,12 @@ struct ZipDirectory {
     private(set) var hasLegacyNames = false
     private let name: String
 
-    /// - Parameter encoding: of names that are not Unicode.
+    /// - Parameter encoding: the code page of names that are not Unicode.
     init(_ file: DiskFile, named name: String, encoding: String?) throws(ExportFailure) {
         self.name = name
         let records = try records(in: file)
-        // A short name in a code page can be valid UTF-8 by chance, so all names decide together.
+        // A short name in a code page can be valid UTF-8 by chance. So if any name is not Unicode,
+        // `encoding` applies to all names that are not marked as Unicode.
         hasLegacyNames = records.contains(where: \.name.isLegacy)
         for record in records {
             let path = try path(try record.name.text(in: hasLegacyNames ? encoding : nil))
@@ -33,7 +35,7 @@ struct ZipDirectory {
         }
     }
 
-    /// A link has no entry.
+    /// Reads the list of files. `entry` is nil for a symbolic link.
     private func records(
         in file: DiskFile
     ) throws(ExportFailure) -> [(name: ZipName, entry: Entry?)] {
@@ -88,7 +90,7 @@ struct ZipDirectory {
         return try file.read(count, at: offset)
     }
 
-    /// Nil for a folder.
+    /// Normalizes a name to a relative path. Returns nil for a folder.
     private func path(_ text: String) throws(ExportFailure) -> String? {
         let parts = text.split(omittingEmptySubsequences: false) { $0 == "/" || $0 == "\\" }
         guard parts.last != "" else { return nil }
@@ -107,7 +109,7 @@ struct ZipDirectory {
             throw refusal("it is not packed with Deflate; unpack it and name the folder")
         }
         var place = 0
-        // Numbers that need more than 32 bits follow each other in the extra field 1.
+        // Zip64: a field of all ones means that the 64-bit value is the next one in extra field 1.
         func number(at offset: Int) -> Int {
             let narrow = record.number(at: offset, 4)
             guard narrow == 0xFFFF_FFFF else { return narrow }
@@ -121,7 +123,8 @@ struct ZipDirectory {
 }
 
 extension Bytes {
-    /// The content of one of these extra fields; empty if there is none with this id.
+    /// Reads these bytes as a zip file's extra fields, and returns the field with this id; empty if
+    /// there is none.
     func zipField(_ id: Int) -> Bytes {
         var place = 0
         while place + 4 <= count {

@@ -8,10 +8,11 @@ struct ZipName {
     private static let unicodeField = 0x7075
 
     private let bytes: Bytes
-    /// Nil if it depends on the encoding.
+    /// The name, if it is ASCII or marked as Unicode; nil if it depends on a code page.
     private var certainText: String?
 
-    /// Slack writes UTF-8 without the flag for it, so a missing flag alone shows nothing.
+    /// Whether the name is in a code page. A missing Unicode flag is not enough for that, because
+    /// Slack writes UTF-8 without the flag.
     var isLegacy: Bool { certainText == nil && bytes.text == nil }
 
     init(_ bytes: Bytes, flags: Int, extra: Bytes) throws(ExportFailure) {
@@ -25,7 +26,7 @@ struct ZipName {
         if checksum == field.number(at: 1, 4) { certainText = text }
     }
 
-    /// - Parameter encoding: without one that fits, the name is UTF-8, or else CP437.
+    /// Decodes the name with `encoding`. If that is nil or fails, it tries UTF-8, and then CP437.
     func text(in encoding: String?) throws(ExportFailure) -> String {
         if let certainText { return certainText }
         if let encoding, let text = try Transcoder(from: encoding).convert(bytes).text {

@@ -1,17 +1,19 @@
 import ChatTypes
 
-/// Predicts which reactions and pins of one chat the cluster refuses, so that a dry run counts as
-/// the import does.
+/// Predicts which reactions and pins of one chat the cluster will refuse, so that a dry run reports
+/// the same numbers as the real import.
 public struct AmendmentPlan {
     private static let unchanged = "they change nothing"
 
-    /// Both hold texts as their `OldEntry.key`. The emoji are by message and person.
+    /// The pinned messages, and the emoji for each pair of a message and a person. All are stored
+    /// as hashes made by `OldEntry.key`.
     private var pins: Set<UInt64> = []
     private var emoji: [UInt64: Set<UInt64>] = [:]
 
     public init() {}
 
-    /// Takes the chat's entries in their order. Returns the reason if this one must be left out.
+    /// Call this for each of the chat's entries in order. Returns the reason if the entry must be
+    /// left out.
     public mutating func refusal(of entry: OldEntry) -> String? {
         guard entry.kind != .message, let target = entry.reference.map(OldEntry.key) else {
             return nil
@@ -21,7 +23,7 @@ public struct AmendmentPlan {
             return Self.apply(
                 entry, as: target, to: &pins, upTo: maximum, "a chat can have \(maximum) pins")
         }
-        // The cluster takes an emoji with and without a variation selector for the same.
+        // The cluster treats an emoji with and without a variation selector as the same emoji.
         let plain = entry.text.unicodeScalars.filter { !(0xFE0E...0xFE0F).contains($0.value) }
         let maximum = Amendment.reactionsMaximum
         return Self.apply(

@@ -1,6 +1,7 @@
 import Base
 
-/// Keeps the entries of an export in a temporary file, so that memory needs only their places.
+/// Keeps the entries of an export in a temporary file, so that only their times and offsets need
+/// memory.
 final class EntrySpool {
     private static let writeBytes = 1 << 20
     /// Small, since the entries of a chat may lie far apart.
@@ -9,12 +10,12 @@ final class EntrySpool {
     private let file: DiskFile
     private var unwritten = ByteWriter()
     private var window = (offset: 0, bytes: Bytes())
-    /// Of the entries' origins.
+    /// The names of the export's files. An entry's origin is stored as an index into this list.
     private var fileNames: [String] = []
 
     init() throws(ExportFailure) { file = try DiskFile.temporary() }
 
-    /// - Returns: its offset.
+    /// - Returns: the entry's offset in the temporary file.
     func add(_ entry: OldEntry) throws(ExportFailure) -> Int {
         if unwritten.count >= Self.writeBytes { try file.append(unwritten.take()) }
         if fileNames.last != entry.origin.file { fileNames.append(entry.origin.file) }

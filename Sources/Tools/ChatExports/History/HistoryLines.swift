@@ -1,14 +1,14 @@
 import Base
 
-/// Reads Rookery's own form of a history: a line of JSON for each user, chat and entry. Programs
-/// write these lines, so it refuses what the readers of services would mend.
+/// Reads Rookery's own import format: a line of JSON for each user, chat and entry. Programs write
+/// these lines, so it refuses mistakes that the readers of other services would repair.
 struct HistoryLines {
     private let history: OldHistory
     private var text: TextStream
     private var chat: Int?
-    /// Those who may have written in the present chat.
+    /// The people who may be authors in the present chat.
     private var authors: Set<String> = []
-    /// Whether an entry of the present chat is a message, by the key of its source.
+    /// Whether each entry of the present chat is a message, by `OldEntry.key` of the entry's id.
     private var sources: [UInt64: Bool] = [:]
     private var time: Int64 = 0
 

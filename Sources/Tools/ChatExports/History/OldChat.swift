@@ -1,16 +1,16 @@
 /// A chat in the old system. It names people by their external ids.
 public struct OldChat: Sendable {
-    /// An entry in the `EntrySpool`.
+    /// The time of an entry, and its offset in the `EntrySpool`.
     struct Place: Sendable {
         let time: Int64
         let offset: Int
     }
 
-    /// Where a thread belongs that its export has as a chat of its own.
+    /// The channel of a thread that the export lists as a separate chat, as Discord does.
     public struct Parent: Hashable, Sendable {
-        /// The external id of its channel, which comes earlier in the history.
+        /// The external id of the channel, which comes earlier in the history.
         let external: String
-        /// The source of its first message.
+        /// The old id (`OldEntry.source`) of the thread's first message.
         let thread: String
     }
 
@@ -20,31 +20,34 @@ public struct OldChat: Sendable {
     public var about: String?
     public var isDirect = false
     public var isArchived = false
-    /// See `OldHistory.joinThreads`.
+    /// Set if this chat is a thread, which `OldHistory.joinThreads` moves into its channel.
     public var parent: Parent?
-    /// When it began, in milliseconds since 1970.
+    /// When the chat began, in milliseconds since 1970.
     public var time: Int64?
-    /// The owner first.
+    /// The members, with the owner first.
     public var members: [String] = []
     public var admins: [String] = []
-    /// Those who have left it, or have written without being members.
+    /// The people who have left the chat, or have written in it without being members.
     public var former: [String] = []
-    /// For each reply that begins a thread in place of a deleted message, that message's source.
+    /// If a thread's first message was deleted, its first reply takes that place. This maps the id
+    /// of each such reply to the id of the deleted message.
     public internal(set) var deletedStarts: [String: String] = [:]
-    /// For services that list no members: those who wrote and have not left are taken for them.
+    /// Set for services that list no members. Those who wrote and have not left then count as
+    /// members.
     public internal(set) var countsAuthorsAsMembers = false
-    /// In the order of their first entries.
+    /// The people who wrote in the chat, in the order of their first entries.
     var authors = OrderedIDs()
     var places: [Place] = []
 
     public var entriesCount: Int { places.count }
 
-    /// This also holds after a conversion to lines.
+    /// Whether the chat comes from this service. It goes by the id, so it also works after a
+    /// conversion to JSON lines.
     public func isOf(_ service: ExportService) -> Bool {
         external.hasPrefix("\(service.rawValue):")
     }
 
-    /// Decides who is a member, and who owns it. An owner must be able to log in.
+    /// Decides who is a member, and who is the owner. An owner must be able to log in.
     mutating func settleMembers(isActive: (String) -> Bool) {
         let gone = Set(former)
         let listed =

@@ -23,44 +23,47 @@ public struct OldEntry: Hashable, Sendable {
     }
 
     public var kind = Kind.message
-    /// Its id within its chat. It must be the same in every export, and in every release.
+    /// The entry's id within its old chat. It must be the same in every export and every release,
+    /// because a repeated import recognizes stored entries by it.
     public var source: String
     /// In milliseconds since 1970.
     public var time: Int64
     public var from: String
-    /// Of a reaction, the emoji.
+    /// The text of a message, or the emoji of a reaction.
     public var text: String
     public var origin: Origin
-    /// The source of the message that it answers, or of its target.
+    /// The `source` of the message that this entry answers, reacts to or pins.
     public var reference: String?
-    /// The source of the first message of its thread. Such a reply also has a `reference`.
+    /// The `source` of the first message of this entry's thread. Such a reply also has a
+    /// `reference`.
     public var thread: String?
     public var files: [OldFile] = []
-    /// Ids of files that somebody has uploaded.
+    /// The ids of attachments that were uploaded to the cluster beforehand.
     public var attachments: [String] = []
     public var type: String?
-    /// JSON.
+    /// The message's custom data, as JSON.
     public var data: Bytes?
     public var isOn = true
 
-    /// Stands for a source in tables. The cluster puts the same bits into the low half of an
-    /// imported entry's client id, so a chat shows which sources it has.
+    /// A hash of an entry's `source`, for use in tables. The cluster puts the same bits into the
+    /// low half of an imported entry's client id, so a stored chat shows which entries it has.
     public static func key(of source: String) -> UInt64 {
         let random = (UInt64(0), XXH64.hash(Bytes(source), seed: 1))
         return ClientMessageID(time: WallTime(milliseconds: 0), random: random).low
     }
 
-    /// Puts the name under which it was posted before the text.
+    /// Puts the name under which the message was posted before its text.
     public mutating func sign(as name: String) {
         text = String(parts: ["\(name.prefix(bytes: 256).asShownName):", text])
     }
 
-    /// Keeps the name of a file that does not come along.
+    /// Appends the name of a file that cannot be imported to the text.
     public mutating func mention(file name: String) {
         text = String(parts: [text, "[\(name)]"], separator: " ")
     }
 
-    /// Writes the members that a line and a call have alike.
+    /// Writes the JSON fields that are the same in a line of the import format and in the call that
+    /// imports the entry.
     public func writeContent(into json: inout JSONWriter) {
         json.member("kind", kind.name)
         json.member("source", source)
@@ -76,7 +79,7 @@ public struct OldEntry: Hashable, Sendable {
 
     public var referenceKey: StaticString { kind == .message ? "reply_to" : "target" }
 
-    /// A reaction to this message, or its pin.
+    /// Creates a reaction to this message, or a pin of it.
     func amendment(_ kind: Kind, id: String, from user: String, emoji: String = "") -> OldEntry {
         let whole = "\(source)/\(id)"
         return OldEntry(
@@ -88,7 +91,8 @@ public struct OldEntry: Hashable, Sendable {
 extension String {
     static let idBytesMaximum = 128
 
-    /// An id that is too long for the cluster ends with its hash.
+    /// This id, shortened to the cluster's limit if necessary. A shortened id ends with a hash, so
+    /// that it stays unique.
     var fittingID: String {
         utf8.count <= Self.idBytesMaximum ? self : "\(prefix(bytes: 100))~\(shortDigest)"
     }

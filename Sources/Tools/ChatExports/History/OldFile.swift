@@ -10,7 +10,7 @@ public struct OldFile: Hashable, Sendable {
         "pdf": "application/pdf", "zip": "application/zip", "txt": "text/plain", "csv": "text/csv",
     ]
 
-    /// Among the `ExportFiles`.
+    /// The file's path among the `ExportFiles`.
     public let path: String
     public let name: String
     public let bytesCount: Int64

@@ -1,13 +1,14 @@
 extension OldEntry {
-    /// Follows the source of a missing first message, in that of the name which takes its place.
+    /// If a thread's first message is missing, a message with the thread's name takes its place.
+    /// Its `source` is that of the missing message with this suffix.
     public static let threadNameSuffix = "/title"
 }
 
 extension OldHistory {
-    /// Moves each chat that has a `parent` into that chat, as a thread.
+    /// Moves each chat that has a `parent` into that parent, as a thread.
     ///
-    /// - Parameter kept: the external ids of those that the cluster has as chats. They stay chats,
-    ///   since their messages would otherwise be stored twice.
+    /// - Parameter kept: the external ids of threads that an earlier import has stored as chats.
+    ///   They stay chats, since their messages would otherwise be stored twice.
     public func joinThreads(except kept: Set<String>) throws(ExportFailure) {
         let threads = Dictionary(grouping: chats.filter { $0.parent != nil }) {
             $0.parent?.external ?? ""
@@ -52,8 +53,8 @@ extension OldHistory {
         channel.time = ([channel] + threads).compactMap(\.time).min()
     }
 
-    /// Moves a thread whose first message is not in its channel. A post in a forum has that
-    /// message itself. Any other thread begins with its name.
+    /// Moves a thread whose first message is not in its channel. A forum's thread contains its
+    /// first message itself. Any other thread gets a first message with the thread's name.
     private func move(
         _ thread: OldChat, startingWith source: String, to channel: inout OldChat
     ) throws(ExportFailure) {
@@ -66,7 +67,8 @@ extension OldHistory {
             try append(first, to: &channel)
             return try move(thread.places.dropFirst(), under: source, to: &channel)
         }
-        // With the source of the missing message, it would keep a later import from bringing that.
+        // The substitute gets its own id. With the id of the missing message, it would keep a later
+        // import from storing the real message.
         let name = OldEntry(
             source: (source + OldEntry.threadNameSuffix).fittingID, time: first.time,
             from: first.from,
@@ -92,7 +94,7 @@ extension OldHistory {
         }
     }
 
-    /// For an entry that is counted already.
+    /// Appends an entry without counting it in the tally, which has counted it already.
     private func append(_ entry: OldEntry, to chat: inout OldChat) throws(ExportFailure) {
         chat.places.append(OldChat.Place(time: entry.time, offset: try spool.add(entry)))
     }

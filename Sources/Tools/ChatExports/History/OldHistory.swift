@@ -3,7 +3,8 @@ import ChatTypes
 
 /// The people, chats and entries of an export, in one form for all services. A reader fills it.
 public final class OldHistory {
-    /// Smaller times lie before 1973, and are more likely seconds.
+    /// The valid times, in milliseconds since 1970. Smaller times lie before 1973, and are more
+    /// likely seconds.
     static let times: Range<Int64> = 100_000_000_000..<1 << 48
     private static let messageFilesMaximum = 16
     private static let textBytesMaximum = 1_024
@@ -19,10 +20,10 @@ public final class OldHistory {
     public private(set) var unsignedBotMessages: Set<UInt64> = []
     let options: ExportOptions
     let spool: EntrySpool
-    /// Places in `people` and `chats`, by external id.
+    /// Indexes into `people` and `chats`, by external id.
     private var personPlaces: [String: Int] = [:]
     private var chatPlaces: [String: Int] = [:]
-    /// The files that a reader has read, or that a message has.
+    /// The files that a reader has read, or that are attached to a message.
     var usedPaths: Set<String> = []
 
     /// Reads the whole export.
@@ -42,12 +43,13 @@ public final class OldHistory {
 
     public func person(_ external: String) -> Person? { personPlaces[external].map { people[$0] } }
 
-    /// - Parameter number: from 0, the oldest first.
+    /// - Parameter number: the entry's index in the chat, where 0 is the oldest.
     public func entry(_ number: Int, of chat: OldChat) throws(ExportFailure) -> OldEntry {
         try spool.entry(at: chat.places[number])
     }
 
-    /// For a cluster with `accounts.strict`, which refuses them. Returns a warning for each.
+    /// Removes invalid e-mail addresses, which a cluster with `accounts.strict` would refuse.
+    /// Returns a warning for each.
     public func leaveOutInvalidAddresses() -> [String] {
         var warnings: [String] = []
         for (place, person) in people.enumerated() {
@@ -73,14 +75,15 @@ public final class OldHistory {
         }
     }
 
-    /// The export as earlier releases read it, which applied `--encoding` also to UTF-8. Nil if
-    /// they cannot have stored its messages under other ids.
+    /// The export as earlier releases read it. They applied `--encoding` even to UTF-8 texts, which
+    /// garbled them, and with them the ids that are derived from texts. A repeated import needs
+    /// those ids to recognize what is stored. Nil if the ids cannot differ.
     public func garbledReading() -> OldHistory? {
         guard files.exemptsUTF8, service == .whatsapp || service == .lines else { return nil }
         do throws(ExportFailure) {
             return try OldHistory(ExportFiles(garbling: files), options)
         } catch {
-            // They refused the export for the same reason, and have stored nothing of it.
+            // Earlier releases refused the export for the same reason, and so stored nothing of it.
             return nil
         }
     }
@@ -101,7 +104,8 @@ public final class OldHistory {
         warnings.append("\(origin): \(text.asShownName)")
     }
 
-    /// The first description of a person counts. A mere id is no description.
+    /// Adds a person. If the person is known, the first description stays, unless it had only the
+    /// id.
     func add(_ person: Person) {
         guard let place = personPlaces[person.external] else {
             personPlaces[person.external] = people.count
@@ -113,7 +117,7 @@ public final class OldHistory {
         }
     }
 
-    /// Returns its place in `chats`. A chat that comes in several parts has one place.
+    /// Adds a chat, and returns its index in `chats`. A chat that comes in several files is merged.
     func add(_ chat: OldChat) -> Int {
         guard let place = chatPlaces[chat.external] else {
             chatPlaces[chat.external] = chats.count
@@ -149,10 +153,10 @@ public final class OldHistory {
         if entry.kind == .message { options.progress(tally[.messages].read) }
     }
 
-    /// Adds a message of a service, unless nothing of it can be shown. Returns whether it did.
+    /// Adds a message unless it has neither a text nor a file. Returns whether it was added.
     ///
-    /// - Parameter name: under which it was posted. A bridge posts for many people with one id, so
-    ///   a name that is not the author's goes before the text.
+    /// - Parameter name: the name under which the message was posted. A bridge posts for many
+    ///   people with one id, so a name that is not the author's goes before the text.
     /// - Parameter unknownKind: what the export calls content that the reader does not know.
     func add(
         message: OldEntry, to chat: inout OldChat, postedAs name: String? = nil,
@@ -194,7 +198,7 @@ public final class OldHistory {
         }
     }
 
-    /// Counts one file, which may lie at any of `paths`.
+    /// Counts one file as left out. It may lie at any of `paths`.
     func skipFile(at paths: [String], _ reason: String) {
         usedPaths.formUnion(paths.filter { files.bytesCount(of: $0) != nil })
         tally.skip(.files, reason)

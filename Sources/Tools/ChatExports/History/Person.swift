@@ -4,7 +4,8 @@ import Base
 public struct Person: Hashable, Sendable {
     /// The id in the old system.
     public let external: String
-    /// For logging in. Without one, only assertions open the account.
+    /// The name for logging in. Without a name, only an assertion of an app's server can log in to
+    /// the account.
     public var name: String?
     public var displayName: String?
     public var email: String?
@@ -28,7 +29,8 @@ public struct Person: Hashable, Sendable {
         (1...64).contains(text.utf8.count) && text.unicodeScalars.allSatisfy(isInName)
     }
 
-    /// A name for when another account has hers. Each attempt gives another one.
+    /// An alternative name, in case another account has this person's name. Each attempt gives a
+    /// different name.
     public func otherName(attempt: UInt64) -> String {
         let number = 1_000 + XXH64.hash(Bytes(external), seed: attempt) % 9_000
         return "\((name ?? "user").prefix(59))-\(number)"
@@ -48,7 +50,8 @@ public struct Person: Hashable, Sendable {
             && (scalar.properties.isAlphabetic || "0123456789_.-".unicodeScalars.contains(scalar))
     }
 
-    /// Unicode's names have the letter without its accent: LATIN SMALL LETTER A WITH RING ABOVE.
+    /// Removes accents by way of Unicode's character names: LATIN SMALL LETTER A WITH RING ABOVE
+    /// gives `a`.
     private static func plainLetters(_ scalar: Unicode.Scalar) -> String {
         if isInName(scalar) { return String(scalar) }
         if scalar == "ß" { return "ss" }

@@ -10,9 +10,9 @@ public struct Tally: Hashable, Sendable {
     public struct Row: Hashable, Sendable {
         public var read = 0
         public var stored = 0
-        /// An earlier import has stored them.
+        /// The number that an earlier import has stored already.
         public var present = 0
-        /// By reason.
+        /// The number that was left out, for each reason.
         public var leftOut: [String: Int] = [:]
 
         public var leftOutCount: Int { leftOut.values.reduce(0, +) }
@@ -22,10 +22,11 @@ public struct Tally: Hashable, Sendable {
     static let unknownKind = "their kind is not known here:"
     static let withoutMessage = "they belong to a notice, or to a message that is left out"
     static let missingMessage = "their messages are not in the export, or are left out"
-    /// An export chooses the names of its kinds, and must not fill the report with them.
+    /// Limits the reasons that quote a word from the export, so that an export cannot make the
+    /// report arbitrarily long.
     private static let namedReasonsMaximum = 50
 
-    /// How many things arrive in another form than they had, by description.
+    /// How many items were changed by the import, for each description of a change.
     public private(set) var notes: [String: Int] = [:]
     private var rows = [Row](repeating: Row(), count: Item.allCases.count)
 
@@ -38,7 +39,7 @@ public struct Tally: Hashable, Sendable {
         if count > 0 { notes[description, default: 0] += count }
     }
 
-    /// For things that are counted as read.
+    /// Counts items as left out that were already counted as read.
     public mutating func leaveOut(_ item: Item, _ reason: String, count: Int = 1) {
         if count > 0 { self[item].leftOut[reason, default: 0] += count }
     }
@@ -48,13 +49,13 @@ public struct Tally: Hashable, Sendable {
         leaveOut(.files, reason, count: entry.files.count)
     }
 
-    /// For things that a reader passes over.
+    /// Counts items as read and as left out.
     mutating func skip(_ item: Item, _ reason: String, count: Int = 1) {
         self[item].read += max(count, 0)
         leaveOut(item, reason, count: count)
     }
 
-    /// For a reason that ends with a word from the export.
+    /// Like `skip`, for a reason that ends with a word from the export.
     mutating func skip(_ item: Item, _ reason: String, naming kind: String) {
         let whole = "\(reason) \(kind.prefix(bytes: 40))"
         let isNamed =
@@ -73,7 +74,7 @@ public struct Tally: Hashable, Sendable {
 
     mutating func skipNotice() { skip(.notices, "the service wrote them, for joins and the like") }
 
-    /// Exports name only some of those who have reacted.
+    /// Counts the reactions that are left out because the export names only some of their authors.
     mutating func skipReactions(of total: Int64?, named: Int) {
         let count = Int(Int32(clamping: total ?? 0)) - named
         skip(.reactions, "the export does not say whose they are", count: count)

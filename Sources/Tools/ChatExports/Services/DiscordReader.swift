@@ -2,7 +2,8 @@ import Base
 
 /// Reads one channel or thread in the JSON of DiscordChatExporter.
 struct DiscordReader {
-    /// The exporter writes the number of a kind that it has no name for. 20 and 23 are commands.
+    /// The kinds of messages that people or bots wrote, as opposed to notices. The exporter writes
+    /// a number for a kind that it has no name for. 20 and 23 are commands.
     private static let spoken: Set<String> = [
         "Default", "Reply", "ChatInputCommand", "ContextMenuCommand", "0", "19", "20", "23",
     ]
@@ -37,7 +38,7 @@ struct DiscordReader {
         for (thread, name) in threads { add(thread, inChannel: name, to: history) }
     }
 
-    /// The export may have no file of the channel, as for a forum.
+    /// Adds a thread, and also its channel, for which the export may have no file, as with a forum.
     private static func add(_ thread: OldChat, inChannel name: String?, to history: OldHistory) {
         var thread = thread
         if let parent = thread.parent, let time = thread.places.map(\.time).min() {
@@ -73,7 +74,7 @@ struct DiscordReader {
         chat.external = "discord:" + id
         (chat.title, chat.about) = (channel.words("name"), channel.words("topic"))
         chat.isDirect = kind == "DirectTextChat"
-        // A thread has the id of its first message, and its channel in the place of a category.
+        // A thread's id is that of its first message, and its `categoryId` is that of its channel.
         if Self.publicThreads.contains(kind), let parent = channel.words("categoryId") {
             chat.parent = OldChat.Parent(external: "discord:" + parent, thread: id)
             channelName = channel.words("category")
@@ -116,7 +117,8 @@ struct DiscordReader {
         } else {
             message.reference = one["reference"]?.words("messageId")
         }
-        // A person who changes the nickname is still the same person.
+        // Only a bot's messages get the name under which they were posted. A person who changes the
+        // nickname is still the same person.
         let bot = one["author"].flatMap { $0.flag("isBot") ? $0 : nil }
         let isAdded = try history.add(
             message: message, to: &chat, postedAs: bot?.words("nickname") ?? bot?.words("name"),
@@ -139,7 +141,8 @@ struct DiscordReader {
 
     private func files(of one: JSONValue) -> [(name: String, paths: [String])] {
         one.list("attachments").map { file in
-            // With --media the address is a path, which Windows writes with backslashes.
+            // With the exporter's option `--media`, the URL is a local path, which Windows writes
+            // with backslashes.
             let address = String((file.words("url") ?? "").map { $0 == "\\" ? "/" : $0 })
             let paths = [address, Self.unescaped(address)].flatMap {
                 [path.folderPart + $0, "\(path)_Files/\($0.lastPathPart)"]

@@ -1,9 +1,10 @@
 import Base
 
-/// A line of Mattermost's export. A post's line has all replies of its thread, so a long one goes
-/// to a temporary file, from which they are read one at a time.
+/// A line of Mattermost's export. A post's line contains all replies of its thread, so it can be
+/// very long. A long line goes to a temporary file, from which the replies are read one at a time.
 struct MattermostLine {
-    /// A value and its comma take two bytes, so the parser accepts every line up to this length.
+    /// The longest line that is parsed whole. A value and its comma take at least two bytes, so
+    /// such a line cannot exceed the parser's limit on values.
     private static let parsedBytesMaximum = 2 * JSONValue.valuesMaximum
     private static let postKeys = ["post", "direct_post"]
 

@@ -1,14 +1,15 @@
 import Base
 
-/// Reads Mattermost's bulk export: a line of JSON for each team, channel, user and post. It has no
-/// ids, so names stand for people and channels, and time and author for a post.
+/// Reads Mattermost's bulk export: a line of JSON for each team, channel, user and post. The export
+/// has no ids, so people and channels are identified by their names, and a post by its time and
+/// author.
 struct MattermostReader {
     private let history: OldHistory
     private let folder: String
     private var text: TextStream
     private var teamsCount = 0
     private var openChannels: [Int] = []
-    /// How many posts had the same chat, time and author.
+    /// How many posts had the same chat, time and author, so that each gets another id.
     private var copies: [UInt64: UInt32] = [:]
 
     static func read(_ path: String, into history: OldHistory) throws(ExportFailure) {
@@ -106,7 +107,7 @@ struct MattermostReader {
         }
     }
 
-    /// - Returns: its source, if it is a message.
+    /// - Returns: the post's id (`OldEntry.source`) if it was added as a message.
     private mutating func add(
         _ post: JSONValue, to chat: Int, answering parent: String?
     ) throws(ExportFailure) -> String? {

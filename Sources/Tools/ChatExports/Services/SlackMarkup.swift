@@ -1,17 +1,19 @@
 import Base
 
-/// Makes plain text of Slack's links, blocks and cards. Mattermost has the same cards.
+/// Converts Slack's links, blocks and cards (its "attachments") to plain text. Mattermost has the
+/// same cards.
 struct SlackMarkup {
     private static let entities = ["amp": "&", "lt": "<", "gt": ">", "quot": "\""]
     private static let comparedWordsMaximum: Int = 1_000
 
-    /// Of users and channels, by id.
+    /// The names of users and channels, by id.
     var names: [String: String] = [:]
 
     /// All that people could read in a message.
     func text(of message: JSONValue) -> String {
         var text = plain(message.words("text") ?? message["comment"]?.words("comment") ?? "")
-        // A person's blocks repeat the text. An app's blocks say more than it.
+        // In a person's message the blocks only repeat the text. In an app's message they add to
+        // it.
         let blocks = message.list("blocks")
         if text.isEmpty || blocks.contains(where: { $0.words("type") != "rich_text" }) {
             text = merging(blocks, into: text)
@@ -20,8 +22,9 @@ struct SlackMarkup {
         return cards.isEmpty ? text : String(parts: [text] + cards.map(card))
     }
 
-    /// The text and its blocks differ in marks and white space, so only their letters and digits
-    /// are compared. A block of rich text may also lack words of the text, such as numbering.
+    /// Combines a message's text and blocks without repeating what both have. They differ in markup
+    /// and white space, so only letters and digits are compared. A block of rich text may also lack
+    /// words of the text, such as numbering.
     private func merging(_ blocks: [JSONValue], into text: String) -> String {
         let texts: [String] = blocks.map(block)
         let whole = String(parts: texts)
@@ -38,9 +41,10 @@ struct SlackMarkup {
         return String(parts: [text] + further.map(\.1))
     }
 
-    /// Whether some consecutive words, joined, are these letters.
+    /// Whether `letters` equals some consecutive `words` joined together.
     private static func spell(_ words: [Substring], _ letters: String) -> Bool {
-        // The search takes quadratic time. A block that is kept loses nothing.
+        // The search takes quadratic time, so it is skipped for long texts. At worst, the block
+        // then repeats the text.
         guard words.count <= comparedWordsMaximum else { return false }
         return words.indices.contains { start in
             var rest = letters[...]
@@ -84,7 +88,7 @@ struct SlackMarkup {
         return (sign == "#" ? "#" : "@") + (label.nonEmpty ?? names[id] ?? id).drop { $0 == "@" }
     }
 
-    /// The parser bounds the depth.
+    /// The text of a block. The recursion is safe, because the JSON parser limits the depth.
     private func block(_ value: JSONValue) -> String {
         if let text = value.string { return plain(text) }
         if let list = value.array { return String(parts: list.map(block)) }

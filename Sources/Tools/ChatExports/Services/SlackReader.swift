@@ -1,7 +1,7 @@
 import Base
 
-/// Reads Slack's export: lists of users and chats, and for each chat a folder with a file a day.
-/// An export for enterprises has the same once more for each team.
+/// Reads Slack's export: lists of users and chats, and for each chat a folder with a file for each
+/// day. An Enterprise export has this structure once more for each team.
 struct SlackReader {
     static let listings = ["channels.json", "groups.json", "mpims.json", "dms.json"]
     private static let noticePrefixes = ["channel_", "group_", "app_conversation_", "joiner_"]
@@ -13,7 +13,7 @@ struct SlackReader {
 
     private let history: OldHistory
     private var markup = SlackMarkup()
-    /// The files of days, by folder.
+    /// The daily files of messages, by the folder of their chat.
     private var days: [String: [String]] = [:]
     /// Files that tools such as slackdump have added, by Slack's id.
     private var uploads: [String: String] = [:]
@@ -40,7 +40,7 @@ struct SlackReader {
         try reader.countUnlisted()
     }
 
-    /// Returns the files that are neither days nor uploads.
+    /// Fills `days` and `uploads`, and returns all other files.
     private mutating func sortFiles() -> [String] {
         var others: [String] = []
         for path in history.files.paths {
@@ -237,7 +237,8 @@ struct SlackReader {
         try history.add(message.amendment(.pin, id: "pin", from: user), to: &chat)
     }
 
-    /// Without its listing, nobody knows who may read a chat.
+    /// Handles folders of messages that no list of chats names. They are refused, because nobody
+    /// knows who may read them. Comments on canvases are only counted as left out.
     private func countUnlisted() throws(ExportFailure) {
         for (folder, paths) in days.sorted(by: { $0.key < $1.key }) {
             guard String(folder.dropLast()).lastPathPart.hasPrefix("FC") else {

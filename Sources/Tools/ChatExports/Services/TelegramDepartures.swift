@@ -1,12 +1,12 @@
 /// Finds out who has left a chat of Telegram. A notice has the id of the person who acted, but only
 /// the names of those who were added or removed, and several people can have one name.
 struct TelegramDepartures {
-    /// Counts the events. The tables hold the number of the last one of their kind.
+    /// Numbers the events. Each table below holds the number of the last event of its kind.
     private var count = 0
-    /// By external id.
+    /// When each person last acted, and last left, by external id.
     private var seen: [String: Int] = [:]
     private var left: [String: Int] = [:]
-    /// By name.
+    /// When a person of each name was last added, and last removed.
     private var added: [String: Int] = [:]
     private var removed: [String: Int] = [:]
 
@@ -15,8 +15,8 @@ struct TelegramDepartures {
     mutating func add(name: String) { added[name] = next() }
     mutating func remove(name: String) { removed[name] = next() }
 
-    /// The people in `ids` who are gone. All have this name. A person who may have been removed
-    /// counts as gone, because a member can read the whole chat.
+    /// Returns those of `ids`, who all have this name, that have left the chat. A person who may
+    /// have been removed counts as gone, because a wrongly kept member could read the whole chat.
     func gone(of ids: [String], named name: String) -> (ids: [String], isCertain: Bool) {
         let (addition, removal) = (added[name, default: 0], removed[name, default: 0])
         func departure(_ id: String) -> Int { max(left[id, default: 0], removal) }

@@ -74,14 +74,16 @@ struct TelegramReader {
         guard let id = draft.id else { throw chat.origin.failure("id: is missing in this chat") }
         chat.external = "telegram:\(id)"
         chat.isDirect = draft.kind == "personal_chat"
-        // The id of a personal chat is that of the other user, so it differs between their exports.
+        // A personal chat has the id of the other user, so its id differs in the exports of its two
+        // users. The ids of both users are used instead.
         if chat.isDirect {
             let other = draft.writers.contains("telegram:\(id)") ? id : "user\(id)"
             let both = draft.writers.union([person(other, chat.title), exporter].compactMap { $0 })
             chat.members = both.sorted()
             chat.external = chat.members.joined(separator: "+").fittingID
         }
-        // So is the id of a chat with a bot, which everybody has who talks to that bot.
+        // A chat with a bot has the bot's id, which is the same for everybody who talks to that
+        // bot. So the user's id is added.
         if ["bot_chat", "replies", "verification_codes"].contains(draft.kind) {
             let own = exporter.map { [$0] } ?? draft.writers.sorted()
             let ids = [chat.external] + own.filter { $0 != "telegram:user\(id)" }
@@ -208,7 +210,7 @@ struct TelegramReader {
         let (id, name) = (notice.words("actor_id"), notice.words("actor"))
         let named = notice.list("members").compactMap(\.words)
         if let id { draft.departures.see("telegram:" + id) }
-        // People who join or leave by themselves are the only ones that their notice names.
+        // If a notice names only the person who acted, that person joined or left unaided.
         let ownID = named.count == 1 && named.first == name ? id : nil
         switch notice.words("action") {
         case "create_group":

@@ -19,7 +19,7 @@ enum TelegramText {
         return String(parts: [origin, content] + buttons)
     }
 
-    /// For a message without a text.
+    /// The name of the message's first unknown field, to report a message without a text.
     static func unknownKind(of message: JSONValue) -> String? {
         message.members(besides: knownKeys).first?.key.text
     }

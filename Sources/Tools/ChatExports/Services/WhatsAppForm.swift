@@ -1,19 +1,23 @@
 import Base
 
-/// How one export of WhatsApp writes its times. A pass over the whole file finds that out.
+/// The format of the dates and times in one WhatsApp export. It depends on the phone's language, so
+/// it is inferred from a pass over the whole file.
 struct WhatsAppForm {
-    /// The dates of the file, read in one order.
+    /// The dates of the file, as they read with one order of day, month and year.
     private struct Reading {
         let order: ExportOptions.DateOrder
         var days: [Int] = []
-        /// Days in the future or before WhatsApp began. Their lines are part of a text.
+        /// Days in the future or before WhatsApp began. Their lines count as part of a message's
+        /// text.
         var strays: [Int] = []
         var failure: (line: Int, ExportFailure)?
 
         var stepsBack: Int { zip(days, days.dropFirst()).count { $0 > $1 } }
         var span: Int { ((days + strays).max() ?? 0) - ((days + strays).min() ?? 0) }
 
-        /// Whether it needs fewer exceptions of one kind, and no more of the other.
+        /// Whether this reading is more plausible. Dates that go backwards and impossible dates
+        /// both count against a reading, so it must be better in one respect and no worse in the
+        /// other.
         func isBetter(than other: Reading) -> Bool {
             let (back, otherBack) = (min(stepsBack, 1), min(other.stepsBack, 1))
             // Read with the year first, a day in the future often looks like a past one.
@@ -23,10 +27,11 @@ struct WhatsAppForm {
         }
     }
 
-    /// Since 1970: the first day of 2009, the year in which WhatsApp began.
+    /// 1 January 2009, the year in which WhatsApp began, in days since 1970.
     static let firstDay = 14_245
 
-    /// That of the first line. A line in another form is part of a text.
+    /// The form of the first line's timestamp. A line with another form is part of a message's
+    /// text.
     let stamp: WhatsAppStamp.Form
     let dash: Unicode.Scalar?
     let order: ExportOptions.DateOrder
@@ -73,7 +78,7 @@ struct WhatsAppForm {
             && WhatsAppFile(in: text) == nil && !WhatsAppMarks.isDeletion(text)
     }
 
-    /// Since 1970, counted as if the phone had shown UTC.
+    /// The stamp's time in seconds since 1970, as if the phone had shown UTC.
     func localSeconds(of stamp: WhatsAppStamp) -> Int {
         (Self.day(stamp.date, in: order) ?? 0) * 86_400 + stamp.secondsOfDay
     }
@@ -86,7 +91,8 @@ struct WhatsAppForm {
             throw last.1
         }
         left = left.filter { reading in !left.contains { $0.isBetter(than: reading) } }
-        // Few phones begin with a year of two digits. That counts if it brings the days closer.
+        // Few phones write a two-digit year first. That reading stays only if it gives the chat a
+        // shorter time span than the others.
         if let span = left.filter({ $0.order != .ymd }).map(\.span).min() {
             left.removeAll { $0.order == .ymd && $0.span >= span }
         }

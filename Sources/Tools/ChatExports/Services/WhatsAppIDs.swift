@@ -1,7 +1,8 @@
 extension OldChat {
     static let whatsAppPrefix = "whatsapp:"
 
-    /// The id to take if other chats have the ids with all lower numbers. The first number is 1.
+    /// The chat's external id with a number that tells it from other chats with the same id. Number
+    /// 1 gives the id unchanged.
     public func external(number: Int) -> String {
         number == 1 ? external : "\(external)/\(number)".fittingID
     }
@@ -14,10 +15,10 @@ extension Person {
 }
 
 extension OldHistory {
-    /// Two chats of WhatsApp begin alike if somebody has sent one text to both. This gives the
-    /// second one an id of its own.
+    /// A WhatsApp chat's id comes from its first message. If somebody began two chats with the same
+    /// broadcast, their ids are equal, so this gives the second chat an id of its own.
     func separateBroadcast(_ chat: inout OldChat) {
-        // In lines, a direct chat has no title.
+        // In JSON lines, a direct chat has no title, so its members identify it.
         func name(_ chat: OldChat) -> String {
             chat.title ?? (chat.isDirect ? chat.members.sorted().joined(separator: "+") : "")
         }

@@ -2,11 +2,11 @@ import Base
 
 /// Cuts the text of a WhatsApp chat into its messages and notices.
 struct WhatsAppItems {
-    /// A line with a stamp, and the lines after it.
+    /// A line that begins with a timestamp, and the lines after it that do not.
     struct Item {
         let localSeconds: Int
         let origin: Origin
-        /// An iPhone begins the line of a file with an invisible mark.
+        /// Whether the line begins with the invisible mark that an iPhone puts before a file.
         let isMarked: Bool
         /// All that follows the stamp, unchanged.
         var rest: String
@@ -14,9 +14,9 @@ struct WhatsAppItems {
 
     private static let itemBytesMaximum = 1 << 20
 
-    /// How many lines with a stamp were taken for text, by the report's description.
+    /// How many lines with a timestamp were treated as text, for each description in the report.
     private(set) var notes: [String: Int] = [:]
-    /// The names in the lines of the last item that have an impossible time.
+    /// The authors' names in those lines of the last item that have an impossible time.
     private(set) var lastStrays: [(name: String, origin: Origin)] = []
     private let form: WhatsAppForm
     private let nowSeconds: Int
@@ -29,7 +29,8 @@ struct WhatsAppItems {
         nowSeconds = Int(now.milliseconds / 1_000)
     }
 
-    /// Cuts at the first colon of the first line that any kind of space follows.
+    /// Splits `Name: text` at the first colon in the first line that is followed by any kind of
+    /// space.
     static func nameAndText(in rest: String) -> (name: String, text: String)? {
         let scalars = rest.unicodeScalars
         for place in scalars.indices {
@@ -67,7 +68,8 @@ struct WhatsAppItems {
         guard let item else { return true }
         let seconds = form.localSeconds(of: stamp)
         var name: String? { Self.nameAndText(in: stamp.rest)?.name }
-        // Editors replace some dashes, but people also type them in timetables.
+        // A line with another kind of dash begins a message only if it looks like one otherwise.
+        // Text editors replace some dashes, but people also type lines such as timetables.
         guard stamp.form == form.stamp,
             stamp.dash == form.dash
                 || seconds >= item.localSeconds

@@ -1,4 +1,5 @@
-/// The words that WhatsApp puts into a message in its author's name.
+/// Recognizes the texts that WhatsApp itself writes into a person's message, such as "This message
+/// was deleted".
 public enum WhatsAppMarks {
     /// All three lists are in the languages of `WhatsAppNotices`, in lower case and without a dot.
     private static let edits: Set<String> = [
@@ -20,7 +21,8 @@ public enum WhatsAppMarks {
     ]
     private static let phraseBytes = 16...48
 
-    /// Whether the text stands for a file that the export, or its conversion to lines, left out.
+    /// Whether the text stands for a file that was left out of the export, or out of its conversion
+    /// to JSON lines.
     public static func standsForFile(_ text: String) -> Bool {
         if WhatsAppFile(in: text) != nil { return true }
         return text.hasSuffix("]") && text.has("[") && (3...6).contains(text.fileEnding.count)
@@ -47,7 +49,9 @@ public enum WhatsAppMarks {
 
     static func isOwnDeletion(_ text: String) -> Bool { ownDeletions.contains(phrase(text)) }
 
-    /// An iPhone marks the texts that it wrote itself. Places and polls among them are messages.
+    /// Whether the text begins with the invisible mark that an iPhone puts before its own notices.
+    /// Locations and polls have the mark too but are messages, so links and several lines exclude
+    /// it.
     static func isMarked(_ text: String) -> Bool {
         text.unicodeScalars.first == "\u{200E}" && !text.has("://") && !text.trimmed.has("\n")
     }
@@ -66,7 +70,8 @@ extension String {
         return String(unicodeScalars.filter { !WhatsAppStamp.isMark($0) }).trimmed
     }
 
-    /// Also without no-break spaces and hyphens, which WhatsApp uses in only some places.
+    /// Like `withoutMarks`, and with plain spaces and hyphens for the no-break ones, which WhatsApp
+    /// uses in only some places.
     var withPlainSpaces: String {
         guard utf8.contains(where: { $0 >= 0x80 }) else { return trimmed }
         let scalars = withoutMarks.unicodeScalars.map { scalar -> Unicode.Scalar in

@@ -31,7 +31,7 @@ struct WhatsAppNotices {
     private static let conjunctions: Set<Substring> = ["and", "und", "y", "et", "e", "en"]
     private static let nameWordsMaximum = 24
 
-    /// By the `key` of each writer's name.
+    /// Whether each writer is in the chat, by the `key` of the name.
     private var isPresent: [String: Bool] = [:]
     private var creator: String?
     private let exporter: String?
@@ -52,6 +52,8 @@ struct WhatsAppNotices {
 
     mutating func recordMessage(of name: String) { isPresent[Self.key(name)] = true }
 
+    /// Updates the members from a notice.
+    ///
     /// - Parameter name: what an iPhone puts before a notice: its subject, or the group's title.
     mutating func follow(_ text: String, under name: String?) {
         let notice = text.withPlainSpaces
@@ -79,7 +81,8 @@ struct WhatsAppNotices {
 
     /// The part of the notice that stands in the place of `NAMES`.
     private static func list(in notice: String, _ pattern: Pattern) -> String? {
-        // Anybody can put the words of a notice into a title, which other notices quote.
+        // Ignore words inside a quotation. Anybody can put the words of a notice into a title,
+        // which other notices quote.
         func cut(_ text: String, at words: String) -> (before: String, after: String)? {
             text.cut(at: words).flatMap {
                 WhatsAppWriters.isInQuotation($0.before, $0.after) ? nil : $0
@@ -96,8 +99,8 @@ struct WhatsAppNotices {
         return middle.isEmpty ? String(rest.dropLast(end.count)) : cut(rest, at: middle)?.before
     }
 
-    /// A name must fill a whole place of the list, so "Jo Ann" is not Ann. It may itself have a
-    /// comma or an "and", so the longest one that fits is taken.
+    /// Finds the writers in a list of names. A name must match a whole element of the list, so "Jo
+    /// Ann" is not Ann. A name may itself contain a comma or an "and", so the longest match wins.
     private func writers(in list: String, you: String?) -> [String] {
         let words = list.split(separator: " ")
         func endsPlace(_ last: Int) -> Bool {

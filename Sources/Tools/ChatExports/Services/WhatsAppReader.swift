@@ -1,14 +1,14 @@
 import Base
 
-/// Reads the text of one chat of WhatsApp. It has no ids: a name stands for a person, a digest of
-/// time and text for a message, and the first such digest for the chat.
+/// Reads the text file of one WhatsApp chat. The file has no ids. So a person is identified by the
+/// name, a message by a digest of its time and text, and the chat by the first such digest.
 struct WhatsAppReader {
     private typealias Item = WhatsAppItems.Item
 
     /// Makes the ids of items from their unchanged text.
     private struct Sources {
         private(set) var first: String?
-        /// The latest time so far, and how often each digest has come at it.
+        /// The latest time so far, and how often each digest has occurred at that time.
         private var latest = (seconds: 0, copies: [String: Int]())
 
         mutating func next(_ item: Item, in zone: inout LocalZone) -> (id: String, seconds: Int) {
@@ -29,8 +29,9 @@ struct WhatsAppReader {
     private var notices: WhatsAppNotices
     private var zone: LocalZone
     private var chat: OldChat
-    /// Stored ids depend on exactly the lines with a colon and a plain space, notices included. So
-    /// lines with another space after the colon are counted apart.
+    /// An id depends on the lines before it, and must never change between releases. Stored ids
+    /// were computed from exactly the lines with a colon and a plain space, notices included. So
+    /// lines with another kind of space after the colon are numbered separately.
     private var sources = (plain: Sources(), other: Sources())
     private var previousSeconds = 0
 

@@ -1,8 +1,8 @@
 /// The date and the time with which WhatsApp begins a message, in the form of any phone.
 struct WhatsAppStamp {
-    /// What all stamps of one export share.
+    /// The format that all timestamps of one export share.
     struct Form: Equatable {
-        /// The signs in and around it, without spaces.
+        /// The punctuation in and around the timestamp, without spaces.
         var signs = ""
         /// Which number of the date has four digits.
         var longYear: Int?
@@ -12,7 +12,8 @@ struct WhatsAppStamp {
 
     private enum DayPart { case morning, noon, evening, night }
 
-    /// In lower case, without dots and spaces.
+    /// The words for parts of the day, such as "am" and "pm", in lower case and without dots and
+    /// spaces.
     private static let dayParts: [String: DayPart] = {
         let words: [DayPart: String] = [
             .morning: """
@@ -39,12 +40,12 @@ struct WhatsAppStamp {
     ]
 
     private(set) var form = Form()
-    /// Before the name. The form has a hyphen for any dash.
+    /// The dash before the author's name. `form` has a hyphen for any kind of dash.
     private(set) var dash: Unicode.Scalar?
-    /// In the order of the line.
+    /// The three numbers of the date, in the order in which the line has them.
     private(set) var date: [Int] = []
     private(set) var secondsOfDay = 0
-    /// A word that may mean morning or evening.
+    /// A word beside the time that is not in `dayParts`, and may mean morning or evening.
     private(set) var unknownWord: String?
     private var unread: Substring.UnicodeScalarView
 

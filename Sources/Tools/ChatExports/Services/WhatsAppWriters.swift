@@ -1,17 +1,19 @@
 /// The people who write in a WhatsApp chat. A pass over the whole file finds them.
 ///
-/// On Android a notice has no name, but it may contain a colon. One line often cannot show whether
-/// the words before a colon are a name. All lines that begin with these words together can.
+/// On Android a notice has no name, but it may contain a colon. So one line often does not show
+/// whether the words before a colon are a name. The decision is made from all lines that begin with
+/// those words.
 struct WhatsAppWriters {
     /// What the lines with the same words before their colon have in common.
     private struct Candidate {
         let origin: Origin
         var linesCount = 0
-        /// As in `Oda renamed it to "Trip: north"`.
+        /// Whether the colon is always inside a quotation, as in `Oda renamed it to "Trip: north"`.
         var isAlwaysInQuotation = true
     }
 
-    /// A notice in an unknown language has a writer's name and at least so many more words.
+    /// A notice in an unknown language is recognized as a writer's name followed by at least this
+    /// many words.
     private static let noticeWordsMinimum = 6
     private static let nameCharactersMaximum = 100
     /// Parts of the notices that have a colon, or that quote a title.
@@ -27,7 +29,7 @@ struct WhatsAppWriters {
         un gruppo della community|un gruppo nella community|heeft de groep|groep in de community
         """.split(separator: "|").map { " \($0)" }
 
-    /// As the file spells them.
+    /// The writers' names, as the file spells them.
     private(set) var names: Set<String> = []
     /// The writer whom notices call "you", if a deleted message shows that.
     private(set) var exporter: String?
@@ -48,7 +50,8 @@ struct WhatsAppWriters {
             if WhatsAppMarks.isOwnDeletion(text) { exporter = name }
         }
         choose(from: candidates)
-        // A wrong option must not turn the newest messages into one long text.
+        // With a wrong `--dates` or `--zone`, the newest messages seem to be in the future and
+        // would become one long text. Refuse the export instead.
         if let stray = items.lastStrays.first(where: { names.contains($0.name) }) {
             throw stray.origin.failure(
                 "the time of this message lies in the future or before 2009; see --dates and --zone"
@@ -72,8 +75,8 @@ struct WhatsAppWriters {
         }
     }
 
-    /// Whether a quotation opens before the colon and closes after it. A mark inside or after a
-    /// word, as in Hebrew titles and in inches, opens none.
+    /// Whether a quotation opens before the colon and closes after it. A quotation mark inside or
+    /// after a word, as in Hebrew abbreviations or for inches, opens no quotation.
     static func isInQuotation(_ name: String, _ text: String) -> Bool {
         func hasLoneMark(_ text: String) -> Bool {
             text.unicodeScalars.count { "\"“”„«»「」".unicodeScalars.contains($0) } % 2 == 1

@@ -1,6 +1,6 @@
 /// A time in the form of ISO 8601, such as `2024-03-09T16:00:00.5+01:00`.
 struct CalendarTime {
-    /// Since 1970. Without a zone it is counted as if it were UTC.
+    /// Milliseconds since 1970. A time without a zone is treated as UTC.
     let milliseconds: Int64
     let hasZone: Bool
 
@@ -32,7 +32,7 @@ struct CalendarTime {
         milliseconds = Int64(total)
     }
 
-    /// Since 1970; nil if there is no such day.
+    /// The date in days since 1970; nil if there is no such day.
     static func days(year: Int, month: Int, day: Int) -> Int? {
         // Years that begin in March have their leap day at the end.
         func first(of month: Int) -> Int {

@@ -3,7 +3,7 @@ import Base
 /// Walks through a JSON document of any size. The caller enters the outer lists and objects, and
 /// gets the values in them one at a time.
 struct JSONStream {
-    /// Finds the end of one value, in as many pieces as it has.
+    /// Finds the end of one JSON value, which may arrive in several pieces.
     private struct Extent {
         var (end, lineEnds, depth, isInText) = (0, 0, 0, false)
 
@@ -54,14 +54,14 @@ struct JSONStream {
         return false
     }
 
-    /// Leaves the list after its last element.
+    /// Whether the list has another element. If not, this also consumes the closing bracket.
     mutating func hasElement() throws(ExportFailure) -> Bool { try continues(until: "]") }
 
     mutating func nextElement() throws(ExportFailure) -> JSONValue? {
         try hasElement() ? value() : nil
     }
 
-    /// Leaves the object after its last member.
+    /// The object's next key. After the last field, it consumes the closing brace and returns nil.
     mutating func nextKey() throws(ExportFailure) -> String? {
         guard try continues(until: "}") else { return nil }
         guard let key = try value().string else { throw origin.failure("JSON: a key is missing") }
@@ -75,7 +75,7 @@ struct JSONStream {
         }
         var extent = Extent()
         while !text.unread.withUnsafeBytes({ extent.isComplete(in: $0) }) {
-            // Without an end, the parser says what is wrong.
+            // If the file ends inside the value, let the parser report the error.
             guard try text.readMore() else { break }
         }
         let bytes = text.take(min(extent.end, text.unread.count), lineEnds: extent.lineEnds)

@@ -1,12 +1,13 @@
 import Base
 
-// Services keep adding kinds of messages. Readers keep the words of those, or else name them.
+// Services keep adding kinds of messages. For an unknown kind, a reader keeps any readable text,
+// and otherwise names the kind in the report.
 extension JSONValue {
     private static let wordKeys: Set<Bytes> = [
         "text", "title", "description", "question", "caption", "content", "label",
     ]
 
-    /// The members that hold something, and whose keys are not known.
+    /// The object's fields that are not empty and whose keys are not in `known`.
     func members(besides known: Set<String>) -> [JSONObject.Member] {
         let empty: [JSONValue] = [.null, false, "", []]
         return (object?.members ?? []).filter {
@@ -14,12 +15,12 @@ extension JSONValue {
         }
     }
 
-    /// The texts for people that lie inside those members, one in each line.
+    /// The readable texts inside the unknown fields, each on its own line.
     func wording(besides known: Set<String>) -> String {
         String(parts: members(besides: known).map { $0.value.wording(under: Bytes()) })
     }
 
-    /// The parser bounds the depth.
+    /// The recursion is safe, because the JSON parser limits the depth.
     private func wording(under key: Bytes) -> String? {
         if let array { return String(parts: array.map { $0.wording(under: key) }) }
         guard let object else { return Self.wordKeys.contains(key) ? string : nil }

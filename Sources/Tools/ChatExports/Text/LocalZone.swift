@@ -24,8 +24,8 @@ struct LocalZone {
         }
     }
 
-    /// An hour comes twice when summer time ends. This is the first one unless that lies before
-    /// `previous`.
+    /// Converts a local time to UTC. When summer time ends, an hour occurs twice. The earlier time
+    /// is chosen, unless it lies before `previous`.
     mutating func seconds(of local: Int, after previous: Int) -> Int {
         guard name != "UTC" else { return local }
         let day = local / 86_400

@@ -1,6 +1,7 @@
 import Glibc
 
-// These compare bytes. Comparing characters is slow, and misses a separator before an accent.
+// String operations that compare bytes. Comparing characters is slow, and misses a separator that
+// is followed by a combining accent.
 extension String {
     var lastPathPart: String {
         String(decoding: utf8.dropFirst(folderPart.utf8.count), as: UTF8.self)
@@ -48,7 +49,8 @@ extension String {
 
     func has(_ part: String) -> Bool { cut(at: part) != nil }
 
-    /// Replaces each span from `opening` to `closing` for whose inside `replacement` has a text.
+    /// Replaces each span from `opening` to `closing` with the result of `replacement` for the text
+    /// inside it. If that is nil, the span stays.
     func replacingSpans(
         from opening: Unicode.Scalar, to closing: Unicode.Scalar,
         with replacement: (String) -> String?
@@ -93,7 +95,7 @@ extension String {
         }
     }
 
-    /// Words with the address behind them, unless they are that address.
+    /// A link as `label (address)`, or only the address if it ends with the label.
     init(link address: String?, label: String?) {
         guard let address, let label, !label.isEmpty else {
             self = address ?? label ?? ""

@@ -16,7 +16,8 @@ final class Transcoder {
 
     deinit { iconv_close(handle) }
 
-    /// After a wrong byte the result ends with one that is no UTF-8, so its line gets refused.
+    /// Converts the next piece. After an invalid byte, the result ends with a byte that is invalid
+    /// in UTF-8, so the caller refuses that line.
     func convert(_ piece: Bytes) -> Bytes {
         var input = unfinished + piece.array
         var output = [UInt8](repeating: 0, count: 4 * input.count + 16)
