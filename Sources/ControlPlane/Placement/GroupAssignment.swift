@@ -15,7 +15,7 @@ public struct GroupAssignment: Hashable, Sendable {
     /// until it splits.
     public var partitions: PartitionRange?
     /// The group whose split created this group. It is cleared when all voters have started their
-    /// replicas of this group.
+    /// replicas of this group, and so no longer need the parent's log.
     public var parent: ReplicaGroupID?
     /// The groups that replace this group in a split, in the order of their partitions. Once they
     /// are set, this group ends and its voters no longer move.
