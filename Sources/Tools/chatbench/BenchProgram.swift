@@ -75,7 +75,8 @@ enum BenchProgram {
         return report.isGood
     }
 
-    /// Prints the figures of a measurement. It throws if a check fails, or counts its losses.
+    /// Runs a measurement and prints its figures. Returns whether no message was lost, doubled,
+    /// changed or reordered.
     private static func run<Settings>(
         _ measure: (Settings, BenchCluster) throws(BenchFailure) -> FigureLine,
         _ settings: Settings, _ invocation: Invocation

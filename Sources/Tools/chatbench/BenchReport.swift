@@ -25,13 +25,13 @@ public struct BenchReport: Sendable {
     public var servers: Servers?
     /// CPU time of this program in the measured window.
     public var ownCPUSeconds = 0.0
-    /// The longest turn of any node since its start.
+    /// The longest iteration of any node's event loop since that node's start.
     public var longestTurnMicroseconds: UInt64 = 0
     public var verdict = MessageLedger.Verdict()
     /// Entries whose `seq` does not follow the previous entry's.
     public var holesCount = 0
     public var retriesCount = 0
-    /// Codes of the errors after which requests were repeated, with their counts.
+    /// The error codes after which requests were retried, with their counts.
     public var retriesText = ""
     public var reconnectsCount = 0
     public var pushesCount = 0
@@ -61,7 +61,7 @@ public struct BenchReport: Sendable {
 
     // MARK: For programs
 
-    /// Names and values, the same in the line and in JSON.
+    /// The figures' names and values, for both `line` and the JSON output.
     private var figures: [(name: String, value: Double?)] {
         var figures: [(name: String, value: Double?)] = [("ops_s", operationsPerSecond)]
         figures += Self.percentiles(of: operations, named: "")

@@ -15,7 +15,7 @@ struct CallPool: ~Copyable {
         let number: Int
         let response: HTTPResponse
 
-        /// Whether the server rejected the call for now. The pool repeats such a call.
+        /// Whether the server rejected the call for now. The pool retries such a call.
         var isTemporary: Bool { [429, 500, 503, 504].contains(response.status) }
     }
 
@@ -25,7 +25,8 @@ struct CallPool: ~Copyable {
         var notBefore = Instant(nanoseconds: 0)
     }
 
-    /// One connection. A class, because the search for a free one would copy each decoder.
+    /// One connection. It is a class, because the search for a free connection would otherwise copy
+    /// each decoder.
     private final class Slot {
         let server: SocketAddress
         var decoder = HTTPResponseDecoder(limits: HTTPLimits(bodyBytesMaximum: 64 << 20))
@@ -36,7 +37,7 @@ struct CallPool: ~Copyable {
     }
 
     private let loop: SocketLoop
-    /// By their keys in the loop.
+    /// The connections, by their keys in `loop`.
     private var slots: [UInt64: Slot] = [:]
 
     private let slotsPerServer: Int
@@ -50,7 +51,7 @@ struct CallPool: ~Copyable {
         self.retryPause = retryPause
     }
 
-    /// Makes all calls and waits for the responses. Repeats calls that a server rejects as
+    /// Makes all calls and waits for the responses. Retries calls that a server rejects as
     /// temporarily impossible.
     ///
     /// - Returns: a response for each call, in order: nil where none arrived within `timeout`, the
@@ -85,7 +86,7 @@ struct CallPool: ~Copyable {
         return answers
     }
 
-    /// The same, but keeps the responses for the next `collect`.
+    /// Like `collect`, but keeps the responses for the next `collect`.
     mutating func awaitActivity(timeout: Duration) throws(BenchFailure) {
         let loop = loop
         try BenchFailure.catching {
@@ -150,7 +151,7 @@ struct CallPool: ~Copyable {
         if answer.isTemporary { repeatLater(call) }
     }
 
-    /// Closes the connection and repeats its call later.
+    /// Closes the connection and retries its call later.
     private mutating func drop(_ key: UInt64) {
         loop.close(key)
         if let call = slots.removeValue(forKey: key)?.call { repeatLater(call) }

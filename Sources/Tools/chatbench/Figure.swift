@@ -6,11 +6,11 @@ public enum Figure {
     /// With three decimals; "-" for values that are not finite or negative.
     public static func thousandths(_ value: Double) -> String { text(value, parts: 1_000) }
 
-    /// - Parameter parts: of a whole; a power of ten.
+    /// - Parameter parts: 100 for two decimals, 1,000 for three.
     private static func text(_ value: Double, parts: UInt64) -> String {
         guard value.isFinite, value >= 0, value < 1e15 else { return "-" }
         let count = UInt64(value * Double(parts) + 0.5)
-        // The first digit of the sum only keeps the zeros behind it.
+        // Adding `parts` and dropping the first digit pads the decimals with leading zeros.
         return "\(count / parts).\(String(parts + count % parts).dropFirst())"
     }
 

@@ -42,7 +42,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         }
     }
 
-    /// Of the commands that take only a few.
+    /// The options of a command that accepts only some of the load's options; nil for the others.
     var options: [String]? {
         switch self {
         case .members, .logIns: ["--connections", "--seconds", "--warm-up"]

@@ -18,7 +18,7 @@ final class LoadConnection {
 
     let index: Int
     let token: Bytes
-    /// The conversations it writes to in turn; empty for receivers.
+    /// The conversations to which this client writes in turn; empty for a receiver.
     let conversations: [Int]
     let transport: LoadSettings.Transport
     var server: SocketAddress

@@ -114,7 +114,7 @@ extension LoadRun {
                 UInt64(clamping: id) &- SendTemplate.idBase, seq: receipt.seq.rawValue,
                 on: connection, at: now)
         case .error(.number(..<0), let report) where report.code.retry == .same:
-            // A negative id belongs to a call, which its maker repeats on the same connection.
+            // A negative id belongs to a call, which its caller retries on the same connection.
             tally.retries[report.code.rawValue, default: 0] += 1
         case .error(.number(let id), let report):
             let number = UInt64(clamping: id) &- SendTemplate.idBase
@@ -149,7 +149,7 @@ extension LoadRun {
         tally.deliveries.record(microseconds: Self.microseconds(now - record.sentAt))
     }
 
-    /// - Parameter number: the rejected message, or nil if the error concerns no message.
+    /// - Parameter number: the rejected message, or nil if the error is not about a message.
     mutating func refused(
         _ number: UInt64?, _ report: ErrorReport, on connection: LoadConnection, at now: Instant
     ) throws(BenchFailure) {

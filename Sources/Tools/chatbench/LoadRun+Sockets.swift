@@ -2,7 +2,7 @@ import Base
 import HTTPWire
 import SystemIO
 
-/// Connecting, up to the WebSocket, and reconnecting.
+/// Connecting, including the upgrade to a WebSocket, and reconnecting.
 extension LoadRun {
     private static let subprotocol = "rookery.v1"
 

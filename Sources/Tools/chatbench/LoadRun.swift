@@ -45,13 +45,14 @@ struct LoadRun: ~Copyable {
     var isSending = false
     var isMeasuring = false
     var outstandingCount = 0
-    /// Messages that were rejected for now, and when to send them again.
+    /// Messages that were rejected for now, and when to retry them.
     var repeats = DeadlineQueue<UInt64>()
     /// Nil unless the caller checks the order of the messages.
     var order: SendOrder?
     /// When all clients ping next; nil if the caller makes them ping.
     var pingAt: Instant?
-    /// The frames since the caller has last emptied this; nil if it wants none.
+    /// The frames received since the caller last emptied this array; nil if the caller does not
+    /// need them.
     var arrivals: [Arrival]?
     var asksForSummaries = false
     /// Whether a message that gets `overloaded` is given up, which keeps the offered rate fixed.
@@ -137,12 +138,13 @@ struct LoadRun: ~Copyable {
 
     /// Connects all clients and waits until each has received its `welcome`.
     ///
-    /// - Parameter count: wait only for so many.
+    /// - Parameter count: return as soon as this many clients are connected.
     mutating func connect(atLeast count: Int? = nil) throws(BenchFailure) {
         var deadline = SystemClock.instant() + Self.connectTimeout
         var mostOpenCount = openCount
         while openCount < count ?? connections.count {
-            // Thousands of TLS handshakes may take longer than the timeout.
+            // Restart the timeout on each progress, because thousands of TLS handshakes may take
+            // long.
             if openCount > mostOpenCount {
                 (mostOpenCount, deadline) = (openCount, SystemClock.instant() + Self.connectTimeout)
             }
@@ -171,7 +173,7 @@ struct LoadRun: ~Copyable {
     }
 
     /// Sends the messages that are due at a fixed rate, whether or not earlier ones are
-    /// acknowledged, and takes one turn.
+    /// acknowledged, and runs one iteration of the event loop.
     mutating func pace(every interval: Duration, next dueAt: inout Instant) throws(BenchFailure) {
         isMeasuring = true
         let senders = connections.filter { !$0.isReceiver }
@@ -192,7 +194,7 @@ struct LoadRun: ~Copyable {
         tally.unansweredCount = outstandingCount
     }
 
-    // MARK: One turn of the loop
+    // MARK: One iteration of the event loop
 
     mutating func turn(timeout: Duration = .milliseconds(50)) throws(BenchFailure) {
         do throws(SystemCallFailure) {
@@ -241,7 +243,9 @@ struct LoadRun: ~Copyable {
 }
 
 extension LoadSettings.Place {
-    /// - Parameter number: that of the connection, from 0.
+    /// The node to which a connection goes.
+    ///
+    /// - Parameter number: the connection's number, from 0.
     func node(for person: Population.Person, number: Int, in cluster: BenchCluster) -> NodeID {
         switch self {
         case .home, .leaders: person.home

@@ -21,9 +21,11 @@ public struct LoadSettings: Hashable, Sendable {
     public enum Place: Hashable, Sendable, CustomStringConvertible {
         /// The node that `GET /v1/gateway` names.
         case home
-        /// The same, with senders and chats chosen so that this node also leads the chat's group.
+        /// Like `home`, with senders and chats chosen so that this node also leads the chat's
+        /// group.
         case leaders
-        /// All nodes in turn, whatever the sender's home node is. So do receivers.
+        /// All nodes in turn, whatever the sender's home node is. Receivers connect in the same
+        /// way.
         case any
         /// This node, whatever the sender's home node is.
         case node(NodeID)
@@ -62,13 +64,13 @@ public struct LoadSettings: Hashable, Sendable {
     public var logInsPerSecond = 0
     /// How many accounts `chatbench accounts` creates.
     public var accounts = 1_000_000
-    /// In how many groups each of them is.
+    /// The number of group chats to which each of these accounts belongs.
     public var memberships = 0
     /// How many messages `chatbench search` writes.
     public var messages = 100_000
     /// The node that `chatbench crowd` kills.
     public var victim: NodeID?
-    /// The folder in which the processes of `chatbench crowd` meet.
+    /// The folder through which the processes of `chatbench crowd` wait for each other.
     public var meeting: String?
     public var receivers = Receivers.offline
     public var place = Place.home

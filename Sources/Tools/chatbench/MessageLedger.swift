@@ -27,7 +27,7 @@ public struct MessageLedger: Sendable {
         public var changed = 0
         /// Never acknowledged, so both stored and missing are correct.
         public var unanswered = 0
-        /// Messages of these that are stored.
+        /// How many of the unanswered messages are stored.
         public var unansweredFound = 0
 
         public init() {}
@@ -43,7 +43,7 @@ public struct MessageLedger: Sendable {
     private let text: BenchText
     private var records: [Record] = []
     private var changed = 0
-    /// So many records at the start are all acknowledged.
+    /// The number of leading records that are all acknowledged, which `unanswered` can skip.
     private var answeredCount = 0
 
     /// - Parameters:
@@ -74,7 +74,7 @@ public struct MessageLedger: Sendable {
         number >= 1 && number <= UInt64(records.count) ? records[Int(number) - 1] : nil
     }
 
-    /// The client id of a message. It never changes, so a repeated message carries the same one.
+    /// The client id of a message. It never changes, so a retry carries the same id.
     public func clientID(of number: UInt64) -> ClientMessageID {
         guard let record = record(number) else { unreachable("message \(number) of \(count)") }
         let since = (record.sentAt - start.monotonic).nanoseconds / 1_000_000

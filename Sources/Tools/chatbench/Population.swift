@@ -25,7 +25,7 @@ struct Population {
     /// Empty when receivers are offline.
     var receivers: [Person] = []
     var conversations: [Conversation] = []
-    /// So many senders in a row write in each chat; nil if only its creator does.
+    /// How many consecutive senders write in each chat; nil if only the chat's creator does.
     var sendersPerChat: Int?
 
     /// Indices of the conversations in which a sender writes.

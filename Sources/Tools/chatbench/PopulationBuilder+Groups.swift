@@ -3,7 +3,8 @@ import ClientCore
 
 /// Group chats.
 extension PopulationBuilder {
-    /// Creates a group chat for each element of `senders`, an index, with all receivers as members.
+    /// Creates a group chat for each sender whose index is in `senders`, with all receivers as
+    /// members.
     mutating func makeGroups(
         _ senders: [Int], _ population: inout Population
     ) throws(BenchFailure) -> [Population.Conversation] {

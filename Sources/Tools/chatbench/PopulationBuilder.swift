@@ -52,7 +52,7 @@ struct PopulationBuilder: ~Copyable {
         return statuses
     }
 
-    /// The longest turn of any node since its start.
+    /// The longest iteration of any node's event loop since that node's start.
     mutating func longestTurnMicroseconds() throws(BenchFailure) -> UInt64 {
         try nodeStatuses().map(\.longestTurnMicroseconds).max() ?? 0
     }
@@ -164,7 +164,7 @@ struct PopulationBuilder: ~Copyable {
         }
     }
 
-    /// Creates a chat for each element of `senders`, an index, each with a new user.
+    /// Creates a direct chat with a new user for each sender whose index is in `senders`.
     private mutating func makeChats(
         _ senders: [Int], _ population: inout Population
     ) throws(BenchFailure) -> [Population.Conversation] {

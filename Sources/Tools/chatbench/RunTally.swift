@@ -8,10 +8,10 @@ struct RunTally {
     var deliveries = Histogram()
     /// Length of the measured window.
     var duration: Duration = .zero
-    /// Number of errors after which a request was repeated, by code.
+    /// Number of errors after which a request was retried, by code.
     var retries: SortedMap<String, Int> = SortedMap()
     var reconnectsCount = 0
-    /// Messages that got `overloaded` and were not repeated.
+    /// Messages that got `overloaded` and were not retried.
     var givenUpCount = 0
     /// Entries pushed to senders' devices and to receivers.
     var pushesCount = 0

@@ -11,7 +11,8 @@ struct ServerProcesses {
         var residentBytesPeak = 0
     }
 
-    /// Processor time, to the nanosecond. That of `Usage` counts in ticks of the kernel.
+    /// Processor time to the nanosecond. `Usage.processorTime` is only as precise as the kernel's
+    /// ticks.
     struct ThreadTimes {
         var microseconds = 0.0
         /// The processor time of the nodes' first threads, which run their logic.

@@ -75,7 +75,8 @@ enum AccountsRun {
         var numbers = (0..<settings.accounts).makeIterator()
         var loop = try ClosedLoop(clientsCount: settings.connections)
         return try loop.run { (client, response) throws(BenchFailure) in
-            // The names are this run's own. So one is taken only if a call was repeated.
+            // The names are unique to this run. So 409, a taken name, only means that a retried
+            // call had already succeeded.
             if let response, response.status != 409 {
                 _ = try BenchCluster.body(of: response, "account")
                 try answered(response)

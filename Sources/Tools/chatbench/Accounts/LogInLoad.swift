@@ -29,7 +29,7 @@ struct LogInLoad: ~Copyable {
         self.calls = calls
     }
 
-    /// Lets `run` send messages for a time, and returns how many log-ins succeeded meanwhile.
+    /// Makes log-ins while `run` sends messages for `seconds`. Returns how many log-ins succeeded.
     mutating func accompany(
         _ run: inout LoadRun, seconds: Int, isMeasured: Bool
     ) throws(BenchFailure) -> Int {

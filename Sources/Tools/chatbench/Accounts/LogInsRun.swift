@@ -6,8 +6,8 @@ import SystemIO
 
 /// Users log in with their passwords again and again, as fast as the cluster answers.
 ///
-/// They register, so their hashes have the cluster's own cost. A cheap hash lets the rest of a
-/// log-in show in the rate.
+/// The accounts are registered and not imported, so their hashes have the cost that the cluster is
+/// configured with. Configure a cheap hash to measure the rest of a log-in.
 enum LogInsRun {
     static func measure(
         _ settings: LoadSettings, _ cluster: BenchCluster

@@ -8,7 +8,8 @@ import SystemIO
 struct MembersRun {
     private let cluster: BenchCluster
     private let population: Population
-    /// The `members_version` of each chat. The member is in the chat while it is odd.
+    /// The `members_version` of each chat. The member who is removed and added is in the chat while
+    /// the version is odd.
     private var versions: [UInt64]
 
     static func measure(
@@ -45,7 +46,7 @@ struct MembersRun {
         return try cluster.call(call, to: owner.home)
     }
 
-    /// Each call must have made exactly one change.
+    /// Checks that the call has made exactly one change.
     private mutating func check(_ response: HTTPResponse?, of client: Int) throws(BenchFailure) {
         let answer: MemberAnswer = try PopulationBuilder.decode(response, of: "change of members")
         versions[client] += 1

@@ -1,6 +1,7 @@
 public import Base
 
-/// Figures of the machine itself, named like those of a run.
+/// The measured limits of the machine itself. The figures have the same names as those of a load on
+/// a cluster.
 public struct CeilingReport: Sendable {
     public let settings: CeilingSettings
     public let figures: [(name: String, value: Double)]
@@ -18,7 +19,7 @@ public struct CeilingReport: Sendable {
         }
     }
 
-    /// One line in the format of a run.
+    /// One line in the format of `FigureLine`.
     public var line: String {
         let words = figures.map { "\($0.name)=\(Figure.hundredths($0.value))" }
         return (["peer=\(Comparison.ceilingName)", "case=\(settings.caseName)"] + words)

@@ -1,4 +1,4 @@
-/// Measures the machine itself, which limits everything that runs on it.
+/// The options of `chatbench ceiling`, which measures the limits of the machine itself.
 public struct CeilingSettings: Hashable, Sendable {
     public enum Kind: String, CaseIterable, Hashable, Sendable {
         /// One thread writes to many sockets, another one reads them.

@@ -10,7 +10,7 @@ final class FanOutCeiling {
     /// One socket to write to.
     private final class Target {
         let socket: StreamSocket
-        /// Bytes of the current unit that the kernel has taken.
+        /// How many bytes of `unit` the kernel has taken so far.
         var sent = 0
 
         init(_ socket: consuming StreamSocket) { self.socket = socket }

@@ -2,7 +2,7 @@ import SystemIO
 import Base
 
 extension BenchProgram {
-    /// - Returns: whether nothing falls short, if that was asked.
+    /// Prints the comparison. Returns false if `--check` was given and a target is missed.
     static func compare(
         _ settings: CompareSettings, isJSON: Bool
     ) throws(BenchFailure) -> Bool {

@@ -1,9 +1,9 @@
-/// What `compare` reads, and what it does with it.
+/// The options of `chatbench compare`.
 public struct CompareSettings: Hashable, Sendable {
     public var files: [String] = []
-    /// Fail if a figure is too low beside a peer's.
+    /// Whether to fail if a target is missed.
     public var isChecked = false
-    /// Only name the systems.
+    /// Whether to print only the names of the other systems.
     public var listsPeers = false
 
     public init() {}

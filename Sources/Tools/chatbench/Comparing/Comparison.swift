@@ -1,6 +1,8 @@
-/// Pairs each of our cases with the peers' cases that it is compared with.
+/// Pairs each of Rookery's benchmark cases with the cases of other systems (peers) that it is
+/// compared with.
 public enum Comparison {
-    /// One case of ours, and the cases of others that do the same or the nearest.
+    /// One case of Rookery, and the cases of other systems that do the same or the most similar
+    /// work.
     public struct Row: Sendable {
         public let caseName: String
         /// What is compared, for people.
@@ -13,11 +15,11 @@ public enum Comparison {
         public let caseName: String
     }
 
-    /// How our own lines name us.
+    /// Rookery's name in the lines of figures.
     public static let ourName = "rookery"
-    /// How lines name the nodes of another checkout, measured in pairs with ours.
+    /// The name of another checkout of Rookery that is measured side by side with this one.
     public static let otherCheckoutName = "rookery-other"
-    /// What the machine itself can do, measured by `chatbench ceiling`.
+    /// The name for the machine's own limits, as measured by `chatbench ceiling`.
     public static let ceilingName = "ceiling"
 
     public static let rows = [
@@ -88,7 +90,7 @@ public enum Comparison {
         other("rabbitmq", "pub_sync1"), other("nats", "nofsync_pub_sync1"),
     ]
 
-    /// Systems that there is something to compare with, in order of their first row.
+    /// The other systems, in the order of their first rows.
     public static let peers: [String] = rows.reduce(into: []) { peers, row in
         for other in row.others where other.peer != ceilingName && !peers.contains(other.peer) {
             peers.append(other.peer)

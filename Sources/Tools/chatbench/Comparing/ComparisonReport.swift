@@ -31,8 +31,8 @@ public struct ComparisonReport: Sendable {
 
     private static let ratedFigures = ["ops_s", "p50_us", "srv_cpu_s_100k"]
 
-    /// Remarks, the comparison, our own figures, and what is wanted of them. Beside another
-    /// checkout only the ratios count, and the messenger's figures of both sides come first.
+    /// The report: remarks, the comparison, Rookery's own figures, and the targets. A comparison
+    /// with another checkout has only the figures of `messenger` for both sides, and the ratios.
     public var markdown: String {
         var lines = table.remarks.map { "- \($0)" }
         if let disk = diskText { lines.append("- fdatasync of 4 KiB here: \(disk)") }
@@ -77,7 +77,7 @@ public struct ComparisonReport: Sendable {
         return lines
     }
 
-    /// Rate, p50, p99, CPU, and that of the program that makes the load.
+    /// The cells of one row: rate, p50, p99, the servers' CPU time, and the load generator's.
     private func cells(_ of: Other) -> [String] {
         [
             rate("ops_s", of), median("p50_us", of).map(Self.time) ?? "-",
@@ -164,7 +164,7 @@ public struct ComparisonReport: Sendable {
 
     // MARK: For programs
 
-    /// One JSON object: remarks, each measured case with the medians, and what falls short.
+    /// One JSON object with the remarks, the medians of each measured case, and the missed targets.
     public func encoded() -> Bytes {
         var object = JSONObject()
         object.set("remarks", to: .array(table.remarks.map { .text($0) }))

@@ -5,7 +5,7 @@ public import Base
 public struct FigureLine: Hashable, Sendable {
     public let peer: String
     public let caseName: String
-    /// By name; what is no number is left out.
+    /// The figures by name. Values that are not numbers are left out.
     public let values: [String: Double]
 
     public init(peer: String, caseName: String, values: [String: Double]) {
@@ -14,7 +14,7 @@ public struct FigureLine: Hashable, Sendable {
         self.values = values
     }
 
-    /// Nil for a line that is none.
+    /// Parses a line; nil unless it begins with `peer=` and `case=`.
     public init?(_ line: some StringProtocol) {
         var words = line.split(whereSeparator: { $0 == " " || $0 == "\t" })[...]
         guard let peer = Self.value(of: "peer", in: words.popFirst()),

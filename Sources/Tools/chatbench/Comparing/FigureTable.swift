@@ -6,12 +6,12 @@ public struct FigureTable: Sendable {
     }
 
     private var lines: [Key: [FigureLine]] = [:]
-    /// Of the machine, and of what was left out: lines that began with `# `, each once.
+    /// The lines that began with `# `, each once. They describe the machine, and what was left out.
     public private(set) var remarks: [String] = []
 
     public init() {}
 
-    /// Takes what a file of figures holds. Lines that are neither figures nor remarks are skipped.
+    /// Adds the text of a file of figures. Lines that are neither figures nor remarks are skipped.
     public mutating func add(_ text: String) {
         for line in text.split(separator: "\n") {
             if let figures = FigureLine(line) {
@@ -71,7 +71,7 @@ public struct FigureTable: Sendable {
         }.sorted()
     }
 
-    /// The least and the most; nil if no run has the figure.
+    /// The lowest and the highest value; nil if no run has the figure.
     public func range(
         of figure: String, _ peer: String, _ caseName: String
     ) -> ClosedRange<Double>? {

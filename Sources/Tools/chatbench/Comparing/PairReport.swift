@@ -1,5 +1,6 @@
-/// This checkout beside another one: for each case, the medians of ratios between runs that
-/// followed each other, so that they do not depend on how the machine's speed drifts.
+/// Compares this checkout with another checkout. For each case it takes the ratios between runs
+/// that directly followed each other, so a drift in the machine's speed cancels out, and reports
+/// their median.
 struct PairReport {
     private struct RatioTarget {
         let figure: String
@@ -22,7 +23,8 @@ struct PairReport {
             rangeText: "at least \(least)")
     }
 
-    /// The only target of a case in which this checkout has more groups, or which sends no message.
+    /// The single target that replaces `targets` if this checkout has more groups in this case, or
+    /// if the case sends no messages; nil for other cases.
     private static func ownTarget(of caseName: String) -> RatioTarget? {
         let words = caseName.split(separator: "_")
         if words.contains(where: { $0.hasPrefix("split") }) { return rate(atLeast: 0.5) }
@@ -40,7 +42,7 @@ struct PairReport {
         if caseNames.isEmpty { return nil }
     }
 
-    /// By the names of the figures; what was not measured is left out.
+    /// The median ratio of each figure. Figures that were not measured are left out.
     func medians(of caseName: String) -> [(figure: String, ratio: Double)] {
         Self.targets.compactMap { target in
             median(target, caseName).map { (target.figure, $0) }
@@ -71,7 +73,7 @@ struct PairReport {
         return (head + rows).map { "| \($0.joined(separator: " | ")) |" }
     }
 
-    /// The median, the least and the most.
+    /// The median ratio, with the lowest and the highest in brackets.
     private func cell(_ target: RatioTarget, _ caseName: String) -> String {
         let ratios = table.pairRatios(of: target.figure, caseName)
         guard let median = median(target, caseName), let least = ratios.first,

@@ -1,20 +1,19 @@
-/// A figure of ours that is wanted: beside a peer's, measured in the same rounds, or by itself.
+/// A performance target for one of Rookery's figures. It is absolute, or relative to the figure of
+/// another system (a peer) in the same rounds.
 public struct Target: Sendable {
     public enum Bound: Hashable, Sendable {
-        /// At least so many times the peer's.
+        /// At least this multiple of the peer's figure.
         case timesAtLeast(Double, Comparison.Other)
-        /// At most so many times the peer's.
+        /// At most this multiple of the peer's figure.
         case timesAtMost(Double, Comparison.Other)
-        /// At least so much.
         case atLeast(Double)
-        /// At most so much.
         case atMost(Double)
-        /// Whatever it is, it is measured.
+        /// Any value meets the target, but the figure must be measured.
         case stated
     }
 
-    /// Cases of ours that count for it, the one of most work first. One that holds is enough; the
-    /// table says of each whether it does.
+    /// The cases that can meet the target, the one with the most work first. It is enough if one of
+    /// them does. The table shows the result for each.
     public let caseNames: [String]
     public let figure: String
     public let bound: Bound
@@ -25,7 +24,7 @@ public struct Target: Sendable {
         self.bound = bound
     }
 
-    /// All that `--check` checks.
+    /// The targets that `--check` checks.
     public static let all =
         beside + [
             Target(["256x1"], "srv_cpu_s_100k", .atMost(4)),
@@ -49,7 +48,7 @@ public struct Target: Sendable {
         Target(
             ["search_rare"], "ops_s",
             .timesAtLeast(0.75, Comparison.other("postgres", "search_rare"))),
-        // The same cost, as far as rounds can tell.
+        // The two should cost the same. The factor 0.8 allows for the noise between rounds.
         Target(
             ["sync10000"], "ops_s",
             .timesAtLeast(0.8, Comparison.other(Comparison.ourName, "sync100"))),

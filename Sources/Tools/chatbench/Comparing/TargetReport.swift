@@ -1,16 +1,16 @@
 import Base
 
-/// What is wanted against what was measured, case by case.
+/// Compares the measured figures with the targets, case by case.
 struct TargetReport {
     struct Line {
         let target: Target
         let caseName: String
-        /// Nil for what was not measured.
+        /// Rookery's figure; nil if it was not measured.
         let ours: Double?
-        /// Nil for what was not measured, and where no peer is beside it.
+        /// The peer's figure; nil if it was not measured, or if the target is absolute.
         let theirs: Double?
 
-        /// Nil where something was not measured.
+        /// Nil if a figure that the target needs was not measured.
         var isMet: Bool? {
             guard let ours else { return nil }
             switch target.bound {
@@ -28,7 +28,7 @@ struct TargetReport {
         }
     }
 
-    /// Of each target, a line for each of its cases.
+    /// For each target, a line for each of its cases.
     let lines: [[Line]]
 
     init(_ table: FigureTable) {
@@ -47,7 +47,7 @@ struct TargetReport {
     var shortfalls: [String] {
         lines.compactMap { lines in
             guard !lines.contains(where: { $0.isMet == true }) else { return nil }
-            // The first is what is wanted; the others count only if they were measured.
+            // Report a case that was measured and missed, or else the main case as not measured.
             return (lines.first { $0.isMet == false } ?? lines.first)?.shortfall
         }
     }
@@ -74,7 +74,7 @@ extension Target {
         }
     }
 
-    /// What is wanted, for people.
+    /// The target in words.
     fileprivate var text: String {
         switch bound {
         case .timesAtLeast(let factor, let other):

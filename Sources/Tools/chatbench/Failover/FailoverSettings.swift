@@ -1,4 +1,5 @@
-/// Which coordination service loses which process.
+/// The options of `chatbench failover`: which coordination service to test, and which of its
+/// processes to kill.
 public struct FailoverSettings: Hashable, Sendable {
     /// Client ports of the surviving nodes, all on this machine.
     public var ports: [Int] = []

@@ -5,9 +5,10 @@ import SystemIO
 
 /// Fills a new cluster with history, and measures writing, reading and restarting.
 struct HistoryRun: ~Copyable {
-    /// What an encoded entry has besides its text.
+    /// The bytes of an encoded entry besides its text.
     private static let entryOverheadBytes = 24
-    /// Pages between two evictions from the kernel's cache: too few to warm it.
+    /// The pages that are read between two evictions from the kernel's cache. They are too few to
+    /// warm it.
     private static let roundPagesCount = 1_000
 
     let own: OwnNodes
@@ -42,7 +43,7 @@ struct HistoryRun: ~Copyable {
         _ settings: HistoryRunSettings, _ own: OwnNodes, _ table: HistoryTable
     ) throws(BenchFailure) {
         var shape = LoadSettings()
-        // A user can have 10,000 chats.
+        // Use enough senders that none comes near the limit of 10,000 chats for a user.
         shape.connections = min(settings.chats, max(24, settings.chats / 5_000))
         (shape.chats, shape.inFlight, shape.burst) = (settings.chats, 40, 10)
         table.note("creating \(settings.chats) chats")
@@ -77,7 +78,8 @@ struct HistoryRun: ~Copyable {
     // MARK: Writing
 
     private mutating func fill() throws(BenchFailure) {
-        // The restarts add messages. A growing ledger would stop the load while it is copied.
+        // Reserve room for the messages sent during the restarts too, because growing the ledger
+        // would stop the load while it is copied.
         load.ledger.reserveCapacity(settings.messages + 5_000_000)
         try load.connect()
         var rates: [Double] = []
@@ -131,7 +133,7 @@ struct HistoryRun: ~Copyable {
         guard chatsCount > 0 else { return }
         let bytes = groups.reduce(0) { $0 + Double($1.rowBytes) } / chatsCount
         table.values["row_bytes"] = bytes
-        // A chat gets its packed row with a seal.
+        // Chats are only packed into rows at a flush, so the target applies only after one.
         let isFlushed = groups.allSatisfy { $0.chats == 0 || $0.flushes > 0 }
         table.add(
             "row of a chat of two", "\(Figure.hundredths(bytes)) bytes",
@@ -214,7 +216,7 @@ struct HistoryRun: ~Copyable {
 }
 
 extension LoadRun {
-    /// Sends until the ledger has `count` messages, and returns how many were accepted in a second.
+    /// Sends until the ledger has `count` messages, and returns how many were accepted per second.
     mutating func load(through count: Int, on own: OwnNodes) throws(BenchFailure) -> Double {
         let (start, before) = (SystemClock.instant(), ledger.count - outstandingCount)
         var progressAt = start
@@ -231,7 +233,7 @@ extension LoadRun {
             / BenchProgram.seconds(SystemClock.instant() - start)
     }
 
-    /// Drains, and fails if a message stays unacknowledged.
+    /// Waits for the outstanding acknowledgements, and fails if a message stays unacknowledged.
     mutating func drainAll() throws(BenchFailure) {
         try drain()
         guard tally.unansweredCount == 0 else {

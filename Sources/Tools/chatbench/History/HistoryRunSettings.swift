@@ -2,13 +2,14 @@
 public struct HistoryRunSettings: Hashable, Sendable {
     public var messages = 20_000_000
     public var chats = 100_000
-    /// Length of each measurement of pages, and half the length of that of normal sends.
+    /// The length of each measurement of pages. The normal sends are measured for twice as long.
     public var seconds = 3
     /// Whether the run loads `messages`, reads them and restarts a node.
     public var measuresLoad = true
-    /// The history that a wiped replica fetches; nil leaves that part out.
+    /// The bytes of history that a wiped replica fetches; nil skips that measurement.
     public var joinBytes: Int? = 5 << 30
-    /// The history that a node misses while it is stopped. If set, the run has no other part.
+    /// The bytes of history that a node misses while it is stopped. If this is set, nothing else is
+    /// measured.
     public var catchUpBytes: Int?
 
     public init() {}

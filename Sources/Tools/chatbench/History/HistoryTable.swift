@@ -6,7 +6,7 @@ import SystemIO
 final class HistoryTable {
     struct Target {
         let text: String
-        /// Nil if the figure cannot show it.
+        /// Nil if the measured figure cannot decide whether the target is met.
         let isMet: Bool?
 
         static let none = Target("-", isMet: nil)

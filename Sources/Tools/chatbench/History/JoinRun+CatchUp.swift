@@ -5,7 +5,8 @@ import SystemIO
 
 /// A follower's node is away while one group grows. Measures how it catches up beside sends.
 extension JoinRun {
-    /// The follower has history of its own, which the others merge with what it misses.
+    /// The history that the follower has before it stops, as a fraction of what it then misses. The
+    /// other replicas merge the two into the same history files.
     private static var ownShare: (numerator: Int, denominator: Int) { (3, 8) }
 
     func measureCatchUp(bytes: Int) throws(BenchFailure) {
@@ -44,7 +45,7 @@ extension JoinRun {
         try checkPages(long: filling, short: sending)
     }
 
-    /// Whether the follower lacks no run, and is at most 100 ms behind the leader.
+    /// Whether the follower lacks no history file, and is at most 100 ms behind the leader.
     private func isCurrent(meanwhile work: OwnNodes.Work) throws(BenchFailure) -> Bool {
         let leading = try own.status(of: leader, meanwhile: work).groups
         let end = SystemClock.instant() + .milliseconds(100)
@@ -70,7 +71,7 @@ extension JoinRun {
         table.values["catch_up_us"] = seconds * 1e6
         table.values["catch_up_ops_s"] = rate
         table.add("runs that the node missed", "\(missed) bytes")
-        // A node that missed little gets it from the leader's log, and fetches no run.
+        // A node that missed little gets it from the leader's log, and fetches no history file.
         table.add(
             "runs that it fetched", "\(fetched) bytes, \(Figure.hundredths(ratio)) times as much",
             .init("at most 1.2 times", isMet: fetched > 0 ? ratio <= 1.2 : nil))

@@ -52,7 +52,7 @@ struct JoinRun {
         return try prepare(shape, chatsCount: 64)
     }
 
-    /// Sends long texts until they have so many bytes in all.
+    /// Sends long texts until the history has `bytes` bytes in all.
     func fill(_ filling: inout LoadRun, through bytes: Int) throws(BenchFailure) {
         let (first, last) = (filling.ledger.count, bytes / Self.textBytes)
         for tenth in 1...10 {
@@ -65,7 +65,8 @@ struct JoinRun {
     func checkPages(long filling: borrowing LoadRun, short sending: borrowing LoadRun)
         throws(BenchFailure)
     {
-        // Only a leader reads its own runs for clients.
+        // Only a leader serves clients from its own history files, so make the new replica the
+        // leader.
         let transfer = try own.cluster.call(
             AdminRoutes.changeGroup(group, GroupChange(.transfer, follower.id)),
             to: try currentLeader())
@@ -83,7 +84,8 @@ struct JoinRun {
             "all \(long.checkedCount + short.checkedCount)", .init("all", isMet: true))
     }
 
-    /// Senders for the leader, with about `chatsCount` chats in its group.
+    /// Prepares senders that connect to the leader's node, with about `chatsCount` chats in its
+    /// group.
     private func prepare(_ shape: LoadSettings, chatsCount: Int) throws(BenchFailure) -> LoadRun {
         let (seed, partitions) = (SystemRandom.seed(), own.cluster.configuration.partitions)
         var shape = shape
@@ -128,7 +130,7 @@ struct JoinRun {
         report(normal: normal, joining: run.tally.latencies, bytes: bytes, span: span)
     }
 
-    /// Whether the new replica votes, has applied `commit` and lacks no run.
+    /// Whether the new replica votes, has applied `commit` and lacks no history file.
     func hasJoined(
         through commit: LogIndex, meanwhile work: OwnNodes.Work
     ) throws(BenchFailure) -> Bool {

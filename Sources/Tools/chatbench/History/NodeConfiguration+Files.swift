@@ -16,7 +16,7 @@ extension NodeConfiguration {
         }
     }
 
-    /// Leaves the directory itself, which may be a mount point.
+    /// Deletes all files, but not the directory itself, which may be a mount point.
     func wipe() throws(BenchFailure) {
         for name in try files() {
             do throws(SystemCallFailure) {
@@ -48,7 +48,7 @@ extension NodeConfiguration {
         return sizes
     }
 
-    /// Makes the kernel forget what it has cached of the runs.
+    /// Evicts the history files from the kernel's page cache.
     func dropRunsFromCache() throws(BenchFailure) {
         for name in try files() where name.hasPrefix("history-") {
             let descriptor = open(folder.path(of: name), O_RDONLY | O_CLOEXEC)

@@ -4,8 +4,9 @@ import SystemIO
 
 /// What the kernel has counted for the nodes' processes and disks.
 extension OwnNodes {
-    /// What the nodes' disks have read and written, for all programs. The counter of a process
-    /// would take a small write for the whole large page that it changes.
+    /// The bytes that the nodes' disks have read and written, for all programs. The counters of a
+    /// process are not used, because they count a small write as the whole large page that it
+    /// changes.
     func diskBytes() throws(BenchFailure) -> (read: Int, written: Int) {
         var sum = (read: 0, written: 0)
         var devices: [dev_t] = []

@@ -6,7 +6,8 @@ import SystemIO
 
 /// The nodes of a cluster that this process starts, kills and wipes.
 final class OwnNodes {
-    /// What the process does while it waits, for a few milliseconds at a time.
+    /// Work that the caller does while it waits, such as sending messages. Each call should take a
+    /// few milliseconds.
     typealias Work = () throws(BenchFailure) -> Void
 
     /// A class, because it owns a process.
@@ -116,7 +117,7 @@ final class OwnNodes {
 
     // MARK: Waiting
 
-    /// The work of a caller that has none: waits a moment for the nodes' answers.
+    /// The `Work` for a caller that has nothing to do. It waits a moment for the nodes' answers.
     func idle() throws(BenchFailure) { try pool.awaitActivity(timeout: .milliseconds(2)) }
 
     func wait(
@@ -134,7 +135,7 @@ final class OwnNodes {
         }
     }
 
-    /// Repeats the call until the node answers it for good.
+    /// Retries the call until the node gives an answer that is not a temporary error.
     func perform(_ call: PooledCall, meanwhile work: Work) throws(BenchFailure) -> HTTPResponse {
         let deadline = SystemClock.instant() + Self.timeout
         pool.begin(call, number: 0)
@@ -176,7 +177,8 @@ final class OwnNodes {
         return try BenchCluster.decode(response, of: "status", StatusReport.decode)
     }
 
-    /// Nil from a node of an earlier version, which keeps its history in memory.
+    /// The node's storage report; nil from a node of an early release, which keeps its history in
+    /// memory.
     func storage(
         of node: NodeConfiguration, meanwhile work: Work
     ) throws(BenchFailure) -> StorageStatus? {
@@ -197,8 +199,8 @@ final class OwnNodes {
 
     func leaders() throws(BenchFailure) -> [GroupStatus] { try leaders(meanwhile: idle) }
 
-    /// Waits until all seals are written and all merges are done, but for merges no longer than
-    /// `limit`. Returns the nodes' reports.
+    /// Waits until all flushes are written, and up to `limit` until all merges are done. Returns
+    /// the nodes' reports.
     func awaitMerges(limit: Duration) throws(BenchFailure) -> [StorageStatus] {
         let end = SystemClock.instant() + limit
         var reports: [StorageStatus] = []

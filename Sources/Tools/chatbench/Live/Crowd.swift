@@ -2,7 +2,7 @@ import Base
 import ClientCore
 import SystemIO
 
-/// Many clients of the client library on real sockets, on one thread.
+/// Runs many instances of the client library on real sockets, on one thread.
 struct Crowd: ~Copyable {
     private let loop: SocketLoop
     private var clients: [ChatClientInstance] = []
@@ -27,7 +27,7 @@ struct Crowd: ~Copyable {
         call(client) { _ = $0.send(text, to: chat, at: $1, into: &$2) }
     }
 
-    /// Handles what happens within some milliseconds, and returns what the clients report.
+    /// Runs one iteration of the event loop, for up to 10 ms, and returns what the clients report.
     mutating func takeTurn() throws(BenchFailure) -> [(client: Int, ChatClientReport)] {
         let loop = loop
         try BenchFailure.catching { try loop.wait(timeout: .milliseconds(10)) { handle($0, $1) } }

@@ -7,8 +7,8 @@ import SystemIO
 
 /// Many users connect to one node and stay idle. Then a node may be killed while some of them talk.
 ///
-/// One process can open too few sockets for a whole cluster. So there is one for each node, and
-/// they meet between their steps.
+/// One process cannot open enough sockets for a whole cluster. So one process runs for each node,
+/// and the processes wait for each other between their steps.
 struct CrowdRun: ~Copyable {
     private static let talkersCount = 16
     private static let talkInterval: Duration = .milliseconds(50)
@@ -21,7 +21,7 @@ struct CrowdRun: ~Copyable {
     private var crowd: Crowd
     private var welcomed: Set<Int> = []
     private var lossesCount = 0
-    /// Nil while all are idle.
+    /// When the talking users send their next messages; nil while all users are idle.
     private var nextTalk: Instant?
     /// When each talker's partner last got a message.
     private var heardAt = SortedMap<Int, Instant>()
@@ -75,7 +75,8 @@ struct CrowdRun: ~Copyable {
     private mutating func measureIdle(since before: ServerProcesses.Usage) throws(BenchFailure)
         -> [String: Double]
     {
-        // Until the timers of the greetings have passed.
+        // Wait until the timers of the handshakes have fired, so that they do not count as idle
+        // work.
         try pass(.seconds(5))
         let connected = try usage()
         try pass(.seconds(settings.seconds))
@@ -109,7 +110,8 @@ struct CrowdRun: ~Copyable {
         welcomed = []
         try wait("to connect again") { $0.welcomed.count == $0.crowd.count }
         let span = SystemClock.instant() - killedAt
-        // The others talk on until the node's registration has ended and the ring has changed.
+        // The users of the other nodes keep talking until the killed node's registration has ended
+        // and the ring has changed.
         try pass(.seconds(settings.seconds) - span)
         try meet("end")
         return ["reconnect_us": Double(span.nanoseconds / 1_000)]

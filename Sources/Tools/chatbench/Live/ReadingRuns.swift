@@ -97,7 +97,7 @@ struct ReadingRuns {
         }
     }
 
-    /// About 100 bytes each.
+    /// Sample texts in three languages, of about 100 bytes each.
     private static let texts: [Bytes] = [
         "The ferry leaves at ten past nine from the third pier, so do bring the map and a coat.",
         "Die Fähre fährt um zehn nach neun am dritten Steg ab, bringt also die große Karte mit.",

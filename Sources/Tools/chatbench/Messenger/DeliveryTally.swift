@@ -1,6 +1,6 @@
 import Base
 
-/// What the members of chats have received of some consecutive messages, and when.
+/// Counts which members of the chats have received a range of messages, and how long that took.
 struct DeliveryTally {
     private let numbers: Range<Int>
     private let members: Int
@@ -9,10 +9,11 @@ struct DeliveryTally {
     /// From the moment at which a message was due to its arrival at another member.
     private(set) var deliveries = Histogram()
     private(set) var doubledCount = 0
-    /// From the moment at which a message was due to its sender's first receipt for it.
+    /// From the moment at which a message was due to its sender's first delivery or read receipt
+    /// for it.
     var receipts = Histogram()
     var framesCount = 0
-    /// The calls with marks that the nodes have confirmed.
+    /// The calls that mark messages as delivered or read, and that the nodes have confirmed.
     var callsCount = 0
 
     /// - Parameter numbers: those of the messages in the `MessageLedger`.
@@ -28,7 +29,8 @@ struct DeliveryTally {
 
     /// Records that a message has reached a member other than its sender.
     ///
-    /// - Parameter isFetched: a page that follows a gap may repeat what the member has.
+    /// - Parameter isFetched: whether the member fetched the message after a gap. Such a page may
+    ///   overlap with what the member has, so it does not count as a double delivery.
     mutating func record(_ number: Int, at member: Int, after time: Duration, isFetched: Bool) {
         guard numbers.contains(number) else { return }
         let bit = (number - numbers.lowerBound) * members + member

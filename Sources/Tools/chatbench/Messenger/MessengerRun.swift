@@ -7,7 +7,7 @@ import SystemIO
 struct MessengerRun: ~Copyable {
     /// Descriptors for other things than the users' sockets.
     private static let spareDescriptorsCount = 200
-    /// Chats that get their first message in a second.
+    /// How many chats get their first message per second during the warm-up.
     private static let openingRate = 1_500.0
     private static let idleSampleTime: Duration = .seconds(3)
 
@@ -72,7 +72,8 @@ struct MessengerRun: ~Copyable {
             connection.tls = trust.map { (nodes[connection.index % nodes.count].host, $0) }
         }
 
-        // The first third fills the memory that the nodes have freed before.
+        // Measure only the last two thirds of the sockets. The first third reuses memory that the
+        // nodes have freed before, so it would seem to cost nothing.
         try load.connect(atLeast: settings.connections / 3)
         let baseline = (
             usage: servers.usage(), socketsCount: max(1, settings.connections - load.openCount)
@@ -146,7 +147,8 @@ struct MessengerRun: ~Copyable {
         }
     }
 
-    /// Returns the sum over all replica groups of chats and accounts. A group counts once.
+    /// The committed log entries of all message groups and membership groups, each group counted
+    /// once.
     private func committedEntriesCount() throws(BenchFailure) -> Int {
         var builder = try PopulationBuilder(cluster, LoadSettings(), seed: 0)
         let replicas = try builder.replicas().filter { $0.kind != .coordination }
@@ -154,8 +156,8 @@ struct MessengerRun: ~Copyable {
         return Dictionary(commits, uniquingKeysWith: max).values.reduce(0, +)
     }
 
-    /// The members of a group chat take seconds to read one message, so much of its processor
-    /// time is what the cluster would have used without it.
+    /// Splits the CPU time of a message into the cluster's idle use and the rest. The members of a
+    /// group chat take seconds to read one message, so the idle share is large.
     private mutating func measureIdleShare(
         ofMessagesEvery interval: Duration
     ) throws(BenchFailure) {

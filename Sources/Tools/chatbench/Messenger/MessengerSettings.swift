@@ -1,6 +1,7 @@
 /// The load of `chatbench messenger`: one of its cases, changed by options.
 public struct MessengerSettings: Hashable, Sendable {
-    /// Whether receivers mark messages, and which receipts their sessions ask for.
+    /// Whether receivers mark messages as delivered and read, and which receipts their sessions ask
+    /// for.
     public enum Receipts: String, Hashable, Sendable {
         case off
         case each
@@ -16,12 +17,13 @@ public struct MessengerSettings: Hashable, Sendable {
         case calls
     }
 
-    /// One bit records each delivery, and one record each message.
+    /// Limits on this program's memory: it keeps a bit for each delivery, and a record for each
+    /// message.
     private static let deliveriesMaximum = 2_000_000_000
     static let messagesMaximum = 20_000_000
 
     public var name = ""
-    /// Each belongs to another user.
+    /// The number of sockets, each of a different user.
     public var connections = 0
     /// The number of members of each chat; 2 makes direct chats.
     public var members = 2

@@ -34,7 +34,7 @@ extension MessengerUsers {
         guard load.ledger.count + Int(rate) * (settings.seconds + 10) < numbers.upperBound else {
             throw .usage("--overload and --seconds make more than \(numbers.count) messages")
         }
-        // The overload must meet a cluster that has recovered from the search.
+        // Let the cluster recover from the search for its capacity before the overload begins.
         try offer(capacity / 2, for: Self.recoveryTime)
         let during = try measure(rate, seconds: settings.seconds, after: Self.rateChangeTime)
         let after = try measure(capacity / 2, seconds: 3, after: Self.recoveryTime)

@@ -6,7 +6,7 @@ import SystemIO
 /// Connected users who type, write, read and ping by a timetable, however fast the servers answer.
 struct MessengerUsers: ~Copyable {
     private enum Step: Hashable {
-        /// `message` keeps the steps of one user apart.
+        /// `message` makes the steps of one user's messages distinct in the timetable.
         case type(user: Int, message: Int)
         case send(user: Int, message: Int)
         case read(user: Int)
@@ -14,7 +14,8 @@ struct MessengerUsers: ~Copyable {
         case ping(user: Int)
     }
 
-    /// What a mark moves. The raw value is the id of its call, so a refusal names the position.
+    /// The position that a mark advances. The raw value is the id of the mark's call, so that a
+    /// refusal shows which mark to retry.
     private enum Position: Int64 {
         case delivered = -1
         case read = -2
@@ -23,17 +24,19 @@ struct MessengerUsers: ~Copyable {
     private struct User {
         /// The highest `seq` that the user has.
         var head: UInt64 = 0
-        /// The number of the user's message for which no receipt has come yet.
+        /// The number of the user's message for which no delivery or read receipt has come yet.
         var awaitedMessage: UInt64?
     }
 
     private static let typingTime: Duration = .seconds(1)
-    /// The JavaScript library waits this long after its first refusal, unless that names a time.
+    /// The pause before a refused mark is retried, unless the refusal names a time. The JavaScript
+    /// library uses the same pause.
     private static let repeatPauseMilliseconds = 250
     private static let pingInterval: Duration = .seconds(30)
-    /// The poll waits whole milliseconds. So much of this program's delay is not the servers'.
+    /// The poll waits in whole milliseconds, so this much of a delay is caused by this program, and
+    /// is not counted against the servers.
     private static let pollResolution: Duration = .milliseconds(1)
-    /// Steps are planned so much ahead, and a turn waits at most half as long.
+    /// Steps are planned this far ahead. An iteration of the event loop waits at most half as long.
     private static let planningLead: Duration = .milliseconds(50)
     private static let settlingTimeout: Duration = .seconds(60)
 
@@ -60,7 +63,7 @@ struct MessengerUsers: ~Copyable {
     }
 
     /// Lets each of `senders` write one message, at the times of a Poisson process. Returns when
-    /// all that these messages have caused is over.
+    /// their deliveries, marks and receipts are over.
     mutating func talk(_ senders: [Int]) throws(BenchFailure) -> DeliveryTally {
         let first = load.ledger.count + 1
         tally = DeliveryTally(numbers: first..<first + senders.count, members: settings.members)
@@ -132,7 +135,8 @@ struct MessengerUsers: ~Copyable {
             if settings.hasTyping { write(.typing(chat: chat(of: user), isOn: false), by: user) }
             load.sendNext(on: load.connections[user], at: due)
             load.flush(load.connections[user])
-            // A member who is still reading marks this message only with the next `read`.
+            // If the neighbour's `read` is still pending, this message gets its receipt only with
+            // that `read`, so the receipt is not timed.
             let neighbor = user.isMultiple(of: settings.members) ? user + 1 : user - 1
             guard !timetable.contains(.read(user: neighbor)) else { return }
             users[user].awaitedMessage = UInt64(load.ledger.count)

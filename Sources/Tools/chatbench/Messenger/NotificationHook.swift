@@ -4,12 +4,12 @@ import SystemIO
 
 /// A hook on the loopback interface, which counts the notifications that nodes post to it.
 struct NotificationHook {
-    /// No node sends to this provider itself, so no real push service gets a request.
+    /// A push provider that no node serves itself, so that no real push service gets a request.
     static let provider = "chatbench"
 
     private let loop: SocketLoop
     private var decoders: [UInt64: HTTPRequestDecoder] = [:]
-    /// The notifications that had a badge.
+    /// The number of notifications that had a badge.
     private(set) var badgesCount = 0
 
     init(port: UInt16) throws(BenchFailure) {

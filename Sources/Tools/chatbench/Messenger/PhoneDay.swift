@@ -2,10 +2,10 @@ import Base
 import ChatWire
 import SystemIO
 
-/// What phones do besides writing: they sync their chat lists, and are notified while they are
-/// away. The two run one after the other, so that each has its own processor time.
+/// Measures what phones cause besides messages: syncs of their chat lists, and notifications while
+/// they are offline. The two are measured one after the other, to separate their CPU times.
 struct PhoneDay {
-    /// Beside the chat with a connected user.
+    /// Each user's chats with offline users, in addition to the one chat with a connected user.
     static let absentChatsPerUser = 19
     private static let timeout: Duration = .seconds(60)
 

@@ -5,7 +5,8 @@ import HTTPWire
 
 /// Chats in which every member writes.
 extension PopulationBuilder {
-    /// The time that a `CallPool` takes grows with the square of the calls that it holds.
+    /// Calls are made in batches of this size, because the time that a `CallPool` takes grows with
+    /// the square of the calls that it holds.
     private static let batchCount = 192
 
     /// Creates `count` users, who are all senders, and no chat.
@@ -17,7 +18,8 @@ extension PopulationBuilder {
         return population
     }
 
-    /// Gives each `members` senders in a row a chat, which the first of them creates.
+    /// Divides the senders into chats of `members` consecutive senders. The first of them creates
+    /// the chat.
     mutating func makeChats(of members: Int, in population: inout Population) throws(BenchFailure) {
         population.sendersPerChat = members
         let people = population.senders
@@ -41,7 +43,7 @@ extension PopulationBuilder {
     }
 
     /// Appends `count` direct chats for each sender, with as many new users as there are senders.
-    /// These stay offline, and have push tokens.
+    /// The new users stay offline, and have push tokens.
     mutating func addAbsentUsers(
         chatsEach count: Int, to population: inout Population
     ) throws(BenchFailure) {

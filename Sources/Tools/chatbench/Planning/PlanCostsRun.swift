@@ -19,7 +19,8 @@ struct PlanCostsRun {
         _ settings: LoadSettings, _ cluster: BenchCluster
     ) throws(BenchFailure) -> FigureLine {
         var run = try PlanCostsRun(settings, cluster)
-        // Small things first: they would fit into the memory that a large load has freed.
+        // Measure memory first. After a large load, new data would fit into freed memory and seem
+        // to cost nothing.
         try run.measureConnections()
         try run.measureMembership()
         try run.measureBytes()
@@ -66,7 +67,7 @@ struct PlanCostsRun {
         shape.connections = settings.connections
         costs[.accountMemory] = try Self.figure(
             "account_bytes", of: try AccountsRun.measure(shape, cluster))
-        // Each chat came with a new account.
+        // Each chat came with a new account, so subtract that account's memory.
         costs[.chatMemory] = grown / Double(rounds * shape.chats) - costs[.accountMemory]
     }
 
@@ -82,14 +83,14 @@ struct PlanCostsRun {
         let (all, audience) = (try networkBytes(fanOut), Double(fanOut.audience))
         costs[.deliveryNetwork] = (all - single) / audience - textBytes
 
-        // As many messages as possible, so that nearly all of them are in runs.
+        // Send as many messages as possible, so that nearly all of them are in history files.
         (shape.connections, shape.inFlight, shape.seconds) = (8, 32, 2 * settings.seconds)
         _ = try networkBytes(shape)
         costs[.messageDisk] = try storedBytesPerEntry() - textBytes
     }
 
-    /// A closed loop into a few chats makes larger batches than users do, so it would promise too
-    /// little time.
+    /// Measures CPU times with the loads of `chatbench messenger`. A closed loop into a few chats
+    /// makes larger batches than real users do, so its times would be too low.
     private mutating func measureTimes() throws(BenchFailure) {
         let (group, busy, direct) = (try talk(.group), try talk(.directBusy), try talk(.direct))
         costs[.deliveryTime] = try Self.figure("delivery_cpu_us", of: group)
@@ -108,7 +109,7 @@ struct PlanCostsRun {
         return line
     }
 
-    /// Hashing is nearly all of a log-in.
+    /// Measures only the password hash, which is nearly all of a log-in's CPU time.
     private mutating func measureLogIns() throws(BenchFailure) {
         let (count, before) = (20, try BenchProgram.ownProcessorTime())
         for _ in 0..<count { _ = try BenchPassword() }
@@ -133,7 +134,8 @@ struct PlanCostsRun {
         return (sent - sentBefore) / count
     }
 
-    /// Nearly every log entry of a message group is one message.
+    /// The bytes on disk for each log entry of the message groups. Nearly every entry is one
+    /// message.
     private func storedBytesPerEntry() throws(BenchFailure) -> Double {
         let node = cluster.configuration.nodes[0]
         let groups = cluster.configuration.partitions.messageGroups

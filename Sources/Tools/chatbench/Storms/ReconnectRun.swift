@@ -13,7 +13,8 @@ struct ReconnectRun: ~Copyable {
 
     private let population: Population
     private var crowd: Crowd
-    /// Nil until all have connected for the first time. Then those that have lost their node.
+    /// The clients that have lost their connection. Nil until all have connected for the first
+    /// time.
     private var lost: Set<Int>?
     private var firstLossAt: Instant?
     /// The clients that have caught up, and have not lost their node since.
@@ -67,7 +68,7 @@ struct ReconnectRun: ~Copyable {
         }
     }
 
-    /// Returns whether it was over in time.
+    /// Runs the clients until `isOver`. Returns false after the timeout.
     @discardableResult
     private mutating func wait(until isOver: (borrowing ReconnectRun) -> Bool)
         throws(BenchFailure) -> Bool

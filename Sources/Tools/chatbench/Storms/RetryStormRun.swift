@@ -1,13 +1,13 @@
 import Base
 import SystemIO
 
-/// Clients want to send three times what a cluster can take, and repeat each refused message as
-/// the protocol says. Measures what is acknowledged meanwhile, and how soon the cluster recovers.
+/// Clients want to send three times what a cluster can take, and retry each refused message as the
+/// protocol says. Measures what is acknowledged meanwhile, and how soon the cluster recovers.
 struct RetryStormRun: ~Copyable {
     private static let factor = 3.0
     /// The messages in flight of each connection, in the closed loop that finds the best rate.
     private static let batchedWindow = 4
-    /// A node stops shedding within this time.
+    /// A node stops shedding load within this time after an overload.
     private static let settlingTime: Duration = .seconds(3)
     private static let measuringTime: Duration = .seconds(3)
     private static let backlogTimeout: Duration = .seconds(120)
@@ -29,7 +29,8 @@ struct RetryStormRun: ~Copyable {
         (run.load.order, run.load.isMeasuring) = (SendOrder(), true)
         try run.load.connect()
 
-        // Calm clients send their messages one by one, which costs a node more than batches.
+        // Clients under normal load send one message at a time, which costs a node more than
+        // batches. So that rate is the capacity.
         let capacity = try run.closedLoopRate(window: 1)
         let best = max(capacity, try run.closedLoopRate(window: batchedWindow))
         try run.load.drain()
@@ -59,7 +60,7 @@ struct RetryStormRun: ~Copyable {
         let (earlierSends, earlierRetries) = (load.order?.sendsCount ?? 0, load.tally.retriesCount)
         load.tally.latencies = Histogram()
         try offer(rate, for: .seconds(load.settings.seconds))
-        // Longer than planned if this program has fallen behind its timetable.
+        // This is longer than planned if this program has fallen behind its timetable.
         let elapsed = SystemClock.instant() - start
         let seconds = BenchProgram.seconds(elapsed)
         figures["messages_s"] = rate * Double(load.settings.seconds) / seconds
@@ -69,10 +70,11 @@ struct RetryStormRun: ~Copyable {
         figures["backlog"] = Double(load.outstandingCount)
     }
 
-    /// Leaves out the figure of a step that does not end in time.
+    /// Measures how soon the backlog is gone and the latency is normal again. The figure of a step
+    /// that does not end in time is left out.
     private mutating func recover(at rate: Double, calmMicroseconds: Double) throws(BenchFailure) {
         let start = SystemClock.instant()
-        // What is left then are the new messages of half a second.
+        // The backlog counts as gone when no more than half a second's messages are outstanding.
         while Double(load.outstandingCount) > rate / 2 {
             guard SystemClock.instant() - start < Self.backlogTimeout else { return }
             try offer(rate, for: .milliseconds(100))

@@ -8,7 +8,7 @@ public struct SendOrder: Sendable {
         var isInDoubt = false
     }
 
-    /// By the numbers of the `MessageLedger`, less one.
+    /// The last attempt of each message, at the message's number in the `MessageLedger` minus one.
     private var attempts: [Attempt] = []
     public private(set) var sendsCount = 0
 
@@ -21,12 +21,13 @@ public struct SendOrder: Sendable {
         attempts[Int(number) - 1].place = sendsCount
     }
 
-    /// The outcome of the message's last attempt is unknown.
+    /// Records that the outcome of the message's last attempt is unknown, so its order is not
+    /// checked.
     public mutating func doubt(_ number: UInt64) {
         if number <= attempts.count { attempts[Int(number) - 1].isInDoubt = true }
     }
 
-    /// The acknowledged messages that stand before one that was sent earlier.
+    /// The number of acknowledged messages that are stored before a message that was sent earlier.
     public func reorderedCount(in ledger: MessageLedger) -> Int {
         var heads: [UInt32: UInt64] = [:]
         var count = 0

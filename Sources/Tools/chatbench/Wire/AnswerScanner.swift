@@ -18,7 +18,7 @@ public struct AnswerScanner: Sendable {
         case notPlain
     }
 
-    /// The response to a message has a shorter head.
+    /// The head of a response to a message is shorter than this.
     private static let headBytesMaximum = 4 << 10
 
     private var arrived = ArrivedBytes()

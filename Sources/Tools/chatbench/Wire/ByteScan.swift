@@ -54,7 +54,7 @@ struct ByteScan {
         return bytes[start] == UInt8(ascii: "0") && place > start + 1 ? nil : number
     }
 
-    /// Reads a number that ends a JSON member.
+    /// Reads a number that is the whole value of a JSON field.
     mutating func member() -> UInt64? {
         guard let number = number() else { return nil }
         let isEnded = bytes[place] == UInt8(ascii: ",") || bytes[place] == UInt8(ascii: "}")

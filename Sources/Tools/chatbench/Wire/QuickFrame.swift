@@ -1,14 +1,14 @@
 public import Base
 
-/// The two most frequent frames, read by their first members only.
+/// The two most frequent frames, read by their first JSON fields only.
 ///
-/// `{"op":"ok","id":7,"seq":12,...` and `{"op":"entry","push":3,...`, as servers write them.
-/// For other frames the initializers return nil, and the caller decodes the whole frame.
+/// `{"op":"ok","id":7,"seq":12,...` and `{"op":"entry","push":3,...`, as servers write them. For
+/// other frames the initializers return nil, and the caller decodes the whole frame.
 public enum QuickFrame: Hashable, Sendable {
     case acknowledged(id: UInt64, seq: UInt64)
     case entry(push: UInt64)
 
-    /// The latest place at which `client_id` begins, since only numbers and a kind precede it.
+    /// The latest offset at which `client_id` can begin, since only numbers and a kind precede it.
     private static let clientIDPlaceMaximum = 240
 
     public init?(scanning frame: Bytes) {

@@ -3,9 +3,9 @@ public import HTTPWire
 
 /// Reads a server's WebSocket messages at the least cost.
 ///
-/// Finds plain text frames and reads their first members in place. Passes everything else (control
-/// frames, fragments, damage) to the strict `WebSocketDecoder`, until that decoder is between two
-/// messages again. Skipped text is not checked for UTF-8.
+/// Finds plain text frames and reads their first JSON fields in place. Passes everything else
+/// (control frames, fragments, damage) to the strict `WebSocketDecoder`, until that decoder is
+/// between two messages again. Skipped text is not checked for UTF-8.
 public struct SocketScanner: Sendable {
     public enum Found: Hashable, Sendable {
         case acknowledged(id: UInt64, seq: UInt64)
