@@ -2,13 +2,14 @@ import AdminWire
 import Base
 import Configuration
 
-/// Finds out who answers at the nodes' admin addresses, once for all requests of a command.
+/// Checks that the expected node of one cluster answers at each admin address. The result is cached
+/// for all requests of a command.
 final class AddressCheck {
     private var misled: [NodeAnswer]?
 
     /// Throws if nodes of two clusters answer.
     ///
-    /// - Returns: a failure for each address at which another node of the one cluster answers.
+    /// - Returns: a failure for each address at which the wrong node of the right cluster answers.
     func run(_ client: AdminClient, on nodes: [NodeConfiguration]) throws(ControlFailure)
         -> [NodeAnswer]
     {

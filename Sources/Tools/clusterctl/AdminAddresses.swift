@@ -13,14 +13,15 @@ struct AdminAddresses {
     }
 
     let endpoints: [PeerEndpoint]
-    /// Nil if no address has a scheme.
+    /// Whether the addresses begin with `https://`; nil if no address has a scheme.
     let usesTLS: Bool?
 
     /// Reads a list such as `10.0.0.1,https://n2.chat.example:9082`.
     ///
     /// - Parameter source: the option or the variable, for messages.
     init(_ text: String, from source: String) throws(ControlFailure) {
-        // The other messages quote the address, which would show a password.
+        // Check this first, because the other error messages quote the address, and would show a
+        // password in it.
         guard !text.contains("@") else {
             throw .usage("\(source): an address has no user or password; use --token-file")
         }
@@ -47,11 +48,12 @@ struct AdminAddresses {
         (self.endpoints, usesTLS) = (endpoints, schemes.first.map { $0 == "https://" })
     }
 
-    /// Asks all addresses for the roster. A node that answers keeps the address at which it did,
+    /// Asks all addresses for the node list. A node that answers keeps the address at which it did,
     /// so that tunnels work.
     ///
-    /// - Parameter model: gives what all nodes of a cluster share.
-    /// - Returns: the nodes that are not gone, and the roster of one that is not fenced, if any is.
+    /// - Parameter model: a node from which to copy the settings that all nodes share.
+    /// - Returns: the nodes that were not removed, and the node list, preferably from a node that
+    ///   is not fenced.
     func findNodes(
         like model: NodeConfiguration, with client: AdminClient
     ) throws(ControlFailure) -> (nodes: [NodeConfiguration], roster: RosterStatus, id: ClusterID) {
@@ -80,13 +82,14 @@ struct AdminAddresses {
         return (nodes, best.roster, best.clusterID)
     }
 
-    /// At least one node.
+    /// Returns the nodes that answer. Throws if none does.
     private func ask(
         like model: NodeConfiguration, with client: AdminClient
     ) throws(ControlFailure) -> [Found] {
         let (addresses, unresolved) = resolved(like: model)
         var failed: [(node: NodeConfiguration, failure: AdminCallFailure)] = []
-        // An address that hangs costs the whole timeout only if no other one answers at once.
+        // Try a short timeout first, so that an address that hangs costs the whole timeout only if
+        // no other address answers quickly.
         for timeout in Set([min(client.timeout, AdminEndpoints.rosterTimeout), client.timeout])
             .sorted()
         {

@@ -2,7 +2,7 @@ import AdminWire
 
 /// Why a request to a node failed.
 enum AdminCallFailure: Error, Hashable, CustomStringConvertible {
-    /// The request was never sent, so it can be repeated or sent to another node.
+    /// The request was never sent, so it can be retried or sent to another node.
     case notReached(String)
     /// The node may have received the request and carried it out.
     case noAnswer(String)
@@ -19,8 +19,8 @@ enum AdminCallFailure: Error, Hashable, CustomStringConvertible {
         }
     }
 
-    /// How much the failure says about the cluster. Of several nodes' failures, the heaviest is
-    /// shown.
+    /// How informative the failure is. Of several nodes' failures, the one with the highest weight
+    /// is shown.
     var weight: Int {
         switch self {
         case .notReached: 0
@@ -30,7 +30,7 @@ enum AdminCallFailure: Error, Hashable, CustomStringConvertible {
         }
     }
 
-    /// The node does not know the request. The two messages are those of the releases.
+    /// Whether the node does not know the request. Releases differ in how they word that error.
     var isUnknownPath: Bool {
         guard case .refused(status: 404, let error) = self else { return false }
         return ["unknown path", "no such path"].contains(error.message)
@@ -41,7 +41,7 @@ enum AdminCallFailure: Error, Hashable, CustomStringConvertible {
         switch self {
         case .notReached: true
         case .refused where isUnknownPath: true
-        // Every node would find that the group has no quorum.
+        // Another node would not help, because every node would find that the group has no quorum.
         case .refused(status: 409, let error) where error.code == "no_quorum": false
         case .refused(_, let error): ["no_quorum", "not_ready", "overloaded"].contains(error.code)
         case .noAnswer, .unreadable: false

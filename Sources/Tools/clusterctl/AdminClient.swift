@@ -8,7 +8,7 @@ import SystemIO
 struct AdminClient {
     /// The admin token from the cluster's secrets. It proves that the caller is an operator.
     let token: String
-    /// Nil for plain text.
+    /// The certificates to trust; nil if the admin ports use no TLS.
     let trust: TLSTrust?
     let timeout: Duration
 

@@ -3,14 +3,16 @@ import Base
 import Configuration
 import Settings
 
-/// A configuration file only says where to begin. The cluster says which nodes and groups it has.
+/// The configuration file only names the nodes to ask first. Which nodes and groups the cluster has
+/// comes from its node list (the roster).
 extension AdminEndpoints {
-    /// A node answers from its memory. One that hangs must not hold up every command for long.
+    /// The timeout is short because a node answers from memory, and a node that hangs must not hold
+    /// up every command.
     static let rosterTimeout = Duration.seconds(1)
 
-    /// The roster of the first of `nodes` that answers and is not fenced, or else of a fenced one,
-    /// and that node's cluster id. Nil if none answers, or if the nodes run a release that has no
-    /// roster.
+    /// Returns the node list and the cluster id of the first node that answers and is not fenced,
+    /// or else of a fenced node. Nil if no node answers, or if the nodes run a release without a
+    /// node list.
     func readRoster(
         _ call: AdminCall<RosterStatus> = AdminRoutes.roster(),
         within limit: Duration = AdminEndpoints.rosterTimeout
@@ -25,15 +27,16 @@ extension AdminEndpoints {
                 guard found.roster.isFenced else { return found }
                 fenced = fenced ?? found
             } catch {
-                // The command's own request meets the same failure, and reports it.
+                // Ignore the failure here. The command's own request will meet it too, and report
+                // it.
                 if case .refused = error { break }
             }
         }
         return fenced
     }
 
-    /// The hosts, zones and roles of `allNodes`. The roster knows them better than the file, whose
-    /// addresses may be those of tunnels.
+    /// The hosts, zones and roles of `allNodes`. The node list takes precedence over the
+    /// configuration file, whose addresses may be those of tunnels.
     var places: [NodeDescription] {
         allNodes.map { node in
             let row = roster?[node.id]
@@ -43,13 +46,14 @@ extension AdminEndpoints {
         }
     }
 
-    /// The nodes that are not gone. The file's entry of a node wins, so that tunnels keep working.
+    /// The nodes that were not removed. A node's entry in the configuration file takes precedence,
+    /// so that tunnels keep working.
     static func nodes(of roster: RosterStatus?, file: [NodeConfiguration]) -> [NodeConfiguration] {
         guard let roster, roster.format.has(.roster) else { return file }
         let present = roster.nodes.filter { $0.state != .gone }.map { row in
             file.first { $0.id == row.node } ?? NodeConfiguration(row, like: file[0])
         }
-        // A node of the file that has never started has no record yet.
+        // A configured node that has never started is not in the node list yet.
         return (present + file.filter { roster[$0.id] == nil }).sorted { $0.id < $1.id }
     }
 
@@ -60,7 +64,8 @@ extension AdminEndpoints {
                 .map { PlannedGroup($0, replicasCount: configuration.replicas) }
         }
         let replicasCount = roster.replicas.map { Int($0) } ?? configuration.replicas
-        // A parent may be retired by now, and a successor may not have begun.
+        // Leave out the groups of a running split: the parent may be retired by now, and a
+        // successor may not have started.
         return roster.groups.filter {
             $0.successors.isEmpty && ($0.parent == nil || !$0.voters.isEmpty)
                 && isQueried(oneOf: $0.assigned)
@@ -84,7 +89,8 @@ extension AdminEndpoints {
 }
 
 extension NodeConfiguration {
-    /// A node that only the roster names. `model` gives what all nodes of a cluster share.
+    /// Describes a node that is in the node list but not in the configuration file. The settings
+    /// that all nodes share are copied from `model`.
     init(_ row: RosterNode, like model: NodeConfiguration) {
         self = model
         (id, zone, roles, dataDirectory, bindHost) = (row.node, row.zone, row.roles, "", nil)
@@ -93,7 +99,7 @@ extension NodeConfiguration {
         if ["", "0.0.0.0", "::"].contains(adminHost) { adminHost = host }
         let coordination = Self.parts(of: row.coordinationAddress).port
         coordinationPort = coordination == 0 ? nil : coordination
-        // The roster knows only the URL, which may be that of a proxy.
+        // The node list has only the client URL, which may be that of a proxy.
         let authority = row.clientURL.split(separator: "/").dropFirst().first ?? ""
         let client = Self.parts(of: String(authority))
         clientPort = client.host == host && client.port != 0 ? client.port : model.clientPort

@@ -5,19 +5,22 @@ import SystemIO
 
 /// The nodes that a command may query, and the token to do so.
 struct AdminEndpoints {
-    /// With `--address`, its nodes are those of the first roster.
+    /// The cluster's configuration. With `--address`, its nodes come from the first node list that
+    /// was read.
     private(set) var configuration: ClusterConfiguration
-    /// All nodes, or the one chosen with `--node`. The node that gave the roster comes first,
-    /// because it has just answered: a frozen node would take a change and never say what became
-    /// of it.
+    /// The nodes to query: all, or the one chosen with `--node`. The node that gave the node list
+    /// comes first, because it has just answered. A frozen node might accept a change and never
+    /// report the result.
     private(set) var nodes: [NodeConfiguration]
-    /// The nodes of the cluster that are not gone, ascending.
+    /// The nodes of the cluster that were not removed, ascending.
     private(set) var allNodes: [NodeConfiguration]
-    /// Nil if no node has given one. Then the configuration counts.
+    /// The cluster's node list; nil if no node has given it, and then the configuration's nodes are
+    /// used.
     private(set) var roster: RosterStatus?
-    /// The id of the node that has given the roster. Nodes whose id does not fit count as silent.
+    /// The cluster id of the node that gave the node list. Nodes with another cluster id count as
+    /// not answering.
     private(set) var clusterID = ClusterID.unknown
-    /// The path of the configuration; nil if an address stands in for it.
+    /// The path of the configuration file; nil if `--address` is used instead.
     let file: String?
     private let addressCheck = AddressCheck()
     /// Default time for a request that a node answers on its own.
@@ -30,7 +33,7 @@ struct AdminEndpoints {
     private let chosen: NodeID?
     private let token: String
     private let trust: TLSTrust?
-    /// Replaces both defaults.
+    /// If set, it replaces both `nodeTimeout` and `groupTimeout`.
     private var timeout: Duration?
 
     /// - Parameter timeout: how long a node may take to answer; nil for the defaults.
@@ -53,7 +56,7 @@ struct AdminEndpoints {
         }
     }
 
-    /// Reads the roster, and queries its nodes from now on.
+    /// Reads the node list, and queries its nodes from now on.
     mutating func followRoster() throws(ControlFailure) {
         if let found = try readRoster() {
             roster = found.roster
@@ -71,10 +74,10 @@ struct AdminEndpoints {
         throw .usage("the \(source) has no such node; it has: \(known)")
     }
 
-    /// Nil if the cluster has no such node, or if it is gone.
+    /// Nil if the cluster has no such node, or if the node was removed.
     func node(_ id: NodeID) -> NodeConfiguration? { allNodes.first { $0.id == id } }
 
-    /// These endpoints as if `--node` had chosen none.
+    /// These endpoints with all nodes, as if `--node` had not been given.
     var widened: AdminEndpoints {
         var endpoints = self
         endpoints.nodes = nodesInOrderOfAsking
@@ -133,10 +136,10 @@ struct AdminEndpoints {
             .sorted { $0.node.id < $1.node.id }
     }
 
-    /// Call it before a change, and before advice on one. It throws if the nodes' addresses lead
-    /// to two clusters, since the change could then reach the wrong one.
+    /// Throws if the nodes' addresses lead to two clusters, since a change could then reach the
+    /// wrong cluster. Call it before a change, and before giving advice on a change.
     ///
-    /// - Returns: a failure for each address at which another node of this cluster answers.
+    /// - Returns: a failure for each address at which the wrong node of this cluster answers.
     @discardableResult func requireOneCluster() throws(ControlFailure) -> [NodeAnswer] {
         let client = AdminClient(token: token, trust: trust, timeout: Self.rosterTimeout)
         return try addressCheck.run(client, on: allNodes)
@@ -165,7 +168,8 @@ struct AdminEndpoints {
         return .failure(worst)
     }
 
-    /// What the first node that can answer has collected from all.
+    /// Sends a read that any node can answer, with the timeout for a single node. Throws if no node
+    /// answers it.
     func read<Shape: AdminShape>(_ call: AdminCall<Shape>) throws(ControlFailure) -> Shape {
         var quick = self
         quick.timeout = timeout ?? Self.nodeTimeout

@@ -1,8 +1,8 @@
 import AdminWire
 import Base
 
-/// Rules for Prometheus: one for each problem code, one for a cluster that cannot report, and
-/// critical ones for the problems that are usually warnings.
+/// Alerting rules for Prometheus: one for each problem code, one for a cluster that delivers no
+/// metrics, and critical rules for the problems that are usually warnings.
 enum AlertRules {
     /// Each cluster is a job. A job counts as Rookery's if it has delivered Rookery's metrics in
     /// the last 30 days, so the jobs of other programs raise no alert here.
@@ -19,7 +19,7 @@ enum AlertRules {
             "node_too_slow", "max by (job) (\(Metric.nodesTooSlow.name)) > 0", .critical,
             summary: "A node's disk or link is too slow for an election.",
             description: "Stop no other node. `clusterctl problems` names the slow one.")
-        // The other rules cover these codes, and nobody wants to be woken twice.
+        // Leave out the codes that other critical rules cover, so that nobody is paged twice.
         let covered =
             ProblemCode.allCases.filter { $0.severity == .critical } + [.diskSlow, .linkSlow]
         let selector: String = "code!~\"\(covered.map(\.rawValue).joined(separator: "|"))\""
@@ -38,7 +38,7 @@ enum AlertRules {
         return "groups:\n  - name: rookery\n    rules:\n" + rules.joined()
     }
 
-    /// It waits a minute, so that a restart raises no alert.
+    /// A rule fires only after a minute, so that a restart raises no alert.
     private static func rule(
         _ code: String, _ expression: String, _ severity: ProblemCode.Severity, summary: String,
         description: String

@@ -1,6 +1,6 @@
 import Configuration
 
-/// What is wrong with a command line, and the command whose help describes the right one.
+/// What is wrong with a command line. `path` names the command whose help the message points to.
 public struct ArgumentFailure: Error, Hashable, Sendable {
     public let message: String
     public let path: [String]

@@ -1,7 +1,8 @@
 import Glibc
 import SystemIO
 
-/// The sample clusters, and those that run, if the working directory is a checkout.
+/// Finds the sample configurations and the running sample clusters, if the working directory is a
+/// checkout of the repository.
 enum Checkout {
     private struct RunningNode {
         let program: String
@@ -35,7 +36,8 @@ enum Checkout {
         return sample == sampleName(of: defaultSample) ? nil : sample
     }
 
-    /// Names the clusters that run in place of the default one; nil if there are none.
+    /// If the default cluster is not running but others are, returns a hint that names them;
+    /// otherwise nil.
     static func hint(for command: String) -> String? {
         guard let usual = realPath(defaultSample), let root = realPath(".") else { return nil }
         let nodes = runningNodes()
@@ -55,7 +57,7 @@ enum Checkout {
             return try Folder("/proc").names().filter { Int($0) != nil }
                 .compactMap { node(in: Folder("/proc/\($0)")) }
         } catch {
-            // Without /proc, the command's own error stands alone.
+            // Without /proc there is no hint, and only the command's own error is shown.
             return []
         }
     }

@@ -4,11 +4,11 @@ import SystemIO
 /// What a command needs to reach the admin ports: from the flags, else from the configuration file
 /// or the environment.
 struct ClusterAccess {
-    /// The defaults, if there is no file.
+    /// The configuration file's content, or the defaults if there is no file.
     private(set) var configuration: ClusterConfiguration
-    /// They replace the nodes of `configuration`.
+    /// The addresses of `--address`, which replace the nodes of `configuration`.
     let addresses: AdminAddresses?
-    /// Nil for plain text.
+    /// The certificates to trust; nil if the admin ports use no TLS.
     let trust: TLSTrust?
     let hasFile: Bool
     let file: String
@@ -22,8 +22,8 @@ struct ClusterAccess {
         addresses = try options.address.map { address throws(ControlFailure) in
             try AdminAddresses(address.text, from: address.source)
         }
-        // A file names its own secrets. A variable that was set for another cluster must not
-        // change them.
+        // Ignore the environment if there is a configuration file. The file names its own secrets,
+        // and the variables may have been set for another cluster.
         tokenInEnvironment = hasFile ? nil : GlobalOptions.variable("ROOKERY_TOKEN")
         let authority =
             options.authority ?? (hasFile ? nil : GlobalOptions.variable("ROOKERY_AUTHORITY"))
@@ -55,9 +55,9 @@ struct ClusterAccess {
         }
     }
 
-    /// Read only when it is needed, because probes need none.
+    /// Reads the admin token. That happens only on demand, because health probes need no token.
     func token() throws(ControlFailure) -> String {
-        // The message about a missing file would show the token.
+        // The operand looks like the token itself. The error about a missing file would print it.
         if let tokenFile, tokenFile.count == 64, tokenFile.allSatisfy(\.isHexDigit) {
             throw .usage("--token-file takes a path; put the token itself into ROOKERY_TOKEN")
         }

@@ -22,7 +22,7 @@ public enum ClusterControl {
             recorder.writeError("the output could not be written completely")
             status = .bad
         }
-        // The words decide, because a command line that cannot be parsed has no options.
+        // Look at the raw words, because a command line that cannot be parsed has no options.
         if words.prefix(while: { $0 != "--" }).contains("--json") {
             recorder.writeJSONError(endingWith: status)
         }

@@ -12,7 +12,7 @@ struct ClusterReport {
     let groups: [GroupSummary]
     let responses: NodeResponses<StatusReport>
     let survey: ClusterSurvey
-    /// Including pending ones.
+    /// The cluster's problems, including the pending ones.
     private let diagnosis: [Problem]
     private let redundancy: Redundancy
     private let places: [NodeDescription]?
@@ -32,7 +32,8 @@ struct ClusterReport {
         nodes = (responses.answered.map(\.value.node) + down).sorted { $0.node < $1.node }
         var survey = ClusterSurvey(time: SystemClock.now().wall, planned: endpoints.plannedGroups)
         survey.reports = responses.answered.map(\.value)
-        // The file may name few of the nodes, and groups that the cluster has never had.
+        // If no node answers, show no groups. They would come from the configuration file, which
+        // may name groups that the cluster has never had.
         if responses.status == .unreachable { survey.planned = [] }
         survey.silent = responses.failed.filter(\.failure.isUnreachable).map(\.node.id)
         survey.unreported = down.map(\.node).filter { !survey.silent.contains($0) }
@@ -50,7 +51,8 @@ struct ClusterReport {
         for place in endpoints.places where !place.zone.isEmpty { zones[place.id] = place.zone }
     }
 
-    /// Nil if only one node was queried, or none has answered.
+    /// The nodes, hosts and zones whose failure would stop a group. Nil if only one node was
+    /// queried, or none has answered.
     private var mustNotFail: [NeededDomain]? {
         places.map { StopCheck(survey, places: $0).mustNotFail }
     }
@@ -104,13 +106,14 @@ struct ClusterReport {
             + paragraphs.map { "\n" + $0 }.joined()
     }
 
-    /// The nodes of a cluster that is well and has only one machine; otherwise empty.
+    /// The nodes, if the cluster is healthy and runs on a single machine; otherwise empty.
     private var placesOnOneMachine: [NodeDescription] {
         guard status == .good, let places, Set(places.map(\.host)).count == 1 else { return [] }
         return places
     }
 
-    /// On one machine, the verdict stands for each domain that has all nodes.
+    /// The lines "must not fail". On a single machine, those for a domain with all nodes are left
+    /// out, because `verdict` says the same.
     private var neededText: String {
         let around = placesOnOneMachine.map {
             FailureDomain.around($0.id, host: $0.host, zone: $0.zone)

@@ -25,7 +25,8 @@ enum CommandHints {
     ]
 
     private static let processWords = ["start", "stop", "restart", "kill", "up", "down"]
-    /// Two edits turn a shorter word into almost any other, such as "lag" into "page".
+    /// A word of up to this many letters is only corrected to a command with the same first letter.
+    /// Two edits would turn it into almost any other word, such as "lag" into "page".
     private static let shortWordCountMaximum = 4
 
     /// The end of the error message for `word`, which follows the known words `path`.

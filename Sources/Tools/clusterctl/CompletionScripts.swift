@@ -23,7 +23,8 @@ struct CompletionScripts {
         for path in paths {
             let command = commands.first { $0.path == path }
             let options = (command?.options ?? []) + globalOptions
-            // Like help, it offers no command that another one covers, but it knows its options.
+            // As in the help, a command that another command replaces is not offered, but its
+            // options are still completed.
             var words = paths.filter { next in
                 !next.isEmpty && next.dropLast() == path
                     && shown.contains { $0.path.starts(with: next) }

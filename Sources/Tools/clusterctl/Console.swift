@@ -1,7 +1,7 @@
 import Base
 
-/// Where a command writes its output. That of the process escapes control characters, so a
-/// command can pass on any text.
+/// Where a command writes its output. `ProcessConsole` escapes control characters, so a command can
+/// pass on any text.
 public protocol Console {
     /// Writes `text` to standard output.
     mutating func write(_ text: String)

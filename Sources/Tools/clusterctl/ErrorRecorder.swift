@@ -1,6 +1,7 @@
 import Base
 
-/// Passes output on, and keeps the last error, with which `--json` ends standard error.
+/// A console that passes output on, and remembers the last error. With `--json`, that error is
+/// written again as JSON at the end of standard error.
 struct ErrorRecorder<Output: Console>: Console {
     private(set) var output: Output
     private var last: (code: String?, message: String)?
@@ -24,8 +25,9 @@ struct ErrorRecorder<Output: Console>: Console {
         last = (failure.code, failure.message)
     }
 
-    /// Writes nothing if the result alone tells of a problem, as that of `problems` does. The line
-    /// is not on standard output, because scripts take any JSON there for a result.
+    /// Writes the last error as JSON. It writes nothing if the command printed no error, as when
+    /// `problems` exits with 1 for its result. The line goes to standard error, because scripts
+    /// take any JSON on standard output for a result.
     mutating func writeJSONError(endingWith status: ControlStatus) {
         guard let general = status.errorCode, let last else { return }
         let json: JSONValue = [

@@ -17,7 +17,8 @@ struct GlobalOptions {
         .init("--watch", help: "repeat a command that only reads, every 2 seconds"),
         .init("--help", help: "print this help"),
     ]
-    /// The example in a checkout; elsewhere the installed cluster, if there is one.
+    /// The default configuration: the sample in a checkout, and elsewhere that of the installed
+    /// cluster, if there is one.
     static let defaultConfig = {
         let example = Checkout.defaultSample
         let isInstalled =
@@ -26,9 +27,10 @@ struct GlobalOptions {
     }()
 
     let config: String
-    /// False if an address stands in for the file.
+    /// False if only an address is given, and no configuration file.
     let hasFile: Bool
-    /// Not parsed yet, so that a wrong variable does not stop commands that need no cluster.
+    /// The text of `--address` or `ROOKERY_ADDRESS`. It is parsed later, so that a wrong variable
+    /// does not stop commands that need no cluster.
     let address: (text: String, source: String)?
     let tokenFile: String?
     let authority: String?
@@ -57,9 +59,10 @@ struct GlobalOptions {
         getenv(name).map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
     }
 
-    /// For commands that cannot work without the file.
+    /// Loads the configuration file, for commands that cannot work without it.
     func configuration() throws(ControlFailure) -> ClusterConfiguration {
-        // The default file may be that of another cluster than the address leads to.
+        // Do not fall back to the default file, which may be that of another cluster than the
+        // address leads to.
         if let address, !hasFile {
             throw .usage(
                 "this command reads the cluster's configuration, which \(address.source) does not"
@@ -72,7 +75,8 @@ struct GlobalOptions {
         }
     }
 
-    /// For a request that the node carries out in several writes, each of which may take 10 s.
+    /// These options with a longer default timeout, for a request that the node carries out in
+    /// several writes of up to 10 s each.
     var forSeveralWrites: GlobalOptions {
         var options = self
         options.timeout = timeout ?? .seconds(60)
@@ -83,7 +87,8 @@ struct GlobalOptions {
         try AdminEndpoints(ClusterAccess(self), only: node, timeout: timeout)
     }
 
-    /// The same, but it asks the addresses again until one answers or `deadline` has passed.
+    /// Like `endpoints()`, but it asks the addresses again until one answers or `deadline` has
+    /// passed.
     func endpoints(waitingUntil deadline: Instant) throws(ControlFailure) -> AdminEndpoints {
         while true {
             do throws(ControlFailure) {

@@ -2,7 +2,8 @@ import AdminWire
 import Base
 
 extension GroupSummary {
-    /// Every node has a replica of the coordination group, so its list could be very long.
+    /// The most lagging replicas that are named. Every node has a replica of the coordination
+    /// group, so its list could be very long.
     private static let laggingNamesMaximum = 3
 
     func write(into json: inout JSONWriter) {
@@ -80,13 +81,14 @@ extension GroupSummary {
         member.match.map { last.rawValue - min($0, last).rawValue }
     }
 
-    /// A new leader does not know the log of a replica that has confirmed nothing to it.
+    /// The lag as text. It is unknown if the replica has confirmed nothing to a new leader yet.
     func lagText(of member: GroupMember) -> String {
         guard let lag = lag(of: member) else { return Table.nothing }
         return lag > 0 && member.match?.rawValue == 0 ? "unknown" : "\(lag)"
     }
 
-    /// A replica that is down is named also without lag, which an idle group would never show.
+    /// Names the replicas that lag or are down. In an idle group, a replica that is down has no
+    /// lag, and would otherwise never show.
     private func lagText(down: [NodeID]) -> String {
         guard replicas.contains(where: { $0.role == .leader }) else { return Table.nothing }
         let behind = members.map { (node: $0.node, lag: lag(of: $0) ?? 0, text: lagText(of: $0)) }
@@ -118,7 +120,8 @@ extension GroupSummary {
         return lines.isEmpty ? "" : "\n" + lines.joined()
     }
 
-    /// Half of `RaftSettings.termsSkippedMaximum`, as nodes set it.
+    /// From this term on, the output explains large terms. It is half of
+    /// `RaftSettings.termsSkippedMaximum`, as nodes set it.
     private static let skippedTermsMinimum: UInt64 = 50_000
 
     private var partitionsText: String {

@@ -18,12 +18,13 @@ struct GrowthWait {
         self.limit = limit
     }
 
-    /// Reads the roster until `left` returns nil for it. Returns what is left when the time is up.
+    /// Polls the node list until `left`, which describes the remaining work, returns nil. Returns
+    /// the remaining work if the time is up first.
     func run(
         _ endpoints: AdminEndpoints, left: (RosterStatus) -> [String]?
     ) throws(ControlFailure) -> [String]? {
         let deadline = SystemClock.instant() + limit
-        // The node that `--node` names may be the one that leaves.
+        // Ask all nodes, because the node that `--node` names may be the one that leaves.
         let all = endpoints.widened
         while true {
             var sentences = ["no node answers that is in contact with the cluster"]
@@ -49,12 +50,13 @@ struct GrowthWait {
 }
 
 extension AdminEndpoints {
-    /// The node waits for a second for the reports of the others.
+    /// Reads the node list with the progress of all changes. The timeout is longer, because the
+    /// node waits up to a second for the reports of the others.
     func readProgress() throws(ControlFailure) -> RosterStatus? {
         try readRoster(AdminRoutes.progress(), within: .seconds(3))?.roster
     }
 
-    /// Gives an order to the first node that can take it.
+    /// Sends a change to the first node that can accept it.
     func order<Shape: AdminShape>(_ call: AdminCall<Shape>) throws(ControlFailure) -> Shape {
         switch try askAny(call) {
         case .success(let shape): return shape

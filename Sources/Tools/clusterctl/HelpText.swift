@@ -35,7 +35,7 @@ struct HelpText {
             "clusterctl help COMMAND" describes a command, with examples.
 
             """
-        // All headings have their summaries in the same column.
+        // One width for all topics, so that the summaries line up under all headings.
         let width = shown.map(\.nameAndOperands.count).max() ?? 0
         return [head]
             + HelpTopics.arrange(shown).map { "\($0.heading):\n" + listed($0.commands, width) }

@@ -159,13 +159,14 @@ enum HelpTopics {
         ),
     ]
 
-    /// Commands that another one covers. They keep working, but lists show only the other one.
+    /// Commands that another command replaces. They keep working, but the help lists only the
+    /// replacement.
     private static let replaced: [(entry: Entry, by: String)] = [
         (("nodes", [""]), by: "status"),
         (("user", ["anna"]), by: "user show"),
     ]
 
-    /// The name of the command that lists show in place of `command`.
+    /// The name of the command that the help lists in place of `command`.
     static func replacement(of command: CommandDescription) -> String? {
         replaced.first { $0.entry.command == command.name }?.by
     }

@@ -8,7 +8,8 @@ struct NodeAnswer {
     let node: NodeConfiguration
     let outcome: Result<HTTPResponse, AdminCallFailure>
 
-    /// Nil without a response, and from nodes of an earlier version.
+    /// The node id and cluster id in the response's headers. Nil without a response, and from nodes
+    /// of an earlier release.
     var answerer: Answerer? {
         guard case .success(let response) = outcome else { return nil }
         return Answerer(
@@ -22,8 +23,7 @@ struct NodeAnswer {
         return response.headers["Date"].flatMap(HTTPDate.time)
     }
 
-    /// Another node than the one that was meant counts as no answer, and so does a node of another
-    /// cluster.
+    /// Turns the answer into a failure if it is from the wrong node or from another cluster.
     func checked(against id: ClusterID) -> NodeAnswer {
         guard let answerer, answerer.node != node.id || !answerer.clusterID.fits(id) else {
             return self
@@ -35,7 +35,9 @@ struct NodeAnswer {
         return NodeAnswer(node: node, outcome: .failure(.noAnswer(reason)))
     }
 
-    /// - Parameter status: a status of failure whose body has this shape too.
+    /// Decodes the body.
+    ///
+    /// - Parameter status: an error status whose body has the same shape as a success.
     func shape<Shape: AdminShape>(
         _ type: Shape.Type = Shape.self, alsoWith status: Int? = nil
     ) throws(AdminCallFailure) -> Shape {
@@ -48,7 +50,7 @@ struct NodeAnswer {
         try read { bytes throws(AdminFailure) in try Shape.decodeList(bytes) }
     }
 
-    /// Of a successful response.
+    /// The body of a successful response.
     func body() throws(AdminCallFailure) -> Bytes { try read { $0 } }
 
     private func read<Value>(
@@ -69,7 +71,8 @@ struct NodeAnswer {
             let what = "unreadable response with status \(response.status): \(error)"
             throw .unreadable("\(what). Is this the cluster's admin port?")
         }
-        // An admin port answers an unknown path with "not_found".
+        // An admin port answers an unknown path with "not_found", and a client port with
+        // "unknown_op".
         guard response.status != 404 || refusal.code != "unknown_op" else {
             throw .unreadable(
                 "this is a node's client port, not its admin port: see adminPort in its file")

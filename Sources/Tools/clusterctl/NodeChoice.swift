@@ -38,9 +38,9 @@ enum NodeChoice {
         if case .numbers(let nodes) = self, nodes.count == 1 { nodes[0] } else { nil }
     }
 
-    /// At least one node, ascending.
+    /// The chosen nodes, ascending. Throws if there is none.
     ///
-    /// - Parameter source: what lists the places, for the message.
+    /// - Parameter source: where `places` come from, such as "cluster", for error messages.
     func nodes(among places: [Place], of source: String) throws(ControlFailure) -> [NodeID] {
         func nodes(
             in kind: String, _ name: String, _ key: (Place) -> String

@@ -2,7 +2,7 @@ import AdminWire
 import Base
 
 extension [Problem] {
-    /// A paragraph for each.
+    /// The problems as text, with a paragraph for each.
     var text: String {
         map { problem in
             let state = problem.isPending ? "pending" : problem.severity

@@ -22,7 +22,7 @@ enum Quantity {
         return rest.isEmpty ? seconds : nil
     }
 
-    /// Exact: `30 seconds`, `1 day 6 hours`.
+    /// A duration in words, without rounding: `30 seconds`, `1 day 6 hours`.
     static func words(seconds: Int64) -> String {
         let parts: [(count: Int64, unit: String)] = [
             (seconds / 86_400, "day"), (seconds / 3_600 % 24, "hour"),

@@ -1,10 +1,10 @@
 import AdminWire
 import Base
 
-/// Warnings for orders after which the cluster no longer survives the loss of a zone or a host.
+/// Warnings for commands after which the cluster no longer survives the loss of a zone or a host.
 ///
-/// Such an order is carried out, since the operator may know better. `status` names the risk only
-/// when the voters have moved, and a removal can no longer be taken back by then.
+/// Such a command is carried out, since the operator may know better. But `status` names the risk
+/// only when the voters have moved, and a removal can no longer be cancelled by then.
 extension RosterStatus {
     func warning(aboutRemoving removed: [NodeID]) -> String? {
         guard let count = replicas.map({ Int($0) }) else { return nil }
@@ -75,7 +75,8 @@ extension RosterStatus {
     /// How many voters a group has, and the nodes among which they are chosen.
     private typealias Choice = (votersCount: Int, nodes: [RosterNode])
 
-    /// Drained nodes count: they keep their votes, and a drain usually ends soon.
+    /// The nodes with this role that are not being removed. Drained nodes count, because they keep
+    /// their votes, and a drain usually ends soon.
     private func staying(with role: NodeRole) -> [RosterNode] {
         nodes.filter { $0.roles.contains(role) && $0.state != .leaving && $0.state != .gone }
     }

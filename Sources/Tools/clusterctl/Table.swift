@@ -95,7 +95,8 @@ public struct Table: Hashable, Sendable {
         return String(line[...last])
     }
 
-    /// For a text that must stay in its cell or line. The console lets line feeds and tabs pass.
+    /// Replaces control characters with question marks, for a text that must stay in its cell or
+    /// line. The console itself lets line feeds and tabs pass.
     static func printable(_ cell: String) -> String {
         guard cell.unicodeScalars.contains(where: \.isTerminalControl) else { return cell }
         let scalars = cell.unicodeScalars.map { $0.isTerminalControl ? "?" : $0 }

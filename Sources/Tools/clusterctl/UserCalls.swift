@@ -26,18 +26,19 @@ struct UserCalls {
         var name: String { "\(method.rawValue) \(target)" }
     }
 
-    /// How long a call is repeated while nodes are down or say "later".
+    /// How long a call is retried while nodes are down or say "later".
     private static let retryMaximum = Duration.seconds(15)
 
     private let nodes: [NodeConfiguration]
     private let client: AdminClient
-    /// The place of the node that answered last.
+    /// The index of the node that answered last.
     private var current = 0
 
     init(_ endpoints: AdminEndpoints, token: String, timeout: Duration?) throws(ControlFailure) {
         nodes = endpoints.nodes.filter { $0.has(.gateway) }
         guard !nodes.isEmpty else { throw .usage("no such node has the role gateway") }
-        // The client ports do not say which cluster they belong to.
+        // Check the cluster through the admin ports, because client ports do not say which cluster
+        // they belong to.
         try endpoints.requireOneCluster()
         var trust: TLSTrust?
         if endpoints.configuration.requiresTLS(on: .client) {
@@ -48,7 +49,8 @@ struct UserCalls {
         client = AdminClient(token: token, trust: trust, timeout: timeout ?? .seconds(12))
     }
 
-    /// Only for calls that may be repeated. The caller decides what a refusal means.
+    /// Makes a call, with retries, so use it only for idempotent calls. The caller decides what a
+    /// refusal means.
     mutating func attempt(
         _ method: HTTPMethod, _ target: String, _ body: Bytes = Bytes(), as user: String? = nil
     ) throws(ControlFailure) -> Answer {

@@ -2,7 +2,7 @@
 enum Watch {
     private static let interval = Duration.seconds(2)
 
-    /// Holds one run's output, so that the screen is not empty while nodes answer.
+    /// Buffers the output of one run, so that the screen is not empty while the nodes answer.
     private struct Screen: Console {
         var output = ""
         var errors: [String] = []
@@ -11,7 +11,8 @@ enum Watch {
         mutating func writeError(_ line: String) { errors.append(line) }
     }
 
-    /// Goes on while nodes are down. Ends when its output cannot be written.
+    /// Runs the command every 2 seconds, even while nodes are down, until its output cannot be
+    /// written.
     static func run<Watched: Command>(
         _ command: Watched, _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {

@@ -11,7 +11,8 @@ extension AdminEndpoints {
         return overview
     }
 
-    /// Gives each problem a command that works for this cluster, as it was started and named.
+    /// Replaces each problem's suggested command with one that fits how this cluster was started
+    /// and where its configuration is.
     func fitAdvice(of problems: [Problem]) -> [Problem] {
         problems.map { problem in
             var fitted = problem
@@ -23,7 +24,8 @@ extension AdminEndpoints {
     private func command(for problem: Problem) -> String? {
         if let node = problem.node, let code = ProblemCode(rawValue: problem.code) {
             if let command = launcher(of: node)?.command(for: code, on: node) { return command }
-            // Nodes advise `status` only because it may know the launcher.
+            // For a silent node, nodes suggest `clusterctl status` only because it may know how the
+            // node was started. Here it does not, so suggest nothing.
             if code == .nodeSilent { return nil }
             if code == .restartBlocked, let file {
                 return "clusterctl config check \(file.shellWord) --node \(node.digits)"

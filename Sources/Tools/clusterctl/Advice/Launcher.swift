@@ -4,7 +4,7 @@ import Configuration
 
 /// What has started a node, and so which commands start it again and show its log.
 public enum Launcher: Hashable, Sendable {
-    /// `scripts/cluster`, with its operand CONFIG unless that is the default.
+    /// `scripts/cluster`. `config` is its operand CONFIG, or nil for the default.
     case script(config: String?, log: String)
     case kubernetes(pod: String, namespace: String)
     /// The package's `compose.yaml`, whose services have the names of the nodes.
@@ -15,7 +15,7 @@ public enum Launcher: Hashable, Sendable {
 
     /// What `clusterctl` sees of a cluster without asking a node, since the node may be down.
     public struct Evidence: Sendable {
-        /// Nil if an address stands in for the configuration.
+        /// The path of the configuration file; nil if `--address` is used instead.
         let file: String?
         let stateDirectory: String
         /// The nodes that the file names.
@@ -26,11 +26,11 @@ public enum Launcher: Hashable, Sendable {
         }
     }
 
-    /// Nil if nothing shows it.
+    /// Guesses how the node was started; nil if there is no evidence.
     ///
     /// - Parameter exists: whether this machine has a file.
     public init?(of node: NodeID, on host: String, _ seen: Evidence, exists: (String) -> Bool) {
-        // The chart's hosts are POD.SERVICE.NAMESPACE.svc.DOMAIN.
+        // The Helm chart names hosts POD.SERVICE.NAMESPACE.svc.DOMAIN.
         let labels = host.split(separator: ".").map(String.init)
         if labels.count > 3, labels[3] == "svc" {
             self = .kubernetes(pod: labels[0], namespace: labels[2])
@@ -48,7 +48,8 @@ public enum Launcher: Hashable, Sendable {
         }
     }
 
-    /// The script keeps n1.log in the state directory, and n4.added if it wrote that node's file.
+    /// Recognizes `scripts/cluster` by its files. It keeps `n1.log` in the state directory, and
+    /// `n4.added` if it wrote that node's configuration file.
     private static func script(
         of node: NodeID, _ seen: Evidence, exists: (String) -> Bool
     ) -> Launcher? {
@@ -82,7 +83,7 @@ public enum Launcher: Hashable, Sendable {
         return "\(shell) df -h --output=avail,iavail \(NewCluster.installedStateDirectory)"
     }
 
-    /// Starts the node, or shows why what should restart it has not.
+    /// The command that starts the node, or that shows why its supervisor has not restarted it.
     private func revival(of node: NodeID) -> String {
         switch self {
         case .script(let config, _):

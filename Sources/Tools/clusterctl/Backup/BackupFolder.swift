@@ -9,7 +9,7 @@ struct BackupFolder {
     static let unfinishedSuffix = ".unfinished"
 
     let folder: Folder
-    /// What messages call the backup: the folder, or the bucket that its files came from.
+    /// The backup's name in messages: the folder, or the bucket that its files came from.
     let name: String
     private let cluster: UInt64
 
@@ -19,10 +19,10 @@ struct BackupFolder {
         self.cluster = LogIdentity.hash(ofClusterName: cluster)
     }
 
-    /// Finds parts in their subfolders too.
+    /// The folder, with access to the attachment parts in its subfolders.
     var data: DataFolder { DataFolder(folder) }
 
-    /// Carries out work on the folder. Its failures name the folder or the file.
+    /// Runs `body`, and turns its errors into failures that name the backup or the file.
     func access<Value>(_ body: () throws -> Value) throws(ControlFailure) -> Value {
         do {
             return try body()
@@ -41,7 +41,8 @@ struct BackupFolder {
         }
     }
 
-    /// A backup removes files, so it takes no folder that has those of others.
+    /// Refuses a folder with files that belong to no backup, because a backup deletes files in its
+    /// folder.
     func expectOnlyOwnFiles() throws(ControlFailure) {
         let names = try access { try folder.contents().filter { $0 != DataFolder.partsName } }
         guard let other = names.first(where: { !Self.isOwn($0) }) else { return }
@@ -57,7 +58,7 @@ struct BackupFolder {
             || name.hasPrefix(BackupSeries.reservationPrefix)
     }
 
-    /// What is wrong with a copy of the run; nil if it is whole.
+    /// What is wrong with a copy of a history file; nil if it is intact.
     func damage(of run: Run, in file: FileName) -> String? {
         do throws(SystemCallFailure) {
             let count = try OpenFile(folder.path(of: file.text), .read).byteCount
@@ -125,12 +126,14 @@ struct BackupFolder {
         }
     }
 
-    /// Removes what an interrupted backup has left. Its whole runs need not be copied again.
+    /// Removes what an interrupted backup has left, except its complete history files and
+    /// attachment parts, which need not be copied again.
     func removeLeftovers(beside manifest: BackupManifest?) throws(ControlFailure) {
         try remove(beside: manifest) { !BackupFile.isHistory($0) }
     }
 
-    /// Makes the backup the one that counts, then removes the files of the one before.
+    /// Writes the manifest, which completes the backup. Then removes the files that only the
+    /// previous backup needed.
     func complete(_ manifest: BackupManifest) throws(ControlFailure) {
         try access {
             try data.synchronize()
@@ -167,7 +170,8 @@ extension DataFolder {
 }
 
 extension Folder {
-    /// The names in it, without the lock and what a new file system has; none if it does not exist.
+    /// The names in the folder, without the lock file and `lost+found`; empty if the folder does
+    /// not exist.
     func contents() throws(SystemCallFailure) -> [String] {
         do throws(SystemCallFailure) {
             return try names().filter { $0 != FolderLock.name && $0 != "lost+found" }

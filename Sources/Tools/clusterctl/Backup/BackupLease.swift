@@ -34,7 +34,7 @@ final class BackupLease {
         renewedAt = SystemClock.instant()
         guard !isSuperseded else { return .superseded }
         guard !confirming.isEmpty else { return .unknown }
-        // A node that hangs would delay each renewal.
+        // Ask only these nodes from now on, because a node that hangs would delay each renewal.
         nodes = confirming
         return .running
     }

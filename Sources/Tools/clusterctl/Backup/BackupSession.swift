@@ -8,7 +8,9 @@ import SystemIO
 
 /// The requests of one backup to the nodes that take part in it.
 ///
-/// A node that does not answer, or has restarted, takes no part until the next capture.
+/// Each leader captures its group, which means that it keeps a reference to the group's state.
+/// Meanwhile a hold, a short pause of the work between groups, keeps the captures consistent. A
+/// node that does not answer, or has restarted, takes no part until the next capture.
 struct BackupSession {
     /// A group's state, and the node that has it.
     struct Source {
@@ -16,37 +18,37 @@ struct BackupSession {
         let capture: BackupStatus.Capture
     }
 
-    /// How long leaders, states, runs and nodes that restart are waited for.
+    /// How long to wait for a leader, a state, a history file, or a node that restarts.
     static let waitMaximum = Duration.seconds(60)
     static let keepInterval = Duration.seconds(30)
 
     private let endpoints: AdminEndpoints
     private var number: UInt64 = 0
     private var keptAt = SystemClock.instant()
-    /// Those that take part now.
+    /// The nodes that take part now.
     private(set) var nodes: [NodeConfiguration] = []
-    /// All that have taken part in any capture.
+    /// The nodes that have taken part in any capture.
     private var joined: Set<NodeID> = []
     /// Why nodes have left since the last `begin`.
     private var failures: [AdminCallFailure] = []
     /// The newest groups that any node has named since the last `begin`.
     private var groups: BackupGroups?
-    /// Those of the last capture.
+    /// The groups of the last capture.
     private var captured: BackupGroups?
     /// Whether the last capture ended before any node could end its hold.
     private(set) var wasHeld = false
-    /// Whether that is true of all the cluster's nodes: any node that serves clients could have let
-    /// a message take an attachment.
+    /// Whether `wasHeld` is true and all the cluster's nodes took part. Any node without the hold
+    /// could have let a message begin to use an attachment.
     private(set) var wasHeldEverywhere = false
 
     init(_ endpoints: AdminEndpoints) { self.endpoints = endpoints }
 
-    /// For the last capture.
+    /// The lease of the last capture.
     var lease: BackupLease { BackupLease(of: number, at: nodes, endpoints) }
 
     var hasLostNode: Bool { !failures.isEmpty }
 
-    /// Whether a group has ended since the capture. Its nodes may remove its runs.
+    /// Whether a group was split since the capture. Its nodes may then remove its history files.
     var hasLostGroup: Bool { groups != captured }
 
     /// Of the cluster's nodes, those that take no part now.
@@ -56,7 +58,8 @@ struct BackupSession {
 
     // MARK: Capturing
 
-    /// Has each group captured by its leader. Begins anew while one has none, or has ended.
+    /// Has each group captured by its leader. Starts again while a group has no leader, or was
+    /// split.
     mutating func capture() throws(ControlFailure) -> (groups: BackupGroups, sources: [Source]) {
         let deadline = SystemClock.instant() + Self.waitMaximum
         while true {
@@ -67,9 +70,11 @@ struct BackupSession {
                 status.captures.map { Source(node: node, capture: $0) }
             }
             wasHeld = !hasLostNode && SystemClock.instant() - begunAt < BackupRequest.holdMaximum
-            // Only now may any membership group send notes again.
+            // This step ends the hold. Only now may membership groups send cross-partition commands
+            // again.
             _ = try askAll(.keep)
-            // Two nodes have a group if its leader changed meanwhile.
+            // Two nodes have captured the same group if its leader changed meanwhile. Take the
+            // newer state.
             let ids = groups?.ids ?? []
             let newest = ids.map { group in
                 sources.filter { $0.capture.group == group && takesPart($0.node.id) }
@@ -78,11 +83,12 @@ struct BackupSession {
             let missing = newest.firstIndex { $0 == nil }
             if let groups, missing == nil {
                 captured = groups
-                // The first of two nodes that have captured `g1` has ended its hold too early.
+                // If two nodes have captured `g1`, the first of them has ended its hold too early.
                 wasHeldEverywhere = wasHeld && absentNodes.isEmpty && sources.count == ids.count
                 return (groups, newest.compactMap(\.self))
             }
-            // Wait only for a cluster that was there: a wrong address or token stays wrong.
+            // Keep trying only if a node has answered before, because a wrong address or token
+            // stays wrong.
             guard !joined.isEmpty, SystemClock.instant() < deadline else {
                 if nodes.isEmpty, let worst = failures.max(by: { $0.weight < $1.weight }) {
                     throw worst.asControlFailure()
@@ -96,12 +102,14 @@ struct BackupSession {
     }
 
     private mutating func begin() throws(ControlFailure) {
-        // To begin again would end the other backup, which would then end this one.
+        // Stop if another backup has begun. Beginning again would end that backup, which would
+        // begin again and end this one.
         _ = try askAll(.keep)
         guard !nodes.isEmpty || !failures.contains(where: \.isSuperseded) else {
             throw .bad("\(SeriesFailure.superseded)")
         }
-        // Waiting for a node that is down must not use up the hold.
+        // Begin only on the nodes that answer, because waiting for a node that is down would use up
+        // the time of the hold.
         let running = try endpoints.askAll(AdminRoutes.health()).filter(\.isReached).map(\.node)
         nodes = running.isEmpty ? endpoints.nodes : running
         (number, keptAt, failures) = (SystemRandom.seed(), SystemClock.instant(), [])
@@ -111,7 +119,7 @@ struct BackupSession {
         if !nodes.isEmpty { failures = [] }
     }
 
-    /// Nodes that fail take no further part.
+    /// Sends a step to all nodes that take part. Nodes that fail take no further part.
     private mutating func askAll(
         _ step: BackupRequest.Step
     ) throws(ControlFailure) -> [(NodeConfiguration, BackupStatus)] {
@@ -127,7 +135,7 @@ struct BackupSession {
         return statuses
     }
 
-    /// Each answer of a node names its cluster and the groups that it knows.
+    /// Checks the cluster's name in a node's answer, and records the groups that the node knows.
     mutating func record(_ status: BackupStatus, of node: NodeID) throws(ControlFailure) {
         let cluster = endpoints.configuration.cluster
         guard status.cluster == cluster else {
@@ -167,8 +175,8 @@ struct BackupSession {
         return false
     }
 
-    /// Also tells the nodes that have left. Those that this does not reach end the backup by
-    /// themselves.
+    /// Ends the backup on all nodes that ever took part. A node that this does not reach ends the
+    /// backup by itself.
     func end() throws(ControlFailure) {
         let all = endpoints.nodes.filter { joined.contains($0.id) }
         _ = try endpoints.limited(to: .seconds(2)).ask(all: all, request(.end))
@@ -183,7 +191,8 @@ struct BackupSession {
 
     // MARK: Reading
 
-    /// The nodes that have one of these seals of the group in memory and in the log, but no run.
+    /// The nodes that have one of these flushes of the group in memory and in the log, but have not
+    /// written its history file yet.
     mutating func nodes(
         yetToWrite flushes: [ClosedRange<UInt64>], of group: ReplicaGroupID
     ) throws(ControlFailure) -> [NodeID] {
@@ -218,7 +227,8 @@ struct BackupSession {
         return .failure(.unreadable("it was not ready within \(Self.waitMaximum)"))
     }
 
-    /// The body of each answer, or nil where the step has failed. `read` tells the reason.
+    /// Sends several steps at once. Returns the body of each answer, or nil where a step has
+    /// failed. Retry that step with `read` to learn the reason.
     func readAtOnce(
         _ steps: [BackupRequest.Step], from node: NodeConfiguration
     ) throws(ControlFailure) -> [Bytes?] {
@@ -246,7 +256,8 @@ struct BackupSession {
         } catch {
             failure = error
         }
-        // A node answers 404 for a file that it lacks, and also after a restart.
+        // A node answers 404 for a file that it lacks, but also after a restart. A `keep` tells the
+        // two apart.
         if failure.isNotFound, step != .keep {
             if case .failure(let reason) = try ask(.keep, of: node) { return .failure(reason) }
             return .failure(.unreadable("it has no intact copy"))

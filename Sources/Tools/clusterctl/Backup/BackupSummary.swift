@@ -7,7 +7,7 @@ struct BackupSummary {
     let differences: GroupDifferences
     /// Further rows of the table.
     var facts: [(String, String)] = []
-    /// Further members of the JSON object.
+    /// Further fields of the JSON object.
     var members: [(String, JSONValue)] = []
 
     func write(_ options: GlobalOptions, _ console: inout some Console) {

@@ -11,12 +11,13 @@ protocol BackupTarget {
     var previous: BackupManifest? { get }
     /// The backup that the new one will replace. A cluster with another history is refused.
     var replaced: BackupManifest? { get }
-    /// What messages call the target.
+    /// The word for the target in messages: "folder" or "bucket".
     var noun: String { get }
 
-    /// The groups were captured.
+    /// Called when the groups have been captured.
     func begin(under lease: BackupLease)
-    /// All states were read. A target with several histories takes the one that they continue.
+    /// Called when all states have been read. A target with several series selects the one that
+    /// these states continue.
     func choosePrevious(for cut: CutCheck) throws(ControlFailure)
     /// Lets files that are on their way make progress.
     func advance() throws(ControlFailure)
@@ -25,11 +26,11 @@ protocol BackupTarget {
     /// Whether the target has the file intact.
     func has(_ run: Run) -> Bool
     func has(_ part: AttachmentPart) -> Bool
-    /// The bytes were checked.
+    /// Stores an attachment part whose bytes the caller has checked.
     func store(_ part: AttachmentPart, bytes: Bytes) throws(ControlFailure)
-    /// The file is in `files`, and was checked.
+    /// Stores a file that the caller has put into `files` and has checked.
     func store(_ file: BackupFile) throws(ControlFailure)
-    /// Makes the backup count. Its states are in `files`.
+    /// Completes the backup by writing its manifest. Its states are in `files`.
     func complete(_ manifest: BackupManifest) throws(ControlFailure)
 }
 
@@ -38,7 +39,8 @@ final class FolderTarget: BackupTarget {
     let files: BackupFolder
     let previous: BackupManifest?
     private let lock: FolderLock
-    /// Follows the cluster's format, so that its release can read and continue the backup.
+    /// The layout follows the cluster's format, so that the cluster's release can read and continue
+    /// the backup.
     private var layout = DataFolder.Layout.flat
 
     var replaced: BackupManifest? { previous }

@@ -6,10 +6,11 @@ import HistoryStorage
 import LogStorage
 import SystemIO
 
-/// Copies the states of all groups, and the runs and parts that they need, to a target.
+/// Copies the states of all groups, and the history files and attachment parts that they need, to a
+/// target.
 ///
 /// Only one node has a captured state. If that node fails, or the remaining nodes lack a file, all
-/// groups are captured again. Runs and parts that were copied stay.
+/// groups are captured again. History files and parts that were already copied stay.
 struct BackupTransfer {
     private static let capturesMaximum = 10
 
@@ -31,9 +32,9 @@ struct BackupTransfer {
     /// How often the groups were captured.
     private(set) var capturesCount = 0
     var copiedRuns: [Run] { history.copiedRuns }
-    /// Runs of the backup that only the target had intact.
+    /// The backup's history files of which only the target had an intact copy.
     var rescuedRuns: [Run] { history.rescuedRuns }
-    /// Where the groups differ in the cluster itself.
+    /// The inconsistencies between groups that exist in the cluster itself.
     private(set) var differences = GroupDifferences()
 
     init(from endpoints: AdminEndpoints, to target: any BackupTarget) {
@@ -48,7 +49,8 @@ struct BackupTransfer {
         let result: Result<BackupManifest, ControlFailure>
         do throws(ControlFailure) {
             let manifest = try copy()
-            // The nodes still run this backup, and so no other one.
+            // Complete the backup before `session.end()`. Until then the nodes let no other backup
+            // run unnoticed.
             try target.complete(manifest)
             result = .success(manifest)
         } catch {
@@ -66,8 +68,9 @@ struct BackupTransfer {
             capturesCount += 1
             let before = differences
             guard var groups = try copyStates(of: layout, from: sources) else { continue }
-            // A difference that two captures share does not come from their moments.
-            // Those of notes have no numbers, so two holds that failed could give the same.
+            // A difference that two captures in a row show exists in the cluster itself, and is
+            // accepted. Differences in cross-partition commands name only the two groups, so two
+            // failed holds could look alike. They are accepted only if the hold lasted.
             guard before.include(differences),
                 differences.crossPartition.isEmpty || session.wasHeld,
                 hasAttachments
@@ -89,7 +92,8 @@ struct BackupTransfer {
                 missing.joined(separator: "\n") + "\n" + advice
                 + " If the files are lost for good, back up the rest with --accept-loss\(place)."
             // A leader that has started since the capture does not know of the backup, and deletes
-            // the objects of ended attachments. The next capture does not need these.
+            // the objects of deleted attachments. The next capture will not need those objects, so
+            // try again.
             let mayHaveEnded = usesBucket && report != setback
             setback = report
             if try session.mayOfferMore() || mayHaveEnded { continue }
@@ -114,7 +118,7 @@ struct BackupTransfer {
 
     // MARK: States
 
-    /// Nil if the groups must be captured again.
+    /// Copies and checks the captured states. Returns nil if the groups must be captured again.
     private mutating func copyStates(
         of layout: BackupGroups, from sources: [BackupSession.Source]
     ) throws(ControlFailure) -> [BackupManifest.Group]? {
@@ -134,7 +138,7 @@ struct BackupTransfer {
             do throws(BackupFailure) {
                 group = try check.add(source.capture.group, at: source.capture.index, state: state)
             } catch {
-                // A refusal leaves no states of the groups before this one.
+                // The backup is refused, so remove the states of the earlier groups too.
                 try target.removeLeftovers()
                 return try files.access { throw error }
             }
@@ -142,7 +146,8 @@ struct BackupTransfer {
             groups.append(group)
         }
         (differences, usesBucket) = (GroupDifferences(check), check.usesBucket)
-        // Most clusters have deleted uploads, which must not cost each backup a second capture.
+        // Most clusters have messages whose uploads were deleted, which look like missing
+        // attachments. If all nodes kept the hold, they need no second capture to confirm them.
         hasAttachments =
             session.wasHeldEverywhere && check.format.has(.heldAttachments)
             || check.attachments.isComplete(after: attachments)

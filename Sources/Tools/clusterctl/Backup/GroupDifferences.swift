@@ -18,7 +18,7 @@ struct GroupDifferences {
             && Set(crossPartition).isSuperset(of: other.crossPartition)
     }
 
-    /// For a backup that was kept, because its cluster had these differences too.
+    /// The warnings for a backup that was kept because its cluster had these differences too.
     var warnings: [String] {
         var warnings: [String] = []
         if !chats.isEmpty {

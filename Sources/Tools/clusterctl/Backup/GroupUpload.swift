@@ -6,7 +6,7 @@ import HistoryStorage
 import LogStorage
 import SystemIO
 
-/// Takes one node through the rebuild of a group, and sends it what it asks for.
+/// Rebuilds a lost group on one node, and sends that node the backup's files that it asks for.
 struct GroupUpload {
     /// One group of a backup.
     struct Source {
@@ -18,7 +18,7 @@ struct GroupUpload {
         var time: WallTime { backup.manifest.time }
     }
 
-    /// For the node to decode a state, check one run, or save the snapshot.
+    /// The time for the node to decode a state, check one history file, or save the snapshot.
     private static let workTimeout = Duration.seconds(600)
 
     private let group: ReplicaGroupID
@@ -26,7 +26,8 @@ struct GroupUpload {
     private let node: NodeConfiguration
     private let endpoints: AdminEndpoints
     private let rebuild = SystemRandom.seed()
-    /// By the names under which the node asks. It gets no other file of this machine.
+    /// The files that the node may ask for, by the names that it uses. It gets no other file of
+    /// this machine.
     private var files: [String: FileName] = [:]
 
     /// - Parameter source: nil if the group begins empty.

@@ -6,20 +6,21 @@ import HistoryStorage
 import LogStorage
 import SystemIO
 
-/// Brings the runs and parts that captured states need to a target, from an intact copy.
+/// Copies the history files (runs) and attachment parts that the captured states need to a target,
+/// each from an intact copy.
 struct HistoryTransfer {
     private let target: any BackupTarget
-    /// The runs of the target's earlier backup.
+    /// The history files of the target's earlier backup.
     private let earlier: [Run]
-    /// Runs that are known to be whole in the target.
+    /// The history files that are known to be intact in the target.
     private var present: Set<Run> = []
     /// A sentence for each file that the last `copy` could not get.
     private var missing: [String] = []
 
-    /// One for each captured group.
+    /// The flushes that belong to each captured group's history.
     var known: [KnownHistory] = []
     private(set) var copiedRuns: [Run] = []
-    /// The runs that only the target had intact during the last `copy`.
+    /// The history files that only the target had intact during the last `copy`.
     private(set) var rescuedRuns: [Run] = []
 
     init(to target: any BackupTarget) {
@@ -27,7 +28,8 @@ struct HistoryTransfer {
         earlier = target.previous?.runs ?? []
     }
 
-    /// Gives each group its runs and losses. Returns a sentence for each file it could not get.
+    /// Copies the files, and records in `groups` which history files each group has and which files
+    /// are lost. Returns a sentence for each file that it could not get.
     mutating func copy(
         for groups: inout [BackupManifest.Group], from sources: [BackupSession.Source],
         usesBucket: Bool, acceptsLoss: Bool, in session: inout BackupSession
@@ -46,7 +48,8 @@ struct HistoryTransfer {
 
     // MARK: Runs
 
-    /// Merges and repairs replace runs meanwhile, so each failure asks for new lists.
+    /// Copies a group's history files. Merges and repairs replace files meanwhile, so after each
+    /// failure it asks the nodes for their lists again.
     private mutating func copyRuns(
         of group: BackupManifest.Group, from source: BackupSession.Source,
         in session: inout BackupSession
@@ -70,7 +73,7 @@ struct HistoryTransfer {
                 choice.giveUp(run, because: reason)
                 continue
             }
-            // A run that no node names may be one that they are still writing.
+            // Wait for a file that no node lists, because the nodes may still be writing it.
             let end = deadline ?? SystemClock.instant() + BackupSession.waitMaximum
             deadline = end
             guard gaps.contains(where: { choice.failures(in: $0).isEmpty }), !session.hasLostNode,
@@ -85,12 +88,13 @@ struct HistoryTransfer {
         }
     }
 
-    /// Throws if a node still has to write one of these seals, which are then not lost. It offers
-    /// such a run only if it has captured the group, and never with a program before format 7.
+    /// Throws if a node has yet to write one of the missing flushes, because they are then not
+    /// lost. A node offers such a file from memory only if it has captured the group, and never
+    /// with a program from before format 7.
     private static func expectLoss(
         of gaps: [ClosedRange<UInt64>], in group: ReplicaGroupID, _ session: inout BackupSession
     ) throws(ControlFailure) {
-        // Otherwise the groups are captured again.
+        // After the loss of a node or a group, the groups are captured again anyway.
         guard !gaps.isEmpty, !session.hasLostNode, !session.hasLostGroup else { return }
         let nodes = try session.nodes(yetToWrite: gaps, of: group).map { "\($0)" }
         guard !nodes.isEmpty else { return }
@@ -106,7 +110,7 @@ struct HistoryTransfer {
         in session: inout BackupSession
     ) throws(ControlFailure) {
         for node in session.nodes {
-            // A node without a list has left the session, or is of format 2 and has none yet.
+            // Skip a node that gives no list, for example because it has left the backup.
             guard
                 case .success(let body?) = try session.ask(.allRuns(source.capture.group), of: node)
             else { continue }
@@ -143,7 +147,8 @@ struct HistoryTransfer {
         return Set(sentences).sorted()
     }
 
-    /// Returns the first run that cannot be had, and why; nil if all are in the target.
+    /// Returns the first history file that cannot be obtained, and why; nil if all are in the
+    /// target.
     private mutating func obtain(
         _ runs: [Run], first: NodeConfiguration, in session: inout BackupSession
     ) throws(ControlFailure) -> (Run, String)? {
@@ -154,8 +159,8 @@ struct HistoryTransfer {
         return nil
     }
 
-    /// Keeps the target's copy if it is whole, and else tries all nodes: they have the same bytes.
-    /// Returns why that failed; nil if the run is in the target.
+    /// Keeps the target's copy if it is intact, and otherwise tries all nodes, whose copies have
+    /// the same bytes. Returns why that failed; nil if the file is in the target.
     private mutating func obtain(
         _ run: Run, first: NodeConfiguration, in session: inout BackupSession
     ) throws(ControlFailure) -> String? {

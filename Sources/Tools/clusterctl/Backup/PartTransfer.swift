@@ -4,11 +4,13 @@ import Configuration
 import HistoryStorage
 import LogStorage
 
-/// Brings the parts of one group to a target. Nodes read them from their disks or their bucket.
+/// Copies the attachment parts of one group to a target. Nodes read them from their disks or their
+/// bucket.
 struct PartTransfer {
-    /// Each cold part costs a node a round trip to the bucket, so this many are asked for at once.
+    /// Each part in the bucket costs a node a round trip, so this many are requested at once.
     private static let batchCount = 16
-    /// A bucket can lose millions of objects at once, and all nodes are asked for each.
+    /// The copy gives up after this many missing parts, because a bucket can lose millions of
+    /// objects at once, and all nodes are asked for each.
     private static let missingMaximum = 100
 
     private let target: any BackupTarget
@@ -51,7 +53,7 @@ struct PartTransfer {
         return missing
     }
 
-    /// Returns the parts that the supplier has not given.
+    /// Requests all parts from `supplier` at once, and returns those that it has not supplied.
     private func copyAtOnce(
         _ parts: [AttachmentPart], in session: BackupSession
     ) throws(ControlFailure) -> [AttachmentPart] {
@@ -67,8 +69,8 @@ struct PartTransfer {
         return left
     }
 
-    /// Returns why that failed; nil if the target has the part. Throws if the bucket fails, since
-    /// each further part would wait for the same failure.
+    /// Tries all nodes for one part. Returns why that failed; nil if the target has the part.
+    /// Throws if the bucket fails, since each further part would wait for the same failure.
     private mutating func copyFromAnyNode(
         _ part: AttachmentPart, in session: inout BackupSession
     ) throws(ControlFailure) -> String? {

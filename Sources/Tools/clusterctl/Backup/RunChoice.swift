@@ -1,24 +1,26 @@
 import Base
 import HistoryStorage
 
-/// Chooses runs that follow each other from a group's first seal to that of its captured state.
+/// Chooses history files (runs) that cover a group's flushes without gaps, from the first flush to
+/// that of the captured state.
 ///
-/// Each replica merges at its own time, and the folder has the runs of an earlier day. So several
-/// sets of files may hold the same seals.
+/// Each replica merges files at its own time, and the backup's folder has the files of an earlier
+/// day. So several sets of files may hold the same flushes. For example, n1 may have one file for
+/// the flushes 1 to 4, while n2 still has four files.
 struct RunChoice {
-    /// Who has a run intact, the best first. The cluster comes before the folder, whose runs may
-    /// have texts that were purged since.
+    /// Who has an intact copy of a file, the best source first. The nodes come before the folder,
+    /// whose files may have texts that were purged since.
     enum Holder: Int {
         /// The node that has captured the state.
         case source
         case otherNode
-        /// At most the folder.
+        /// No node has an intact copy, but the backup's folder may.
         case folder
     }
 
     enum Piece {
         case run(Run)
-        /// No run that is left has these seals.
+        /// No available file has these flushes.
         case gap(ClosedRange<UInt64>)
     }
 
@@ -32,19 +34,20 @@ struct RunChoice {
     private var flush: HistoryFlush { history.flush }
     private var earlier: [Run]
     private var named: [Run: Holder] = [:]
-    /// The runs that could not be had, and why.
+    /// The files that could not be obtained, and why.
     private var failures: [Run: String] = [:]
 
-    /// - Parameter earlier: the runs of the backup that the cluster continues.
+    /// - Parameter earlier: the history files of the backup that the cluster continues.
     init(of history: KnownHistory, earlier: [Run]) {
         self.history = history
         self.earlier = earlier.filter { history.scope.includes($0.name) }
         distrustEarlier(ifAgainst: flush)
     }
 
-    /// A node has named this run.
+    /// Records that a node has listed this file.
     mutating func add(_ run: Run, at holder: Holder) {
-        // Another node may still have a replica from before a recovery.
+        // Only the source's files show which flushes belong to the history. Another node may still
+        // have a replica from before a recovery.
         if holder == .source, named[run] != .source {
             distrustEarlier(ifAgainst: run.name.last)
             history.runs.append(run.name)
@@ -52,7 +55,8 @@ struct RunChoice {
         if holder.rawValue <= (named[run] ?? .folder).rawValue { named[run] = holder }
     }
 
-    /// Two stamps for one seal show that the histories have branched.
+    /// Drops the earlier backup's files if one of them has another stamp for the same flush, which
+    /// shows that the histories have diverged.
     private mutating func distrustEarlier(ifAgainst known: HistoryFlush) {
         let differs = earlier.contains {
             $0.name.last.number == known.number && $0.name.last != known
@@ -64,19 +68,21 @@ struct RunChoice {
 
     func holder(of run: Run) -> Holder { named[run] ?? .folder }
 
-    /// The runs with these seals that were given up, and why.
+    /// The files with these flushes that were given up, and why.
     func failures(in gap: ClosedRange<UInt64>) -> [(run: Run, reason: String)] {
         failures.filter { $0.key.name.flushes.overlaps(gap) }.map {
             (run: $0.key, reason: $0.value)
         }
     }
 
-    /// A run that was purged after the capture has a generation that the state does not know.
+    /// Whether the file fits the captured state. A file that was purged after the capture does not,
+    /// because the state does not know that purge.
     private func fits(_ name: RunName) -> Bool {
         history.verdict(on: name) == .belongs && name.generation <= flush.number
     }
 
-    /// Ascending. Leaves as few seals in gaps as it can, and then prefers the better holders.
+    /// The best choice of files, in the order of their flushes. It leaves as few flushes in gaps as
+    /// it can, and then prefers the better holders.
     var pieces: [Piece] {
         let runs = Set(Array(named.keys) + earlier).filter { fits($0.name) }
             .sorted { $0.name.description > $1.name.description }

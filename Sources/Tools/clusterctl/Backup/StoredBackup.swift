@@ -4,9 +4,10 @@ import HistoryStorage
 import LogStorage
 import SystemIO
 
-/// A complete backup that a command reads, of whichever cluster.
+/// A complete backup that a command reads. It need not be of the configured cluster.
 ///
-/// The files of a bucket come into a scratch folder, which lasts as long as the value.
+/// The files of a backup in a bucket are downloaded into a scratch folder, which is removed when
+/// this value is released.
 struct StoredBackup {
     private struct Remote {
         let bucket: Bucket
@@ -15,7 +16,7 @@ struct StoredBackup {
     }
 
     let manifest: BackupManifest
-    /// Has the files after `fetch`.
+    /// The folder that has the backup's files once `fetch` has returned.
     let files: BackupFolder
     private let remote: Remote?
 
@@ -26,7 +27,8 @@ struct StoredBackup {
         throws(ControlFailure)
     {
         guard var address = try BucketAddress(place) else {
-            // Only runs need the cluster's name, and the manifest has it.
+            // The cluster's name is only needed to check history files. It is in the manifest, so
+            // read that first without a name.
             guard let manifest = try BackupFolder(place, cluster: "").manifest() else {
                 throw .bad(
                     "\(place) has no complete backup: the file \(BackupManifest.file) is missing")
@@ -72,7 +74,8 @@ struct StoredBackup {
                 else { return false }
                 earlier.append(manifest)
             } catch SeriesFailure.unreadable {
-                // Its history is unknown, so the operator must choose.
+                // The history of an unreadable backup is unknown, so the operator must choose a
+                // series.
                 return false
             }
         }
@@ -84,7 +87,8 @@ struct StoredBackup {
         }
     }
 
-    /// The newest series may be that of a cluster which began empty by mistake, so none is guessed.
+    /// The error that asks the operator to name a series. The newest series is no safe guess,
+    /// because it may be that of a cluster which began empty by mistake.
     private static func ambiguity(of all: [BackupSeries], in bucket: Bucket) -> ControlFailure {
         let lines = all.map { series in
             let newest = series.backups.last.map { ", the newest of \($0)" } ?? ""

@@ -11,19 +11,23 @@ final class Bucket: ObjectStore {
         let path: String
     }
 
-    /// For manifests, states and lists of erasures. All that can be written must be readable.
+    /// The largest manifest, state or list of erasures that is read. It equals the limit for
+    /// uploads, so that all that can be written can be read.
     private static let readBytesMaximum = SeriesWriter<Bucket>.fileBytesMaximum
-    /// A page has 1,000 objects, and the largest manifest names 149 million parts.
+    /// Bounds a listing. A page has 1,000 objects, and the largest manifest names 149 million
+    /// attachment parts.
     private static let pagesMaximum = 500_000
-    /// The checks of a backup name a file that is a little too long better than a transfer can.
+    /// A download may exceed its expected size by this much, because the backup's own checks then
+    /// give a clearer error than an aborted transfer.
     private static let excessBytesMaximum = 1 << 20
-    /// Bounds the scratch space: the caller fetches no further file while uploads have more.
+    /// Bounds the scratch space: the caller fetches no further file while the running uploads have
+    /// more bytes than this.
     private static let uploadingBytesMaximum = 256 << 20
 
     let address: BucketAddress
     /// Renewed while requests run, because one upload can take longer than the nodes wait.
     var lease: BackupLease?
-    /// The first deletion by a lifecycle rule that an answer has announced.
+    /// The first expiry by a lifecycle rule that a response of the bucket has announced.
     private(set) var expiry: String?
 
     private let client: BucketClient
@@ -85,7 +89,7 @@ final class Bucket: ObjectStore {
         try perform(.read(key: prefix + key, bytesMaximum: Self.readBytesMaximum)).map { Bytes($0) }
     }
 
-    /// Reads the objects of parts, several at a time. A missing one gives nil.
+    /// Reads the objects of attachment parts, several at a time. A missing object gives nil.
     func readParts(_ keys: [String]) throws(ControlFailure) -> [Bytes?] {
         let maximum = AttachmentPart.bytesMaximum + Self.excessBytesMaximum
         var bodies = [Bytes?](repeating: nil, count: keys.count)
@@ -100,7 +104,8 @@ final class Bucket: ObjectStore {
         return try stored == OpenFile(path, .read).read(range).array
     }
 
-    /// Reads a byte of each object. That fails for an archived one, and shows an expiry.
+    /// Reads a byte of each object. That fails if an object is archived, and shows whether a
+    /// lifecycle rule will delete it.
     func probe(_ keys: [String]) throws(ControlFailure) {
         try run(keys.map { .readRange(key: prefix + $0, 0..<1) }) { _, _ in }
     }
@@ -136,7 +141,8 @@ final class Bucket: ObjectStore {
         }
     }
 
-    /// Does not wait. Call it during other long work, because servers end an upload that pauses.
+    /// Lets the uploads make progress, without waiting. Call it during other long work, because
+    /// servers abort an upload that pauses.
     func advanceUploads() throws(ControlFailure) { _ = try answers(within: .zero) }
 
     func finishUploads() throws(ControlFailure) {
@@ -206,7 +212,7 @@ final class Bucket: ObjectStore {
 }
 
 extension BucketAddress {
-    /// Carries out work on the bucket. Its failures name the address, or a file of this machine.
+    /// Runs `body`, and turns its errors into failures that name this address.
     func access<Value>(_ body: () throws -> Value) throws(ControlFailure) -> Value {
         do {
             return try body()

@@ -2,19 +2,20 @@ import AdminWire
 import Backup
 import Base
 
-/// `s3://BUCKET/PATH`, where a command also takes a path of this machine.
+/// An address `s3://BUCKET/PATH`, which commands accept in place of a local path.
 struct BucketAddress: CustomStringConvertible {
     private static let scheme = "s3://"
     /// A key has 1,024 bytes at most, and a series and a file's name follow the path.
     private static let pathBytesMaximum = 800
 
     let bucket: String
-    /// What stands between the slashes.
+    /// The components of PATH.
     private(set) var path: [String]
 
     var description: String { Self.scheme + ([bucket] + path).joined(separator: "/") }
 
-    /// Nil for a path of this machine. Other URLs are refused, since they would become folders.
+    /// Returns nil for a local path. URLs other than `s3://` are refused, since they would
+    /// otherwise be taken for folders.
     init?(_ text: String) throws(ControlFailure) {
         guard Self.isURL(text) else { return nil }
         func refusal(_ reason: String) -> ControlFailure {
@@ -43,7 +44,8 @@ struct BucketAddress: CustomStringConvertible {
         }
     }
 
-    /// The place of a cluster's attachments. It needs a prefix, and must fit a command.
+    /// Parses the address for a cluster's attachments. It needs a prefix, and must be short enough
+    /// for a command in a group's log.
     init(ofAttachments text: String) throws(ControlFailure) {
         let maximum = ObjectRequest.addressBytesMaximum
         guard let address = try BucketAddress(text), !address.path.isEmpty,
@@ -52,7 +54,8 @@ struct BucketAddress: CustomStringConvertible {
         self = address
     }
 
-    /// Also true for `s3:/…`, which programs that tidy up paths make of an address.
+    /// Whether the text looks like a URL. That includes `s3:/…`, which programs that normalize
+    /// paths make of an address.
     static func isURL(_ text: String) -> Bool {
         let start = text.prefix { $0.isASCII && ($0.isLetter || $0.isNumber || "+.-".contains($0)) }
         let rest = text.dropFirst(start.count)
@@ -72,7 +75,8 @@ struct BucketAddress: CustomStringConvertible {
         return (series, backup)
     }
 
-    /// Some tools take keys in front of the host, and these must not be printed.
+    /// Hides the user information of a URL. Some tools take access keys there, and those must not
+    /// be printed.
     private static func withoutUser(_ text: String) -> String {
         text.lastIndex(of: "@").map { text.prefix { $0 != ":" } + "://…" + text[$0...] } ?? text
     }

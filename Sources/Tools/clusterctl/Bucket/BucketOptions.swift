@@ -16,7 +16,7 @@ struct BucketOptions {
     private var configuration: ClusterConfiguration?
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
-        // Many systems keep /tmp in memory.
+        // The default is /var/tmp, because many systems keep /tmp in memory.
         scratchPlace =
             arguments.options["--scratch"] ?? GlobalOptions.variable("TMPDIR") ?? "/var/tmp"
         guard !scratchPlace.isEmpty, !BucketAddress.isURL(scratchPlace) else {

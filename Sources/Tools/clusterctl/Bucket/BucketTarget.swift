@@ -4,8 +4,8 @@ import HistoryStorage
 import LogStorage
 import SystemIO
 
-/// Takes a backup into a bucket. Each run and part passes through a scratch folder, where it is
-/// checked. The states wait there until a capture has become a backup.
+/// Takes a backup into a bucket. Each history file and attachment part passes through a scratch
+/// folder, where it is checked. The states wait there until a capture has become a backup.
 final class BucketTarget: BackupTarget {
     let files: BackupFolder
     private let scratch: ScratchFolder
@@ -14,10 +14,10 @@ final class BucketTarget: BackupTarget {
     private let keptCount: Int?
     private var writer: SeriesWriter<Bucket>
     private var pruning: SeriesPruning<Bucket>
-    /// The new manifest's, once it is in the bucket.
+    /// The key of the new manifest, once it is in the bucket.
     private var key = ""
 
-    /// The backup is complete in spite of it.
+    /// Why pruning failed, if it did. The backup is complete nevertheless.
     private(set) var pruningFailure: ControlFailure?
 
     var previous: BackupManifest? { writer.previous }
@@ -76,7 +76,8 @@ final class BucketTarget: BackupTarget {
         for group in manifest.groups { try store(group.state) }
         try bucket.finishUploads()
         try bucket.probe(writer.oldestReusedKeys(of: manifest))
-        // From here on each step asks the nodes itself, and knows what to do if it is superseded.
+        // From here on, each step checks the lease itself, and cleans up if another backup has
+        // begun.
         guard let lease = bucket.lease else { unreachable("a backup without a capture") }
         lease.endsWhenSuperseded = false
         let name = try bucket.address.access {
@@ -107,7 +108,7 @@ final class BucketTarget: BackupTarget {
         return [expiry, newSeries].compactMap(\.self)
     }
 
-    /// Adds what only a bucket has to say.
+    /// Adds the facts that only a backup into a bucket has.
     func describe(in summary: inout BackupSummary) {
         let (address, sent) = (bucket.address, writer.sent)
         let bytes = sent.map(\.bytes).reduce(0, +)

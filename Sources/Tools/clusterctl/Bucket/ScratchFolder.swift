@@ -2,9 +2,11 @@ import Base
 import Glibc
 import SystemIO
 
-/// A private folder for files on their way to or from a bucket. It goes with the value.
+/// A private folder for files on their way to or from a bucket. It is removed when this object is
+/// released.
 ///
-/// These files have users' messages, so each command also removes what killed ones have left.
+/// The files contain users' messages, so each command also removes the scratch folders that killed
+/// commands have left.
 final class ScratchFolder {
     private static let prefix = "rookery-scratch-"
 
@@ -50,7 +52,8 @@ final class ScratchFolder {
                 + " \(Quantity.bytes(UInt64(free))) free: name another folder with --scratch")
     }
 
-    /// Takes only this user's folders, and follows no link: all users can write to `/var/tmp`.
+    /// Removes a scratch folder that no command has locked. It takes only this user's folders, and
+    /// follows no link, because all users can write to `/var/tmp`.
     private static func removeIfAbandoned(_ folder: Folder) throws(SystemCallFailure) {
         var status = stat()
         // An empty folder may be a new one, whose command has yet to lock it.

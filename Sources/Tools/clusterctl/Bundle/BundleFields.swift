@@ -3,7 +3,8 @@ import Base
 import Configuration
 import Settings
 
-/// What a bundle may take: numbers, switches, and the texts that are listed here.
+/// The allowlist for a support bundle: it may contain numbers, Booleans, and the strings that are
+/// listed here.
 ///
 /// A list of what to remove would miss the next field that quotes a name or a URL. Sentences are
 /// never listed, because they quote hooks, mail servers and paths.
@@ -73,7 +74,7 @@ enum BundleFields {
             guard Metric.allCases.contains(where: { name.hasPrefix($0.name) }),
                 let value = line.split(separator: " ").last, Double(value) != nil
             else { return nil }
-            // Between the quotation marks, names of labels and their values take turns.
+            // Splitting at the quotation marks gives label names and values in alternation.
             let pieces = line.dropFirst(name.count).split(
                 separator: "\"", omittingEmptySubsequences: false)
             let isListed = stride(from: 0, to: pieces.count - 1, by: 2).allSatisfy {
@@ -83,7 +84,7 @@ enum BundleFields {
         }
     }
 
-    /// The numbers, switches and nodes of a configuration file, with the defaults filled in.
+    /// The numbers, Booleans and nodes of a configuration file, with the defaults filled in.
     static func file(_ file: ClusterConfiguration) -> JSONValue {
         let settings = file.settings.node
         var json: JSONObject = [

@@ -4,11 +4,13 @@ import BuildInfo
 import Configuration
 import SystemIO
 
-/// The state of a cluster for a bug report. All that nodes say passes `BundleFields`.
+/// The state of a cluster for a bug report. Everything that the nodes report is filtered by
+/// `BundleFields`.
 struct SupportBundle {
     /// The nodes that have answered.
     let nodes: [NodeID]
-    /// The reasons are only for the terminal, since they quote nodes.
+    /// The sections that could not be read. The reasons are printed but not stored in the bundle,
+    /// since they quote the nodes' errors.
     private(set) var missing: [(part: String, reason: String)] = []
     private var parts = JSONObject()
 
@@ -27,7 +29,8 @@ struct SupportBundle {
         {
             throw worst.failure.asControlFailure("node \(worst.node.id.digits): ")
         }
-        // Only these are asked further, so a node that hangs costs one timeout.
+        // Only the nodes that have answered get further requests, so a node that hangs costs one
+        // timeout.
         let answering = responses.answered.map(\.node)
         nodes = answering.map(\.id)
         missing = responses.failed.map { ("\($0.node.id)", "\($0.failure)") }
@@ -43,7 +46,7 @@ struct SupportBundle {
 
     mutating func add(file: ClusterConfiguration) { parts.set("file", to: BundleFields.file(file)) }
 
-    /// Each node gives its own view, because a report is often about views that differ.
+    /// Adds each node's own view, because a bug report is often about views that differ.
     private mutating func addNodes(
         _ nodes: [NodeConfiguration], _ endpoints: AdminEndpoints
     ) throws(ControlFailure) {
@@ -78,7 +81,8 @@ struct SupportBundle {
         parts.set("nodes", to: .array(nodes.compactMap { byNode[$0.id].map(JSONValue.object) }))
     }
 
-    /// One node collects the events of all. Those that it cannot reach are asked themselves.
+    /// One node collects the events of all nodes. The nodes that it cannot reach are asked
+    /// directly.
     private mutating func addEvents(
         of nodes: [NodeConfiguration], _ endpoints: AdminEndpoints
     ) throws(ControlFailure) {

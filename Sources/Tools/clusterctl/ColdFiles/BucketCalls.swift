@@ -3,7 +3,7 @@ import Base
 import Configuration
 import SystemIO
 
-/// What the `bucket` commands ask of the nodes. Each request may be repeated.
+/// What the `bucket` commands ask of the nodes. Each request may be retried.
 struct BucketCalls {
     /// What the nodes have found when each tried the bucket.
     struct NodeTests {
@@ -42,7 +42,8 @@ struct BucketCalls {
         try ask(AdminRoutes.bucket(BucketProgressQuery()))
     }
 
-    /// Outlasts an election, a split and the crash of the node that was asked.
+    /// Sends a call, and retries it long enough to outlast an election, a split, or the crash of
+    /// the node that was asked.
     func ask<Shape: AdminShape>(_ call: AdminCall<Shape>) throws(ControlFailure) -> Shape {
         for _ in 1..<Self.attemptsMaximum {
             switch try endpoints.askAny(call) {
@@ -54,7 +55,7 @@ struct BucketCalls {
         return try endpoints.order(call)
     }
 
-    /// Sends all calls to one node at once, and repeats singly those that fail there.
+    /// Sends all calls to one node at once, and retries one by one those that fail there.
     ///
     /// - Returns: the answers in the order of the calls.
     func askAtOnce<Shape: AdminShape>(_ calls: [AdminCall<Shape>]) throws(ControlFailure)
@@ -96,7 +97,8 @@ struct BucketCalls {
         )
     }
 
-    /// The part's bytes from the disk of any node; nil if all but `silent` say that they lack it.
+    /// An attachment part's bytes from the disk of any node; nil if all nodes except `silent` say
+    /// that they lack it.
     func localCopy(of part: AttachmentPart, except silent: [NodeID]) throws(ControlFailure)
         -> Bytes?
     {

@@ -3,7 +3,8 @@ import Base
 import Placement
 
 extension BucketCheck {
-    /// The last step of `group recover`. The recovery has succeeded, whatever becomes of this.
+    /// The last step of `group recover`: checks the bucket, and prints the result. A failure here
+    /// does not fail the recovery.
     static func report(
         afterRecoveryOf groups: [ReplicaGroupID], _ endpoints: AdminEndpoints,
         _ options: GlobalOptions, _ console: inout some Console
@@ -31,10 +32,12 @@ extension BucketCheck {
     private static func afterRecovery(_ endpoints: AdminEndpoints) throws(ControlFailure)
         -> [String]
     {
-        // The reports also come in old formats, and while a group has no leader.
+        // Look at the status reports first, because nodes also give those in old formats, and while
+        // a group has no leader.
         let reports = try ClusterReport(endpoints.widened).survey.reports
         guard reports.contains(where: { $0.health?.bucket.isEmpty == false }) else { return [] }
-        // A report can be stale, and name a prefix that the operator is deleting after `off`.
+        // Take the address from the groups. A report can be stale, and name a prefix that the
+        // operator is deleting after `bucket off`.
         let calls = BucketCalls(endpoints.widened)
         let status = try calls.status()
         guard let address = status.address else { return [] }

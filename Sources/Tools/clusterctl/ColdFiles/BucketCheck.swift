@@ -4,13 +4,14 @@ import Base
 import Configuration
 import SystemIO
 
-/// Compares the objects in the bucket with the groups' cold parts, a few groups at a time.
+/// Compares the objects in the bucket with the cold parts, which are the attachment parts that the
+/// groups keep only there. It works on a few groups at a time.
 ///
 /// Copying and deleting go on meanwhile. So it reads the cold parts before it lists the objects,
-/// and then asks the groups again about each difference. A part that was cold both before and
-/// after the listing must be in it.
+/// and then asks the groups again about each difference. A part that was cold both before and after
+/// the listing must be in the listing.
 ///
-/// It reads the objects that nodes doubt, and a random sample of the others.
+/// It reads the objects that a node has failed to read, and a random sample of the others.
 struct BucketCheck {
     private typealias Flaw = (part: AttachmentPart, kind: BucketFindings.Kind)
 
@@ -98,7 +99,8 @@ struct BucketCheck {
                 pagesCount += 1
                 progress.show("reading the cold parts from partition \(query.partition) on")
             }
-            // If the group has split meanwhile, its other successor is read from its beginning.
+            // If the group has split meanwhile, leave out the parts of its second successor, which
+            // is then read from its beginning.
             unseen.formUnion(parts.filter { Self.partition(of: $0) < end })
         }
         findings.coldPartsCount += unseen.count
@@ -218,7 +220,8 @@ struct BucketCheck {
         Bytes]
     {
         var copies = try source?.backup.intactCopies(of: parts.filter(isBackedUp)) ?? [:]
-        // A replica that lags, has left its group, or has fetched the part for `off` has the file.
+        // A replica may still have the file if it lags, has left its group, or has fetched the part
+        // for `bucket off`.
         for part in parts where copies[part] == nil {
             copies[part] = try calls.localCopy(of: part, except: silentNodes)
         }
@@ -227,8 +230,9 @@ struct BucketCheck {
 
     private func isBackedUp(_ part: AttachmentPart) -> Bool { source?.parts.contains(part) == true }
 
-    /// An object that cannot be read may well be intact. And if the backup's copy is damaged, the
-    /// operator has not expected this loss.
+    /// Gives a part up as lost if `--accept-loss` was given. An unreadable object is never given
+    /// up, because it may be intact. Nor is a part that the backup lists, because the operator
+    /// expected to get it back.
     private mutating func giveUpIfAccepted(_ flaw: Flaw) throws(ControlFailure) {
         guard acceptsLoss, [.missing, .damaged].contains(flaw.kind), !isBackedUp(flaw.part) else {
             return findings.add(flaw.kind, flaw.part.objectKey)
@@ -239,7 +243,8 @@ struct BucketCheck {
     private mutating func record(_ outcome: RepairOutcome, of flaw: Flaw) {
         let key = flaw.part.objectKey
         switch outcome {
-        // The service makes an archived object readable only for some days.
+        // An archived object that can be read now is still reported, because the service restores
+        // it only for some days.
         case .unchanged: if flaw.kind == .archived { findings.add(.archived, key) }
         case .restored: findings.add(.restored, key)
         case .lost: findings.add(.lost, key)
@@ -247,7 +252,7 @@ struct BucketCheck {
         }
     }
 
-    /// Divides work into what runs at a time.
+    /// Divides `items` into batches whose requests run at the same time.
     private static func batches<Item>(of items: [Item]) -> [ArraySlice<Item>] {
         let size = Bucket.transfersMaximum
         return stride(from: 0, to: items.count, by: size).map { items[$0...].prefix(size) }

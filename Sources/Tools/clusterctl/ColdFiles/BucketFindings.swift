@@ -16,7 +16,7 @@ struct BucketFindings {
     var warnings: [String] = []
     /// How many objects were compared with the hashes of their parts.
     var readCount = 0
-    /// Whether some objects were judged only by the listing.
+    /// Whether some objects were judged only by the listing, and not read.
     var isSampled = false
     /// Why the first unreadable object could not be read.
     var readFailure: String?

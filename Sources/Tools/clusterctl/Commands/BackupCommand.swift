@@ -33,7 +33,7 @@ struct BackupCommand: Command {
     private static let keptMaximum = 10_000
 
     private let path: String
-    /// Nil for a folder.
+    /// The bucket's address; nil for a backup into a folder.
     private let address: BucketAddress?
     private let keptCount: Int?
     private let acceptsLoss: Bool
@@ -87,7 +87,7 @@ struct BackupCommand: Command {
     private func backUp(
         _ endpoints: AdminEndpoints, to target: any BackupTarget, _ console: inout some Console
     ) throws(ControlFailure) -> BackupSummary {
-        // The target has the lock of its folder.
+        // Keep the target alive, because it holds the lock of its folder.
         defer { withExtendedLifetime(target) {} }
         var transfer = BackupTransfer(from: endpoints, to: target)
         transfer.acceptsLoss = acceptsLoss
@@ -113,13 +113,13 @@ struct BackupCommand: Command {
         return summary
     }
 
-    /// Has the cluster remember the time. The backup is valid without that.
+    /// Records the time of this backup in the cluster. The backup is valid even if that fails.
     private static func recordCompletion(
         _ endpoints: AdminEndpoints, _ console: inout some Console
     ) throws(ControlFailure) -> Bool {
         let call = AdminRoutes.backup(BackupRequest(.completed, of: 0))
         var reasons: [String] = []
-        // Ask a node that hangs last.
+        // Ask the nodes that answer first, so that a node that hangs causes no delay.
         let probes = try endpoints.askAll(AdminRoutes.health())
         for probe in probes.filter(\.isReached) + probes.filter({ !$0.isReached }) {
             guard let answer = try endpoints.ask(probe.node, call) else { continue }

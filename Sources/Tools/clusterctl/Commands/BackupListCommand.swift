@@ -34,7 +34,7 @@ struct BackupListCommand: Command {
         let missingCount: Int
         let archivedCount: Int
         let lossesCount: Int
-        /// When the cluster that has the series was restored.
+        /// When the cluster that writes this series was restored; nil if it never was.
         var restoreTime: WallTime?
 
         var flaws: String {
@@ -44,7 +44,7 @@ struct BackupListCommand: Command {
     }
 
     private let address: BucketAddress
-    /// Nil for all series.
+    /// The series that the address names; nil for all series.
     private let chosen: TimeName?
     private let buckets: BucketOptions
 
@@ -83,7 +83,7 @@ struct BackupListCommand: Command {
         var newest: BackupManifest?
         for backup in series.backups {
             do {
-                // Otherwise it was pruned a moment ago.
+                // A missing manifest was pruned a moment ago.
                 guard let manifest = try series.manifest(of: backup, in: bucket) else { continue }
                 newest = manifest
                 rows.append(

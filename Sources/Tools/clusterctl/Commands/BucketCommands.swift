@@ -71,7 +71,8 @@ struct BucketOnCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let calls = try BucketCalls(options)
-        // If the cluster has another address, the order's refusal says more than a test would.
+        // Test the nodes only if the cluster has no other bucket. Otherwise the cluster's refusal
+        // says more than a test would.
         let present = try calls.status().address
         if present ?? order.address == order.address {
             let tests = try calls.testNodes(at: order.address)
@@ -88,7 +89,8 @@ struct BucketOnCommand: Command {
             }
         }
         let first = try calls.ask(AdminRoutes.bucketOn(order))
-        // Only now is there an object that tells two servers apart.
+        // Test again. Only now is there an object `owner`, which shows whether all nodes reach the
+        // same server.
         let tests = try calls.testNodes(at: order.address)
         let expiry = tests.expiry.map { [BucketFindings.advice(onExpiry: $0)] } ?? []
         for warning in tests.faults + expiry + tests.warnings {

@@ -65,7 +65,8 @@ struct ConfigCheckCommand: Command {
         let misfits = nodes.compactMap {
             files.certificates?.misfit(for: $0, nodesCount: configuration.nodes.count)
         }
-        // Each machine may have a certificate of its own under the same path.
+        // Report a problem only if the certificate fits no node, because each machine may have its
+        // own certificate under the same path.
         if misfits.count == nodes.count {
             for misfit in misfits where !problems.contains(misfit) { problems.append(misfit) }
         }

@@ -28,7 +28,8 @@ struct UserEraseCommand: Command {
             _ = try operand.show(options, &console)
             throw .bad("nothing was erased: add --accept-loss if this is the account")
         }
-        // The name goes first, so only the id can continue an erasure that has failed.
+        // An erasure frees the name first, so an erasure that has failed can only be continued by
+        // id.
         let user = try UserOperand.ask(AdminRoutes.user(operand.user), options).user
         do throws(ControlFailure) {
             let request = AdminRoutes.changeUser(.id(user), AccountChange(.erase))
@@ -122,7 +123,8 @@ struct StoragePurgeCommand: Command {
                 + " over a day. If the nodes' clocks are right, add --accept-time")
     }
 
-    /// Only a group's leader says so, and that may be any node.
+    /// The groups that have seen the time jump. Only a group's leader reports that, so all nodes
+    /// are asked.
     private static func jumpedGroups(_ options: GlobalOptions) throws(ControlFailure)
         -> [ReplicaGroupID]
     {

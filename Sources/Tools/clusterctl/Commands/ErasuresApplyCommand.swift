@@ -64,7 +64,7 @@ struct ErasuresApplyCommand: Command {
             counts[result.outcome, default: 0] += 1
             console.write(options.printsJSON ? result.json(of: erasure) : result.text(of: erasure))
         }
-        // Also if nothing is new: an earlier call may have stopped before its purge.
+        // Purge even if nothing is new, because an earlier call may have stopped before its purge.
         if isAccepted { _ = try Self.ask(AdminRoutes.purge(), endpoints, "the purge") }
         summarize(file, counts, options, &console)
         guard counts[.pending] == nil else {
@@ -85,7 +85,8 @@ struct ErasuresApplyCommand: Command {
                 "\(path) is of the cluster \"\(Table.printable(file.cluster))\", and the"
                     + " configuration has cluster: \"\(cluster)\"")
         }
-        // A mistyped id would erase what it should spare.
+        // Refuse an id that the list lacks. It is probably mistyped, and the intended account or
+        // chat would be erased.
         var (users, chats) = (sparedUsers, sparedChats)
         for erasure in file.erasures {
             switch erasure {

@@ -76,7 +76,8 @@ struct ErasuresExportCommand: Command {
         }
     }
 
-    /// A regular export goes on after a restore, and must not replace the list that is needed then.
+    /// Refuses to replace a list that has erasures which the new list lacks. A scheduled export
+    /// keeps running after a restore, and would overwrite the list just when it is needed.
     private func expectNoLoss(by list: ErasureList, _ buckets: BucketOptions) throws(ControlFailure)
     {
         let earlier: ErasureFile?

@@ -1,12 +1,12 @@
 import AdminWire
 import Base
 
-/// What the commands have in common that change a replica group's configuration or its leader.
+/// A command that changes a replica group's voters, learners or leader.
 protocol GroupChangeCommand: Command {
     static var action: GroupChange.Action { get }
     var group: ReplicaGroupID { get }
     var node: NodeID { get }
-    /// Only for commands with that option.
+    /// Whether `--fewer-replicas` was given; false for commands without that option.
     var allowsFewerReplicas: Bool { get }
     init(_ arguments: CommandArguments, group: ReplicaGroupID, node: NodeID)
 }

@@ -32,7 +32,7 @@ struct GroupListCommand: Command {
             means: "a random number that tells this copy from an earlier one on the same node"),
     ]
 
-    /// Runs in place of this command with `--digests`.
+    /// With `--digests`, this command only runs `clusterctl groups`.
     private let digests: GroupsCommand?
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {

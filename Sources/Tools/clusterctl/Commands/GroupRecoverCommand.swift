@@ -42,7 +42,7 @@ struct GroupRecoverCommand: Command {
     private let group: ReplicaGroupID?
     private let source: NodeID?
     private let acceptsLoss: Bool
-    /// Nil if the group goes on from a replica.
+    /// Set with `--backup` or `--empty`; nil if the group continues from a replica.
     private let lost: LostGroupRecovery?
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
@@ -196,7 +196,7 @@ struct GroupRecoverCommand: Command {
     }
 }
 
-/// From which replica a group goes on, and what is known of the others.
+/// The replica from which a group will continue, and what is known of the other replicas.
 private struct PlannedRecovery {
     let group: ReplicaGroupID
     let source: NodeID
@@ -204,9 +204,10 @@ private struct PlannedRecovery {
     let committed: LogIndex
     /// Where the replica's log ends.
     let last: LogIndex
-    /// Nodes whose voters are gone.
+    /// The voters whose nodes do not answer, or no longer have their replicas.
     let gone: [NodeID]
-    /// Those of them that answer, and other nodes that answer and have neither vote nor data.
+    /// The nodes of `gone` that answer, and other nodes that answer and have neither a vote nor
+    /// data.
     let nodesWithout: [NodeID]
     /// Nodes that answer with a newer log than the one that `--from` has chosen.
     let newer: [NodeID]

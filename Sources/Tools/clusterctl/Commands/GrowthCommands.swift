@@ -84,7 +84,8 @@ struct GroupMoveCommand: Command {
         }
         var left: [String]?
         if moved.outcome == .begun, let wait {
-            // The node that answers may not have read the order yet.
+            // The move counts as cancelled only after its assignment was seen, because the node
+            // that answers may not have read it yet.
             var (wasAssigned, isTakenBack) = (false, false)
             left = try wait.run(endpoints) { roster in
                 guard let row = roster[group] else { return ["\(group) has ended"] }

@@ -77,7 +77,8 @@ struct ImportCommand: Command {
         return .good
     }
 
-    /// A dry run needs no cluster. It takes what it can find out, and says so.
+    /// Connects to the cluster. A dry run also works without a cluster: it then prints a warning
+    /// and returns nil.
     private func connect(
         _ options: GlobalOptions, _ limits: inout ImportLimits, _ progress: ProgressLines,
         _ console: inout some Console
@@ -97,7 +98,7 @@ struct ImportCommand: Command {
         }
     }
 
-    /// A thread that an earlier import has stored as a chat stays one.
+    /// Moves threads into their channels, except those that an earlier import has stored as chats.
     private func joinThreads(of history: OldHistory, _ cluster: ImportCluster?)
         throws(ControlFailure)
     {

@@ -7,14 +7,14 @@ import Placement
 /// `clusterctl group recover` with `--backup` or `--empty`.
 struct LostGroupRecovery {
     private let group: ReplicaGroupID
-    /// Nil if the group begins empty.
+    /// The backup's location; nil if the group begins empty.
     private let path: String?
     private let chosen: NodeID?
     private let acceptsLoss: Bool
     private let skipsDamaged: Bool
     private let buckets: BucketOptions
 
-    /// Nil without these options.
+    /// Nil without `--backup` and `--empty`.
     init?(of group: ReplicaGroupID?, _ arguments: CommandArguments) throws(ControlFailure) {
         let (path, isEmpty) = (arguments.options["--backup"], arguments.has("--empty"))
         guard path != nil || isEmpty else {
@@ -40,7 +40,7 @@ struct LostGroupRecovery {
         guard group != GroupNumbers.coordination else {
             throw .bad("\(LostGroup.adviceForCoordination) (coordination_group)")
         }
-        // Any node may have data of the group, whichever `--node` names.
+        // Ask all nodes, even with `--node`, because any node may have data of the group.
         let endpoints = try options.endpoints().widened
         let responses = NodeResponses(
             try endpoints.askAll(AdminRoutes.groups(GroupsQuery(digests: false)))
@@ -67,7 +67,8 @@ struct LostGroupRecovery {
         return .bad
     }
 
-    /// The node checks all this again. Here it serves the plan.
+    /// Checks that the group exists and that no node has its data. The target node checks this
+    /// again; here it is needed to print the plan.
     private func lostGroup(
         in roster: RosterStatus?, _ responses: NodeResponses<[GroupStatus]>
     ) throws(ControlFailure) -> RosterGroup {
@@ -89,7 +90,8 @@ struct LostGroupRecovery {
         throw .bad(holder)
     }
 
-    /// An assigned voter keeps the replica, so it is the first choice.
+    /// Chooses the node for the new replica. An assigned voter is preferred, because the replica
+    /// then need not move again.
     private func target(
         for row: RosterGroup, among answering: [NodeConfiguration]
     ) throws(ControlFailure) -> NodeConfiguration {
@@ -131,7 +133,7 @@ struct LostGroupRecovery {
     }
 }
 
-/// Where the group goes on, from what, and what that loses.
+/// On which node the group continues, from which backup, and what is lost.
 private struct Plan {
     let group: RosterGroup
     let node: NodeID
@@ -142,7 +144,7 @@ private struct Plan {
 
     private var isMembership: Bool { GroupNumbers.storesAccounts(group.group) }
 
-    /// Printed before anything changes.
+    /// The description of the loss, which is printed before anything changes.
     var loss: String {
         let id = group.group
         let what =

@@ -15,7 +15,7 @@ struct MailTestCommand: Command {
             Exits with 1 unless the mail was accepted. JSON: {node, outcome, reason}.
             """)
 
-    /// The node gives the server 20 s for the mail, and as long for the end of the connection.
+    /// The node gives the server 20 s for the mail, and another 20 s to close the connection.
     private static let timeout = Duration.seconds(50)
 
     private let address: String

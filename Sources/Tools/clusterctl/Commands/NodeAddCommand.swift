@@ -28,7 +28,7 @@ struct NodeAddCommand: Command {
             run before. JSON is then a list.
             """)
 
-    /// A node that the cluster has registered, with the text of its file.
+    /// A node that was added to the node list, with the text of its configuration file.
     private struct Newcomer {
         let node: NodeConfiguration
         let added: NodeAdded
@@ -115,7 +115,7 @@ struct NodeAddCommand: Command {
             host: host, zone: node.zone, peerPort: node.peerPort, adminPort: node.adminPort)
         let added = try endpoints.order(AdminRoutes.addNode(addition))
         node.id = added.node
-        // A node that exists must not lose its place or its roles with the new file.
+        // If the node exists already, the new file must keep its zone and its roles.
         if let known = endpoints.places.first(where: { $0.id == added.node }) {
             node.zone = zone ?? known.zone
             if !known.roles.isEmpty { node.roles = known.roles }
@@ -133,7 +133,8 @@ struct NodeAddCommand: Command {
             let isNew = newcomer.added.outcome != .unchanged
             return isNew ? "\(summary): start it with this file and --node \(id.digits)" : summary
         }
-        // A node gets its roles at its first start. Its file may have been edited since.
+        // A node's record has roles only after its first start. Do not write a file for such a
+        // node, because its own may have been edited since.
         let hasStarted = endpoints.roster?[id]?.roles.isEmpty == false
         guard !hasStarted, endpoints.configuration.node(id) == nil else { return summary }
         do throws(ConfigurationFailure) {
@@ -179,7 +180,8 @@ struct NodeAddCommand: Command {
         return try next.repeated(until: nodesCount, beside: present)
     }
 
-    /// The first node lends what all nodes usually share. The id is set later.
+    /// Creates the new node's configuration from that of the first node, since most settings are
+    /// the same on all nodes. The id is set later.
     private func newNode(beside endpoints: AdminEndpoints) -> NodeConfiguration {
         var node = endpoints.configuration.nodes[0]
         (node.host, node.zone, node.roles) = (host, zone ?? "", NodeRole.allCases)

@@ -1,7 +1,7 @@
 import AdminWire
 import Base
 
-/// What the commands have in common that change the state of nodes.
+/// A command that drains, undrains or removes nodes.
 protocol NodeChangeCommand: Command {
     static var action: NodeChange.Action { get }
     var order: NodeOrder { get }
@@ -55,8 +55,9 @@ extension NodeChangeCommand {
         return GrowthWait.status(left: left, &console)
     }
 
-    /// The cluster takes one node at a time, so it could refuse the last one after the others have
-    /// begun to leave. What the roster can tell beforehand is refused here.
+    /// The nodes to change. The cluster takes one node at a time, so it could refuse the last node
+    /// after the others have begun to leave. A shortage that the node list shows is therefore
+    /// refused here, before anything changes.
     private func chosenNodes(_ endpoints: AdminEndpoints) throws(ControlFailure) -> [NodeID] {
         if let node = order.choice.single { return [node] }
         let roster =

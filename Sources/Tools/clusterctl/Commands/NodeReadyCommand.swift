@@ -38,10 +38,11 @@ struct NodeReadyCommand: Command {
         return status == .ready ? .good : .bad
     }
 
-    /// The id is nil for an address whose node runs an earlier version, which does not send it.
+    /// Returns the node's answer and its id. The id is nil if a node of an earlier release was
+    /// asked by address, because that release does not send it.
     private func ask(_ options: GlobalOptions) throws(ControlFailure) -> (NodeAnswer, NodeID?) {
         let (access, call) = (try ClusterAccess(options), AdminRoutes.readiness(query))
-        // The probe is open to anybody, so one address needs neither the token nor the roster.
+        // The probe is open to anybody, so one address needs neither the token nor the node list.
         if options.node == nil, let named = access.addresses?.endpoints, named.count == 1 {
             var node = access.configuration.nodes[0]
             (node.host, node.adminHost) = (named[0].host, named[0].host)

@@ -50,7 +50,7 @@ enum NodeTable {
         .url,
     ]
 
-    /// - Parameter zones: without any, the table has no such column.
+    /// - Parameter zones: each node's zone. If it is empty, the table has no column for zones.
     static func table(
         _ nodes: [NodeStatus], zones: SortedMap<NodeID, String> = SortedMap()
     ) -> Table {

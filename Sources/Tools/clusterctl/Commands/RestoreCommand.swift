@@ -32,7 +32,7 @@ struct RestoreCommand: Command {
             """)
 
     private static let pieceBytes = 1 << 20
-    /// This many cold parts are in memory at a time.
+    /// How many attachment parts from a bucket are in memory at a time.
     private static let batchCount = 128
 
     private let path: String
@@ -123,7 +123,8 @@ struct RestoreCommand: Command {
     }
 
     /// Checks every byte of the backup, and fills the prefix of `--files`. Afterwards the backup's
-    /// folder has what the disks need. Other parts only pass through, since they may fit no disk.
+    /// folder has the files for the nodes' disks. The attachment parts for the new bucket only pass
+    /// through memory, since they may be too large for any disk.
     ///
     /// - Returns: a manifest that counts the damaged files as lost.
     private func read(
@@ -152,7 +153,8 @@ struct RestoreCommand: Command {
             let copies = try backup.intactCopies(of: wanted)
             let batch = wanted.compactMap { part in copies[part].map { (part: part, bytes: $0) } }
             let unread = wanted.filter { copies[$0] == nil }
-            // The second look names the cause, and throws unless that is damage.
+            // Read these parts again to name the cause. That throws unless they are missing or
+            // damaged.
             _ = try backup.check([], unread, &console)
             damaged.formUnion(unread.map(\.file))
             guard let (prefix, bucket) = target else { continue }
@@ -196,7 +198,7 @@ struct RestoreCommand: Command {
     }
 
     /// A node refuses to start with snapshots and no log. So snapshots come first and logs last,
-    /// and an interrupted restore leaves no node that would serve a part of the backup.
+    /// and an interrupted restore leaves no node that would serve only some of the backup.
     private func write(
         _ manifest: BackupManifest, _ source: BackupFolder, _ configuration: ClusterConfiguration,
         into folders: SortedMap<NodeID, Folder>, as layout: DataFolder.Layout
@@ -218,7 +220,7 @@ struct RestoreCommand: Command {
         for (node, folder) in folders {
             let groups = manifest.groups.filter { plan.voters(of: $0.id).contains(node) }
             let target = DataFolder(folder, layout: layout)
-            // Successors may share a run.
+            // The successors of a split may share a history file.
             var copied = Set<Run>()
             for run in groups.flatMap(\.runs) where copied.insert(run).inserted {
                 try Self.copy(BackupFile(run), from: source.data, to: target)

@@ -103,7 +103,8 @@ struct SetCommand: Command {
         }
     }
 
-    /// An operator who meant days must notice it while the messages are only hidden.
+    /// Spells out the effect of a new retention. An operator who meant days and not seconds must
+    /// notice that while the messages are only hidden, before a purge destroys them.
     ///
     /// - Parameter purgeDelay: nil without a configuration file.
     private func retentionNote(purgeDelay: Duration?) -> String {

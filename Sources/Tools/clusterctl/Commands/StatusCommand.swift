@@ -67,7 +67,8 @@ struct StatusCommand: Command {
         guard let waitLimit else {
             return print(try ClusterReport(endpoints), options, &console)
         }
-        // Each round has the full timeout. With less, the last one would call sound nodes down.
+        // Each round has the full timeout, even near the deadline. With less, the last round would
+        // report healthy nodes as down.
         var report = try ClusterReport(endpoints)
         while !report.isReady || report.status != .good {
             let left = deadline - SystemClock.instant()
@@ -90,10 +91,10 @@ struct StatusCommand: Command {
         let nodes = try choice.nodes(
             among: endpoints.places.map { ($0.id, $0.host, $0.zone) },
             of: endpoints.roster == nil ? "configuration" : "cluster")
-        // The roster, and so the answer, could be that of the wrong cluster.
+        // The node list, and so the answer, could be that of the wrong cluster.
         try endpoints.requireOneCluster()
         let report = try ClusterReport(endpoints)
-        // Without any report there are no groups, and so nothing that would speak against it.
+        // Without any report, the check would see no groups, and would wrongly allow the stop.
         let obstacles: [String] =
             report.responses.status == .unreachable
             ? ["no node answers"]

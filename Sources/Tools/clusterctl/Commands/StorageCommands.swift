@@ -104,7 +104,7 @@ struct StorageCommand: Command {
         whole == 0 ? Table.nothing : Quantity.percent(Double(part) / Double(whole))
     }
 
-    /// The replicas of a group stand together, so that one that differs shows.
+    /// The table is sorted by group, so that a replica that differs from the others stands out.
     private static func groups(_ nodes: [StorageStatus]) -> Table {
         var table = Table(columns: replicaColumns)
         let replicas = nodes.flatMap { status in status.groups.map { (status.node, $0) } }

@@ -140,7 +140,7 @@ struct UserRemovePasswordCommand: AccountCommand {
     }
 }
 
-/// To the second, in UTC.
+/// A time as a table cell: to the second, in UTC.
 private func cell(_ time: WallTime?) -> String {
     time.map { $0.iso8601.prefix(19) + "Z" } ?? Table.nothing
 }

@@ -93,7 +93,7 @@ struct ImportReport: Hashable {
     /// Nil if the import failed.
     var user: UserID?
     var problem: String?
-    /// At which an account without a hash gets its password.
+    /// The link at which the user sets a password, for an account that came without a hash.
     var link: String?
 
     var text: String {

@@ -48,7 +48,8 @@ struct ZnodeWatchCommand: Command {
                 last = state
                 lastError = nil
             } catch {
-                // If the first poll fails, the request itself may be wrong. Later failures pass.
+                // If the first poll fails, the request itself may be wrong. Later failures are
+                // printed, and the polling goes on.
                 guard last != nil else { throw error }
                 if lastError != error.message { console.writeError(error.message) }
                 lastError = error.message

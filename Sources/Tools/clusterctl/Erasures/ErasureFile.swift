@@ -8,7 +8,7 @@ import SystemIO
 /// line ends or in another encoding.
 struct ErasureFile {
     private static let version: Int64 = 1
-    /// Some 12 million erasures.
+    /// Enough for about 12 million erasures.
     private static let bytesMaximum = 1 << 30
 
     let cluster: String
@@ -32,7 +32,7 @@ struct ErasureFile {
             erasures.reduce(XXH64.hash(head.encoded())) { XXH64.hash($1.encoded(), seed: $0) })
     }
 
-    /// The earlier file stays until this one is durable.
+    /// Writes the list. An earlier file at `path` stays until the new file is durable.
     func write(to path: String, _ buckets: BucketOptions) throws(ControlFailure) {
         var writer = ByteWriter()
         func writeLine(_ json: Bytes) {
@@ -56,7 +56,7 @@ struct ErasureFile {
         }
     }
 
-    /// Nil for a file of this machine.
+    /// The bucket and the key that `path` names; nil for a local file.
     private static func object(
         at path: String, _ buckets: BucketOptions
     ) throws(ControlFailure) -> (Bucket, key: String)? {
@@ -89,7 +89,8 @@ struct ErasureFile {
         return try decode(utf8(bytes.array), from: path)
     }
 
-    /// Without a byte-order mark. The first character is ASCII, so a zero beside it shows UTF-16.
+    /// Converts a file to UTF-8 without a byte-order mark. The first character is ASCII, so a zero
+    /// byte beside it shows UTF-16.
     private static func utf8(_ bytes: [UInt8]) -> [UInt8] {
         if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return Array(bytes.dropFirst(3)) }
         guard bytes.count >= 2 else { return bytes }

@@ -11,18 +11,18 @@ import SystemIO
 /// These states forget no erasure, unlike the audit log. A group that cannot be read is an error,
 /// so a list is never incomplete.
 struct ErasureList {
-    /// How long a group may be without a leader.
+    /// How long to wait for a group that has no leader.
     private static let waitMaximum = Duration.seconds(15)
-    /// Each split makes the list begin anew.
+    /// How often to start reading. A split during the reading makes it start again.
     private static let attemptsMaximum = 10
 
     let cluster: String
-    /// The list has all that was acknowledged before.
+    /// The list has all erasures that were acknowledged before this time.
     let time: WallTime
     /// The message groups that were read.
     private var groups: [ReplicaGroupID] = []
     private var deletedAccounts: Set<UserID> = []
-    /// With the number of message groups that have erased the user.
+    /// Each erased user, with the number of message groups that have carried the erasure out.
     private var erasedUsers: [UserID: Int] = [:]
     private var chats: Set<ChatID> = []
     private var messages: [ChatID: [SequenceNumber: WallTime]] = [:]
@@ -60,7 +60,7 @@ struct ErasureList {
         throw .bad("groups were split during each of \(Self.attemptsMaximum) attempts: try again")
     }
 
-    /// Begins anew. Returns false if a group has ended meanwhile.
+    /// Reads all groups from the start. Returns false if a group was split meanwhile.
     private mutating func readAllGroups(_ endpoints: AdminEndpoints) throws(ControlFailure) -> Bool
     {
         (deletedAccounts, erasedUsers, chats, messages) = ([], [:], [], [:])
@@ -83,7 +83,8 @@ struct ErasureList {
         return true
     }
 
-    /// Membership groups have no deleted messages, so this page only names the groups.
+    /// A query that only serves to learn the groups. Its page is empty, because membership groups
+    /// have no deleted messages.
     private static let groupsQuery = ErasureQuery(.messages, of: GroupNumbers.membership, from: 0)
 
     private static func allGroups(
@@ -96,8 +97,8 @@ struct ErasureList {
         return isSplit ? groups : [GroupNumbers.membership] + groups
     }
 
-    /// A read may be repeated, so every failure leads on to the next node. Nil if the group has
-    /// ended.
+    /// Reads one page. A read is safe to retry, so after any failure the next node is asked. Nil if
+    /// the group was split.
     private static func ask(
         _ query: ErasureQuery, _ endpoints: AdminEndpoints
     ) throws(ControlFailure) -> ErasurePage? {
@@ -138,7 +139,8 @@ struct ErasureList {
         }
     }
 
-    /// In the order in which to apply them: a deleted account can delete no messages.
+    /// All erasures, in the order in which to apply them. Messages come before accounts, because a
+    /// deleted account can delete no messages.
     var erasures: [Erasure] {
         var all = messages.flatMap { chat, deleted in
             deleted.map { Erasure.deletedMessage(chat, $0.key, notAfter: $0.value) }
@@ -159,7 +161,7 @@ struct ErasureList {
         }
     }
 
-    /// Whether nothing of it is left to do. The erasure of a user may have missed some groups.
+    /// Whether the erasure is complete. The erasure of a user may have missed some groups.
     func hasFinished(_ erasure: Erasure) -> Bool {
         guard case .erasedUser(let user) = erasure else { return lists(erasure) }
         return erasedUsers[user] == groups.count

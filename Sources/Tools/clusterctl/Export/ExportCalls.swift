@@ -18,17 +18,19 @@ struct ExportCalls {
         case unreadable(reason: String)
     }
 
-    /// How long a call is repeated while nodes are down or a group has no leader.
+    /// How long a call is retried while nodes are down or a group has no leader.
     private static let retryMaximum = Duration.seconds(15)
-    /// The same for a further file, once something has stayed unreadable for `retryMaximum`.
+    /// The shorter limit for further files, once something has stayed unreadable for
+    /// `retryMaximum`.
     private static let retryAfterLoss = Duration.seconds(2)
-    /// The search for the end of a loss can miss fewer readable entries than this in a row.
+    /// The longest step of the search for the end of an unreadable range. The search can skip over
+    /// fewer readable entries than this.
     private static let strideMaximum: UInt64 = 256
     private static let lostEntriesMaximum: UInt64 = 1 << 27
 
     let user: UserID
     private let endpoints: AdminEndpoints
-    /// The place of the node that answered last.
+    /// The index of the node that answered last.
     private var current = 0
     private var hasMetLoss = false
 
@@ -50,7 +52,7 @@ struct ExportCalls {
         try view(ViewQuery(target, as: user), within: Self.retryMaximum)
     }
 
-    /// Some bytes of a file, and none from its end on.
+    /// Reads a piece of an attachment. The piece is empty at the end of the file.
     mutating func read(_ id: AttachmentID, from offsetBytes: Int) throws(ControlFailure) -> Content
     {
         let query = ViewQuery("/v1/attachments/\(id.text)", as: user, offsetBytes: offsetBytes)
@@ -72,7 +74,7 @@ struct ExportCalls {
         }
     }
 
-    /// Finds the end of a loss by an exponential and then a binary search.
+    /// Finds the end of a range of unreadable entries, by an exponential and then a binary search.
     private mutating func unreadableEntries(
         after cursor: EntriesCursor
     ) throws(ControlFailure) -> ClosedRange<UInt64> {
@@ -123,7 +125,7 @@ struct ExportCalls {
         }
     }
 
-    /// The first answer that another node or a later try would not improve.
+    /// Retries a call on the nodes in turn, until it gets a final answer or `time` is up.
     private mutating func ask<Answer>(
         _ call: AdminCall<Answer>, within time: Duration
     ) throws(ControlFailure) -> NodeAnswer {

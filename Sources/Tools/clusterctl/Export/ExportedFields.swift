@@ -33,7 +33,8 @@ struct ExportedFields {
         "attachment", "name", "type", "size", "offset", "time",
     ])
 
-    /// Without the messages of the row, and without the chat's `about`, `avatar` and `data`.
+    /// The fields of a row in the chat list, without its message previews, and without the chat's
+    /// `about`, `avatar` and `data`.
     static let chat = ExportedFields(names: [
         "chat", "kind", "title", "users", "head", "ord", "members_count", "members_version",
         "sealed", "post", "slow_s", "expire_s", "pins", "active",

@@ -4,13 +4,14 @@ import SystemIO
 
 /// Prints the `ExportedFields` of the client protocol's objects, one page at a time.
 struct UserExport {
-    /// These are the operator's lists, since the user's own leaves out the ids of apps and imports.
+    /// The account's log-ins and identities, as the operator sees them. The user's own list leaves
+    /// out the ids of apps and imports.
     typealias Access = (logIns: LogInStatusList, identities: IdentityList)
 
     private let folder: Folder?
     private var calls: ExportCalls
     private var attachments = Set<AttachmentID>()
-    /// The chats that have their line.
+    /// The chats whose lines have been printed.
     private var chats: Set<ChatID> = []
     private var entriesCount = 0
     private var hasAllChats = true
@@ -66,7 +67,7 @@ struct UserExport {
         }
     }
 
-    /// Also those that no message has.
+    /// Prints the user's uploads, including those that no message uses.
     private mutating func writeUploads(to console: inout some Console) throws(ControlFailure) {
         var cursor = ""
         while !console.hasFailed, let page = try calls.get("/v1/attachments?cursor=" + cursor) {
@@ -84,8 +85,9 @@ struct UserExport {
 
     // MARK: Chats and entries
 
-    /// A list leaves out the chats of a group that does not answer, and those that move to its top
-    /// meanwhile. A second list from its cursor has the latter.
+    /// Prints the user's chats. A chat list leaves out the chats of a group that does not answer,
+    /// and those that move to its top while it is read. So a second list is read from its cursor,
+    /// to get the chats that have moved.
     private mutating func writeChats(to console: inout some Console) throws(ControlFailure) {
         var (cursor, listsCount) = ("", 0)
         while listsCount < 2 {
@@ -140,7 +142,8 @@ struct UserExport {
             throw .bad("a node has sent an entry without chat or seq")
         }
         if chats.insert(chat).inserted {
-            // The title and the members may have changed since, so they are not the user's to see.
+            // The user has left this chat. Its title and members may have changed since, so they
+            // are not exported.
             var row: JSONObject = ["chat": .text(chat.digits)]
             if hasAllChats { row.set("left", to: .bool(true)) }
             console.write(Self.line("chat", JSONValue.object(row).encoded()))
@@ -156,13 +159,15 @@ struct UserExport {
 
     // MARK: Files
 
-    /// Other ids belong to the app, which has their files.
+    /// Remembers the attachments to save. Ids that are not Rookery's belong to the app, which has
+    /// their files.
     private mutating func recordAttachments(_ ids: [JSONValue]) {
         attachments.formUnion(ids.compactMap { $0.string.flatMap { AttachmentID(text: $0) } })
     }
 
-    /// The id is the file's name, since a name that a user chose could be a path. Returns its size;
-    /// nil if it is unreadable, was removed meanwhile, or is another user's and no longer visible.
+    /// Saves an attachment under its id, since a name that a user chose could be a path. Returns
+    /// its size; nil if it is unreadable, was removed meanwhile, or is another user's and no longer
+    /// visible.
     private mutating func save(_ id: AttachmentID, in folder: Folder, _ console: inout some Console)
         throws(ControlFailure) -> Int?
     {

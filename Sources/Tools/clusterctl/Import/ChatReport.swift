@@ -2,10 +2,12 @@ import Base
 
 /// What an import does to one chat.
 struct ChatReport {
-    /// The messages that are older than an entry which the chat has, and take its time.
+    /// The messages whose times had to be changed. Times in a chat only rise, so a message that is
+    /// older than the chat's last entry gets that entry's time.
     struct MovedTimes {
         var count = 0
-        /// In milliseconds since 1970: the oldest and the newest in the export, and what they get.
+        /// In milliseconds since 1970: the oldest and the newest original time, and the time that
+        /// these messages get.
         var first: Int64 = 0
         var last: Int64 = 0
         var new: Int64 = 0

@@ -3,11 +3,11 @@ import ChatExports
 
 /// Where a chat of the export goes.
 struct ChatDestination {
-    /// Nil for a new chat.
+    /// The id of the stored chat; nil for a new chat.
     var id: String?
-    /// The id that a new chat gets.
+    /// The external id that a new chat gets.
     var external: String
-    /// These three are as in `MessageMatch`.
+    /// `MessageMatch` explains these three properties.
     var storedKeys: [UInt64: UInt64] = [:]
     var renamed: [String: String] = [:]
     var shiftedCount = 0
@@ -15,9 +15,10 @@ struct ChatDestination {
 
 /// Finds the stored chat that a chat of the export continues.
 ///
-/// WhatsApp has no ids for chats, and a digest of the first line stands in. That line changes with
-/// the group's name, and two chats share it if they begin with a broadcast. So their messages
-/// decide. A wrong guess would show a chat to strangers or store it twice, so doubt is an error.
+/// WhatsApp has no ids for chats, so a digest of the first line is used. But that line changes with
+/// the group's name, and two chats share it if they begin with a broadcast. So the chats' messages
+/// are compared. A wrong guess would show a chat to strangers or store it twice, so an uncertain
+/// match is an error.
 struct ChatSearch {
     /// The option `--chat`.
     enum Choice: Equatable {
@@ -36,7 +37,7 @@ struct ChatSearch {
     private let history: OldHistory
     private let cluster: ImportCluster
     private let choice: Choice?
-    /// By id.
+    /// The stored chats that were read so far, by id.
     private var storedChats: [String: StoredChat] = [:]
     /// The messages of the chat that is looked for.
     private var messages: [MessageMatch.Message] = []
@@ -67,7 +68,8 @@ struct ChatSearch {
         return destination
     }
 
-    /// - Parameter named: the chats that have its external id, or that id with a number.
+    /// - Parameter named: the stored chats that have the external id of `chat`, with or without a
+    ///   number appended.
     private mutating func find(_ chat: OldChat, named: [String]) throws(ControlFailure)
         -> Candidate?
     {
@@ -119,7 +121,8 @@ struct ChatSearch {
             var known = storedChats[id]
             if known == nil { known = try cluster.open(id, for: users.values.sorted()) }
             guard var stored = known else { continue }
-            // A group that no import has begun need not be read to its end.
+            // Read only the first page of a chat that no import has begun. Imported WhatsApp
+            // messages have times in whole seconds.
             if stored.head == 0 { _ = try stored.readPage(cluster) }
             let isImported = stored.imported.contains { $0.time % 1_000 == 0 }
             if isImported || named.contains(id) { try stored.catchUp(cluster) }
@@ -139,7 +142,8 @@ struct ChatSearch {
         let sharesEnough = match.sharedCount >= MessageMatch.sharedMinimum
         let sidesCount = match.agreeingSidesCount
         guard fits(chat, stored, match) else {
-            // If the partner's account was deleted here, a new chat would bring all texts back.
+            // The people differ. It is still the same direct chat if the partner's account was
+            // deleted here, and importing it as a new chat would bring all erased texts back.
             let hasPartner = hasTwoAuthors || match.hasErased && !match.hasStranger
             return chat.isDirect && hasPartner && sidesCount == 2 ? .same : .different
         }
@@ -147,7 +151,8 @@ struct ChatSearch {
         let hasSameName = try hasSameName(chat, stored)
         let goesOn = !match.diverges || match.sharedCount > match.missingCount && !match.hasStranger
         if named.contains(stored.id), goesOn, hasSameName || hasTwoAuthors { return .same }
-        // One author may have sent the same messages to several chats.
+        // With another name, shared messages are not enough, because one author may have sent the
+        // same messages to several chats.
         guard hasSameName else {
             let isPersonal = chat.isDirect || stored.isDirect
             let isAlike = hasTwoAuthors || goesOn && (!isPersonal || !match.renamed.isEmpty)
@@ -158,7 +163,7 @@ struct ChatSearch {
         return stored.title.isEmpty && !stored.isDirect && sidesCount == 0 ? .different : .doubtful
     }
 
-    /// A direct chat takes no third person.
+    /// Whether the export's people fit into the stored chat. A direct chat takes no third person.
     private func fits(_ chat: OldChat, _ stored: StoredChat, _ match: MessageMatch) -> Bool {
         !stored.isDirect
             || (chat.members + chat.former).allSatisfy {
@@ -166,7 +171,8 @@ struct ChatSearch {
             }
     }
 
-    /// Until the other person answers, a personal chat is a group under that person's name.
+    /// Whether both chats have the same title or people. A personal chat in which the other person
+    /// has not answered yet is imported as a group chat under that person's name.
     private func hasSameName(_ chat: OldChat, _ stored: StoredChat) throws(ControlFailure) -> Bool {
         switch (chat.isDirect, stored.isDirect) {
         case (false, false): (chat.title ?? "").asShownName == stored.title

@@ -56,7 +56,8 @@ struct ChatUpload {
         if let target = upload.target { return try create(in: target) }
         let members = users(chat.members)
         let blocked = try upload.blockedUsers(of: members)
-        // A block by either side prevents a direct chat. Nobody may have blocked a group's creator.
+        // A block by either side prevents a direct chat. A group chat needs a creator whom no
+        // member has blocked.
         guard let creator = members.first(where: { !blocked.contains($0) }),
             !chat.isDirect || blocked.isDisjoint(with: members)
         else { return nil }
@@ -75,7 +76,8 @@ struct ChatUpload {
         guard let cluster = upload.cluster, var stored = try cluster.open(id, for: people),
             !stored.isDirect || people.allSatisfy({ stored.roles[$0] != nil })
         else { return nil }
-        // A direct chat may have begun as a group of one, but it must not reach a third person.
+        // The export's direct chat may have been stored as a group chat of one. Do not continue it
+        // if a third person has joined.
         if chat.isDirect, !chat.isOf(.whatsapp), !stored.roles.keys.allSatisfy(people.contains) {
             return nil
         }
@@ -84,7 +86,8 @@ struct ChatUpload {
         return stored
     }
 
-    /// Tries each member, since the first may be disabled or blocked here.
+    /// Creates the chat. It tries each member as the creator, since the first may be disabled or
+    /// blocked here.
     private func create(in target: ImportCluster) throws(ControlFailure) -> Opened? {
         let members = users(chat.members)
         for member in members {

@@ -5,7 +5,7 @@ import HTTPWire
 
 /// Sends those entries of a chat that the cluster lacks, in batches.
 struct EntryUpload {
-    /// An entry as one call has it.
+    /// What is remembered of an entry while its call is under way.
     private struct Sent {
         let key: UInt64
         let time: Int64
@@ -13,15 +13,15 @@ struct EntryUpload {
     }
 
     private static let batchBytesMaximum = 256 << 10
-    /// How often people who write may get ahead of one batch.
+    /// How often one batch is retried because users have written to the chat meanwhile.
     private static let overtakingsMaximum = 100
 
     private(set) var chat: StoredChat
     private(set) var moved = ChatReport.MovedTimes()
-    /// The export has nothing new, and ends before an earlier import did.
+    /// Whether the export is older than an earlier import: it has nothing new, and ends earlier.
     private(set) var isOutdated = false
     private let source: ChatUpload
-    /// Only for a dry run. Otherwise the cluster decides.
+    /// Predicts the refusals of reactions and pins in a dry run. In a real run the cluster decides.
     private var amendments = AmendmentPlan()
     private var batch: ArraySlice<OldEntry> = []
     private var batchKeys: Set<UInt64> = []
@@ -69,8 +69,8 @@ struct EntryUpload {
             && missing.contains { $0.kind == .message && $0.time > lastTime }
     }
 
-    /// Lists the stored messages under the ids that they have in this export. One message's new id
-    /// may be another's old one.
+    /// Re-keys the stored messages under the ids that they have in this export. All old keys are
+    /// removed first, because one message's new id may be another's old id.
     private mutating func adoptChangedIDs() {
         let (storedKeys, seqs) = (source.destination.storedKeys, chat.seqs)
         for storedKey in storedKeys.values { chat.seqs[storedKey] = nil }
@@ -85,14 +85,16 @@ struct EntryUpload {
         FileUpload(upload: upload).countFiles(
             ofPresent: entry, stored: Int(stored?.filesCount ?? 0))
         if upload.target == nil { _ = amendments.refusal(of: entry) }
-        // The name of a file that is left out is part of the text.
+        // Compare the texts only if the files agree, because the name of a file that was left out
+        // is part of the text.
         guard entry.kind == .message, let stored, Int(stored.filesCount) == entry.files.count,
             let hash = stored.textHash, hash != StoredChat.hash(of: entry.text)
         else { return }
         upload.tally.note("messages have another text in this export, and stay as they are")
     }
 
-    /// A bridge's account keeps the name from an earlier export, which may be somebody else's.
+    /// Puts a bot's name before its message if its account has another name. A bridge's account
+    /// keeps the name from an earlier export, which may be somebody else's.
     private func sign(_ entry: inout OldEntry, key: UInt64) {
         guard let name = upload.otherNames[entry.from],
             upload.history.unsignedBotMessages.contains(key)
@@ -125,7 +127,7 @@ struct EntryUpload {
         batchKeys.removeAll(keepingCapacity: true)
     }
 
-    /// Counts the entry as the cluster would take it.
+    /// In a dry run, counts the entry as the cluster would store or refuse it.
     private mutating func predict(_ entry: OldEntry) {
         func seq(of source: String?) -> Int64? {
             source.flatMap { chat.seqs[OldEntry.key(of: $0)] }.map { abs($0) }
@@ -172,7 +174,8 @@ struct EntryUpload {
         }
     }
 
-    /// Drops from the batch what is stored. Returns the error of the entry that is first then.
+    /// Sends the batch, and removes the entries that were stored. Returns the error of the first
+    /// entry that was not.
     private mutating func send(to target: ImportCluster) throws(ControlFailure) -> JSONValue? {
         let (body, sent) = request()
         let answer = try target.attempt(.post, "\(chat.path)/import", body)
@@ -206,7 +209,8 @@ struct EntryUpload {
         if let note = upload.limits.retentionNote(at: sent.time) { upload.tally.note(note) }
     }
 
-    /// Positions are consecutive, so an entry can refer to one of the same call.
+    /// Encodes the batch. Imported entries get consecutive positions, so an entry can refer to an
+    /// earlier entry of the same call.
     private func request() -> (Bytes, [Sent]) {
         var json = JSONWriter(reserving: batchBytes)
         var (sent, former) = ([Sent](), Set<String>())

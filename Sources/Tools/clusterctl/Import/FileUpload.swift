@@ -2,7 +2,8 @@ import Base
 import ChatExports
 import HTTPWire
 
-/// Uploads the files of a message in the name of its author, so that they are hers to delete.
+/// Uploads the files of a message in the name of its author, so that the author can delete them
+/// later.
 struct FileUpload {
     let upload: HistoryUpload
 
@@ -27,7 +28,8 @@ struct FileUpload {
         entry.data = JSONValue.object(["files": .array(descriptions)]).encoded()
     }
 
-    /// A stored message does not change, so it cannot get the files that it came without.
+    /// Counts the files of a message that is stored already. A stored message does not change, so
+    /// it cannot get the files that an earlier import left out.
     func countFiles(ofPresent entry: OldEntry, stored count: Int) {
         let present = min(count, entry.files.count)
         upload.tally[.files].present += present
@@ -36,7 +38,8 @@ struct FileUpload {
             count: entry.files.count - present)
     }
 
-    /// Returns the id of the upload, which is empty in a dry run, or counts why there is none.
+    /// Begins an upload and returns its id, which is empty in a dry run. If the file is refused, it
+    /// counts the reason and returns nil.
     private func begin(
         _ file: OldFile, _ description: JSONValue, as user: String?
     ) throws(ControlFailure) -> String? {
@@ -62,7 +65,7 @@ struct FileUpload {
             } catch { throw ControlFailure(error) }
         }
         while let piece = try nextPiece() {
-            // After a repeated call the cluster may have a part of the piece.
+            // After a retried call, the cluster may already have some of this piece.
             while stored < start + piece.count {
                 let answer = try target.attempt(
                     .put, "/v1/attachments/\(id)?offset=\(stored)",

@@ -2,12 +2,12 @@ import Base
 import ChatExports
 import HTTPWire
 
-/// Gives a group the title, the settings, the members and the roles that the export shows. What
-/// people have changed in Rookery stays, and the report counts it.
+/// Gives a group chat the title, the settings, the members and the roles that the export shows.
+/// What people have changed in Rookery stays, and the report counts it.
 struct GroupUpdate {
     private(set) var stored: StoredChat
     private let source: ChatUpload
-    /// The changes that the export does not undo.
+    /// The changes in the stored chat that the import must not undo.
     private let kept: StoredChat.Changes
     private let isOutdated: Bool
 
@@ -18,7 +18,8 @@ struct GroupUpdate {
 
     private var chat: OldChat { source.chat }
     private var upload: HistoryUpload { source.upload }
-    /// Otherwise somebody whom the export does not name may well be a member or an admin.
+    /// Whether the export lists all members. If not, somebody whom it does not name may still be a
+    /// member or an admin.
     private var listsEverybody: Bool {
         !chat.countsAuthorsAsMembers && upload.history.service != .lines && !isOutdated
     }
@@ -74,7 +75,8 @@ struct GroupUpdate {
         guard !others.isEmpty else { return }
         let former = Set(chat.former)
         var staying = others.subtracting(kept.members)
-        // A team may deactivate its old accounts because it has moved. That ends no membership.
+        // Deactivated people stay members, because a team may deactivate all its old accounts once
+        // it has moved to Rookery.
         for person in history.people where person.isActive {
             guard let user = source.user(person.external), others.contains(user),
                 former.contains(person.external) || listsEverybody && staying.contains(user)
@@ -104,7 +106,8 @@ struct GroupUpdate {
                 try give("member", to: user)
             }
         }
-        // An export that reaches less far back has another first writer, who must not take over.
+        // Keep the owner. An export that begins later has another first writer, who must not take
+        // the chat over.
         if !chat.isDirect, stored.owner != members.first {
             upload.tally.note("chats keep their owner, although the export suggests another")
         }
@@ -121,8 +124,9 @@ struct GroupUpdate {
         stored.roles[user] = role
     }
 
-    /// For calls that add an entry. Times only rise, so 0 gives it that of the entry before it, and
-    /// the messages of a later export can keep theirs.
+    /// Makes a call that adds an entry to the chat. With `time=0`, the entry gets the time of the
+    /// entry before it. Times only rise, so the present time would keep the messages of a later
+    /// export from having their own times.
     private func change(
         _ method: HTTPMethod, _ path: String, _ body: JSONValue?, as user: String?
     ) throws(ControlFailure) -> Bool {

@@ -5,9 +5,9 @@ import ChatWire
 import Credentials
 import Settings
 
-/// Holds a history against the cluster's limits, before anything is stored.
+/// Checks a history against the cluster's limits, before anything is stored.
 struct HistoryCheck {
-    /// The same in every cluster.
+    /// These two limits are the same in every cluster.
     private static let userChatsMaximum = 10_000
     private static let quotaBytesMinimum: Int64 = 64 << 10
 
@@ -17,7 +17,7 @@ struct HistoryCheck {
     let limits: ImportLimits
     private let progress: ProgressLines
     private var entriesCount = 0
-    /// By person.
+    /// Totals for each person, by external id.
     private var uploadedBytes: [String: Int64] = [:]
     private var chatsCounts: [String: Int] = [:]
 
@@ -28,7 +28,8 @@ struct HistoryCheck {
     mutating func run() throws(ControlFailure) {
         do throws(ExportFailure) {
             for person in history.people { try check(person) }
-            // The largest chat says how far the limit must go up.
+            // Check the largest chat first, so that an error tells how far the limit must be
+            // raised.
             for chat in history.chats.sorted(by: { $0.members.count > $1.members.count }) {
                 try check(chat)
             }
@@ -109,7 +110,7 @@ struct HistoryCheck {
                 "gateway.attachmentQuotaBytes"
             } else { nil }
         guard let setting else {
-            // Reading it finds damage before anything is stored.
+            // Read the whole file, to find damage before anything is stored.
             let content = try history.files.content(of: file.path)
             while try content.next() != nil { progress.show("checking files") }
             uploadedBytes[entry.from] = used

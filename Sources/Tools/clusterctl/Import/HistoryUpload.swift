@@ -9,17 +9,17 @@ import ChatExports
 final class HistoryUpload {
     let history: OldHistory
     let limits: ImportLimits
-    /// As in `HistoryCheck`.
+    /// Why the cluster would refuse a file, by its path.
     let refusedFiles: [String: String]
     let progress: ProgressLines
-    /// For reading. Nil in a dry run that reaches no cluster.
+    /// The cluster, for look-ups. Nil in a dry run that reaches no cluster.
     let cluster: ImportCluster?
     var tally: Tally
-    /// Rookery's ids, by external id. A dry run makes up those of new people.
+    /// Rookery's user ids, by external id. A dry run makes up the ids of new people.
     var users: [String: String] = [:]
     /// The ids in `users` that had their accounts before this run.
     var knownUsers: Set<String> = []
-    /// The export's names of those whose accounts have another, by external id.
+    /// The export's name for each person whose account has another name, by external id.
     var otherNames: [String: String] = [:]
 
     init(
@@ -30,7 +30,7 @@ final class HistoryUpload {
         (limits, refusedFiles, tally) = (check.limits, check.refusedFiles, history.tally)
     }
 
-    /// For changes. Nil in a dry run.
+    /// The cluster, for changes. Nil in a dry run.
     var target: ImportCluster? { cluster?.purpose == .upload ? cluster : nil }
 
     func run(
@@ -76,7 +76,8 @@ final class HistoryUpload {
         return blocked
     }
 
-    /// All are found first, so that a doubt stops the import before it changes anything.
+    /// Finds the destinations of all chats first, so that an uncertain match stops the import
+    /// before it changes anything.
     private func destinations(_ choice: ChatSearch.Choice?) throws(ControlFailure)
         -> [ChatDestination]
     {
@@ -97,7 +98,7 @@ extension OldHistory {
         } catch { throw ControlFailure(error) }
     }
 
-    /// Each message once, in the form for comparing it with stored ones.
+    /// The chat's messages, each once, in the form in which they are compared with stored messages.
     func messages(of chat: OldChat) throws(ControlFailure) -> [MessageMatch.Message] {
         var (messages, keys) = ([MessageMatch.Message](), Set<UInt64>())
         for number in 0..<chat.entriesCount {
@@ -112,7 +113,7 @@ extension OldHistory {
 
     func name(ofPerson external: String) -> String { person(external)?.displayName ?? external }
 
-    /// For the report.
+    /// The chat's name in the report.
     func name(of chat: OldChat) -> String {
         chat.title ?? chat.members.prefix(4).map(name(ofPerson:)).joined(separator: ", ")
     }

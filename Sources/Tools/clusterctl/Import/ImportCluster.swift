@@ -19,7 +19,7 @@ final class ImportCluster {
         secret: Bytes(SystemRandom.bytes(ServerKeyToken.secretBytes)))
     private var calls: UserCalls
     private var key: DeviceID?
-    /// By external id; null for a person without an account.
+    /// The profiles looked up so far, by external id; null for a person without an account.
     private var profiles: [String: JSONValue] = [:]
     private var chatLists: [String: [(id: String, partner: String?)]] = [:]
     private var blockLists: [String: Set<String>] = [:]
@@ -33,12 +33,14 @@ final class ImportCluster {
         accounts = NewAccounts(endpoints)
     }
 
-    /// The first call does this, so that an export which is refused earlier leaves no trace.
+    /// Creates the import's server key. That is put off until the first call, so that an export
+    /// which is refused earlier leaves no trace.
     func createKey() throws(ControlFailure) {
         guard key == nil else { return }
         var rights: [KeyRight] = [.read]
         if purpose == .upload {
-            // An import that was killed has left its key behind, and a bot can have only a few.
+            // Revoke the keys that killed imports have left behind, because a bot can have only a
+            // few.
             if try accounts.ask(AdminRoutes.keys()).keys.contains(where: { $0.name == Self.bot }) {
                 try revoke(nil)
             }
@@ -49,7 +51,7 @@ final class ImportCluster {
         key = try accounts.ask(AdminRoutes.createKey(creation)).key
     }
 
-    /// Only its own, so that a dry run does not stop an import.
+    /// Revokes only this run's key, so that a dry run does not stop a running import.
     func revokeKey(_ console: inout some Console) {
         guard let key else { return }
         do throws(ControlFailure) {
@@ -124,7 +126,8 @@ final class ImportCluster {
         return blocked
     }
 
-    /// Two people have one direct chat, whatever its external id is.
+    /// Finds the stored direct chat of the same two people. They can have only one, whatever its
+    /// external id is.
     func directChat(like chat: OldChat) throws(ControlFailure) -> String? {
         guard chat.isDirect, let one = try user(chat.members[0]),
             let other = try user(chat.members[1])

@@ -10,7 +10,8 @@ struct ImportLimits {
     private(set) var attachments = AttachmentSettings()
     /// The setting `accounts.strict`.
     private(set) var isStrict = false
-    /// Otherwise such a file stops the import before it begins.
+    /// Whether files that the cluster would refuse are left out. Otherwise such a file stops the
+    /// import before it begins.
     var skipsRefusedFiles = false
     /// When the import began, in milliseconds since 1970.
     let now = SystemClock.now().wall.milliseconds
@@ -23,7 +24,8 @@ struct ImportLimits {
             : "messages will expire when they are as old as chats.retentionSeconds"
     }
 
-    /// After a failure it has the limits of the configuration file, or else the default ones.
+    /// Reads the limits from the configuration file and the cluster. If that fails, the file's
+    /// limits or the defaults remain.
     mutating func ask(_ options: GlobalOptions) throws(ControlFailure) {
         let settings = try options.configuration().settings.node
         (chats, attachments) = (settings.limits, settings.gateway.attachments)

@@ -38,10 +38,10 @@ struct ImportSummary {
 
     let history: OldHistory
     let isDryRun: Bool
-    /// Otherwise everything counts as new.
+    /// Whether the cluster was reached. If not, everything counts as new.
     let knowsCluster: Bool
     let tally: Tally
-    /// External ids.
+    /// The external ids of the people who get new accounts.
     let newPeople: Set<String>
     let chats: [ChatReport]
     let links: [Link]

@@ -1,9 +1,10 @@
 import ChatExports
 
-/// Recognizes the people and channels that were renamed between two exports of Mattermost, whose
-/// ids are names. A post's millisecond and its text identify it instead.
+/// Recognizes the people and channels that were renamed between two exports of Mattermost. Their
+/// ids are their names, so they would otherwise be imported twice. They are recognized by the times
+/// and texts of their posts.
 struct MattermostRenames {
-    /// By time.
+    /// Posts by their time.
     private typealias Posts = [Int64: [MessageMatch.Message]]
 
     private let history: OldHistory
@@ -11,7 +12,7 @@ struct MattermostRenames {
     /// The accounts of the export's people, by external id.
     private var users: [String: String] = [:]
     private var renamed: [String: String] = [:]
-    /// By id, each with its first page of entries.
+    /// Stored chats by id, each with only its first page of entries.
     private var beginnings: [String: StoredChat] = [:]
 
     init(_ history: OldHistory, _ cluster: ImportCluster) {
@@ -28,7 +29,7 @@ struct MattermostRenames {
             destinations[place].id = try earlierChat(like: chat, except: taken)
             if let id = destinations[place].id { taken.insert(id) }
         }
-        // The posts whose authors are missing in the export, by the place of their chat.
+        // The stored posts whose authors the export does not know, by the index of their chat.
         var orphans: [Int: [StoredChat.Entry]] = [:]
         let known = Set(users.values)
         for (place, chat) in chats {
@@ -60,7 +61,7 @@ struct MattermostRenames {
         Dictionary(grouping: try history.messages(of: chat), by: \.time)
     }
 
-    /// A stored chat most of whose first posts are in this one.
+    /// Finds a stored chat whose first posts are mostly in `chat` too.
     private mutating func earlierChat(like chat: OldChat, except taken: Set<String>)
         throws(ControlFailure) -> String?
     {
@@ -81,7 +82,7 @@ struct MattermostRenames {
             let shared = entries.filter { entry in
                 posts[entry.time]?.contains { $0.textHash == entry.textHash } == true
             }
-            // A bot may post to several chats in one millisecond.
+            // Require two authors, because a bot may post to several chats in one millisecond.
             if shared.count * 2 > entries.count, Set(shared.map(\.from)).count >= 2 { return id }
         }
         return nil
@@ -96,7 +97,7 @@ struct MattermostRenames {
         }
     }
 
-    /// As `MessageMatch.storedKeys`.
+    /// The stored key of each post of a renamed author, by the post's key in the export.
     private func keys(of entries: [StoredChat.Entry], _ posts: Posts) -> [UInt64: UInt64] {
         var keys: [UInt64: UInt64] = [:]
         for entry in entries {

@@ -3,15 +3,15 @@ import ChatExports
 /// Pairs the messages of a WhatsApp export with those that a stored chat has from earlier imports.
 ///
 /// A message's id is a digest of its line. The line changes with an edit, with the name under which
-/// the phone knows the author, and with whether the export has files. So what the ids leave over is
-/// paired by time, author and text. Each stored message is paired once at most.
+/// the phone knows the author, and with whether the export has files. So the messages whose ids do
+/// not match are paired by time, author and text. Each stored message is paired once at most.
 struct MessageMatch {
     struct Message {
         let key: UInt64
         var time: Int64
         /// Whether `time` was moved into the time zone of an earlier import.
         var isShifted = false
-        /// An external id.
+        /// The author's external id.
         let from: String
         let textHash: UInt64
         let isFile: Bool
@@ -29,7 +29,8 @@ struct MessageMatch {
         var text: UInt64?
     }
 
-    /// Two people may well give the same short answer in one minute, but hardly three times.
+    /// The shared messages that are needed as evidence. Two people may well give the same short
+    /// answer in one minute, but hardly three times.
     static let sharedMinimum = 3
     /// How many deleted messages may lie between two that are paired by their order.
     private static let gapMaximum = 16
@@ -41,9 +42,9 @@ struct MessageMatch {
     private(set) var renamed: [String: String] = [:]
     private let messages: [Message]
     private let stored: [StoredChat.Entry]
-    /// See `MessageTimes.periods`.
+    /// For each stored message, the times that an export may give it.
     private let periods: [ClosedRange<Int64>]
-    /// For each of `messages`, a place in `stored`.
+    /// For each of `messages`, the index of its partner in `stored`.
     private var pairs: [Int?]
     private var isTaken: [Bool]
     /// The accounts of the export's people.
@@ -57,7 +58,8 @@ struct MessageMatch {
         known = Set(users.values)
         pairs = Array(repeating: nil, count: messages.count)
         isTaken = Array(repeating: false, count: stored.count)
-        // In another time zone, an id may be that of an equal line from another hour.
+        // Shifted messages are paired by id only later, because in another time zone their id may
+        // be that of an equal line from another hour.
         pairByID { !$0.isShifted }
         pair(
             exported: { $0.isFile ? nil : Likeness(from: users[$0.from], text: $0.textHash) },
@@ -67,7 +69,7 @@ struct MessageMatch {
         pairChanged(users: users.merging(renamed) { $1 })
     }
 
-    /// The keys under which the chat has messages whose id has changed, by their key in the export.
+    /// For each message whose id has changed, the stored key, by the key in the export.
     var storedKeys: [UInt64: UInt64] {
         var keys: [UInt64: UInt64] = [:]
         for case (let message, let place?) in zip(messages, pairs)
@@ -88,7 +90,7 @@ struct MessageMatch {
         zip(stored, isTaken).count { !$1 && $0.time >= messages.first?.time ?? 0 }
     }
 
-    /// Whether each side goes on with messages that the other lacks.
+    /// Whether the export and the stored chat each have messages that the other lacks.
     var diverges: Bool { missingCount > 0 && pairs.contains(nil) }
 
     /// Whether somebody whom the export does not know has written one of the missing messages.
@@ -103,7 +105,8 @@ struct MessageMatch {
         zip(stored, isTaken).contains { $1 && $0.textHash == nil && !known.contains($0.from) }
     }
 
-    /// On how many of the two sides most messages are shared, in the period that both cover.
+    /// For how many of the two sides, the export and the stored chat, most messages are shared in
+    /// the period that both cover.
     var agreeingSidesCount: Int {
         let start = max(messages.first?.time ?? 0, stored.first?.time ?? 0)
         let end = min(messages.last?.time ?? 0, stored.last?.time ?? 0)
@@ -133,7 +136,8 @@ struct MessageMatch {
         }
         sharedAuthors.formUnion(texts.filter { $1.count >= Self.sharedMinimum }.keys)
         if sharedAuthors.count >= 2 {
-            // Somebody with only files or edited messages has no text to be recognized by.
+            // A renamed author with only files or edited messages has no text to be recognized by,
+            // so pair those messages by time alone.
             pair(
                 exported: { texts[$0.from] == nil && $0.time < end ? Likeness() : nil },
                 stored: { known.contains($0.from) ? nil : Likeness() })
@@ -156,12 +160,14 @@ struct MessageMatch {
             exported: { $0.isFile ? Likeness(from: users[$0.from]) : nil },
             stored: { $0.isFile ? Likeness(from: $0.from) : nil })
         pairByID { $0.isShifted }
-        // An earlier export had all messages before its last minute, so these are edits.
+        // The earlier export had all messages before its last minute, so an unpaired message of
+        // that time is an edited one.
         let lastMinute = MessageTimes.startOfMinute(stored.last?.time ?? 0)
         pair(
             exported: { Likeness(from: users[$0.from]) },
             stored: { $0.time < lastMinute ? Likeness(from: $0.from) : nil })
-        // Of an erased account's messages only the times are left. They must not come back.
+        // The messages of an erased account have only their times left. Pair them by time, so that
+        // the import does not bring their texts back.
         let known = known
         pair(
             exported: { _ in Likeness() },
@@ -169,7 +175,8 @@ struct MessageMatch {
         // In the last minute, and where a message had to take a later time, the order decides.
         for (number, message) in messages.enumerated().dropFirst() where pairs[number] == nil {
             guard let previous = pairs[number - 1] else { continue }
-            // The equal lines of a burst may be paired in any order.
+            // Skip equal lines that are paired already, because those of a burst may be paired in
+            // any order.
             let gap = stored.indices[(previous + 1)...]
                 .drop { isTaken[$0] && stored[$0].textHash == stored[previous].textHash }
                 .prefix(Self.gapMaximum)

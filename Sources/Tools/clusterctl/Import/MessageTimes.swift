@@ -2,7 +2,8 @@
 /// milliseconds.
 enum MessageTimes {
     private typealias Likeness = MessageMatch.Likeness
-    /// A message that is certainly the same on both sides, and how much later the stored one is.
+    /// A message that is certainly the same in the export and in the stored chat, and by how much
+    /// its stored time is later.
     private typealias Anchor = (message: MessageMatch.Message, offset: Int64)
 
     static let minute: Int64 = 60_000
@@ -15,8 +16,9 @@ enum MessageTimes {
     /// For each stored message, the times that an export can give it. They include its whole
     /// minute, because Android gives no seconds.
     static func periods(of stored: [StoredChat.Entry]) -> [ClosedRange<Int64>] {
-        // In a burst of equal lines, such as an album, jitter gives each the id of its neighbor.
-        // The line that is left over must then find the other end of the burst.
+        // In a burst of equal lines, such as an album, jitter can give each line the id of its
+        // neighbor. The line that is left over must then match the other end of the burst, so each
+        // period covers its whole burst.
         func burstEnds(_ entries: [StoredChat.Entry]) -> [Int64] {
             var bursts: [Likeness: (end: Int64, latest: Int64)] = [:]
             return entries.map { entry in
@@ -63,8 +65,9 @@ enum MessageTimes {
         }
     }
 
-    /// The texts that each side has once. An offset counts only if several of them show it, by two
-    /// authors, since one author may have sent the same texts to another chat later.
+    /// Finds the anchors: texts that the export and the stored chat each have exactly once. An
+    /// offset counts only if several anchors by two authors show it, since one author may have sent
+    /// the same texts to another chat later.
     private static func anchors(
         _ messages: [MessageMatch.Message], _ stored: [StoredChat.Entry], users: [String: String]
     ) -> [Anchor] {

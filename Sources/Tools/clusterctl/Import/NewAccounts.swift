@@ -4,12 +4,14 @@ import ChatExports
 import Configuration
 import SystemIO
 
-/// Creates the accounts of both imports, and links for those without a password.
+/// Creates accounts for `import` and `user import`, and links at which people without a password
+/// can set one.
 struct NewAccounts {
     static let linkDays = 7
 
     private let endpoints: AdminEndpoints
-    /// No password matches it, and a wrong guess takes as long as for any other account.
+    /// The hash for accounts without a password. No password matches it, and a wrong guess takes as
+    /// long as for any other account.
     private var closedHash: String?
     private var isFormatChecked: Bool = false
 

@@ -3,12 +3,14 @@ import Base
 import ChatExports
 import HTTPWire
 
-/// Gives each person of a history one account. Only the external id finds an existing one: anybody
-/// could have registered a colleague's name or address, and would get her chats.
+/// Gives each person of a history one account. An existing account is found only by the external
+/// id. If names or addresses counted, anybody could register a colleague's name and get that
+/// colleague's chats.
 struct PeopleUpload {
     private static let otherNamesCount: UInt64 = 8
 
-    /// As in `MessageMatch`. These people get no second account.
+    /// The accounts of people whom an earlier export named differently, by external id. These
+    /// people get no second account.
     var renamed: [String: String] = [:]
     private let upload: HistoryUpload
     private(set) var created: Set<String> = []
@@ -16,7 +18,8 @@ struct PeopleUpload {
     init(_ upload: HistoryUpload) { self.upload = upload }
 
     mutating func create(_ console: inout some Console) throws(ControlFailure) {
-        // Those who know a password also know their names, so they choose first.
+        // People with a password expect to log in under their old names, so they get their names
+        // first.
         func rank(_ person: Person) -> Int { person.hasPassword ? 0 : person.isActive ? 1 : 2 }
         for person in upload.history.people.sorted(by: { rank($0) < rank($1) }) {
             upload.progress.show("imported \(upload.users.count.groupedDigits) people")
@@ -38,8 +41,9 @@ struct PeopleUpload {
         }
     }
 
-    /// Disables the deactivated, whose files are uploaded by now, and makes links for the others.
-    /// Somebody who has logged in here is left alone.
+    /// Disables the accounts of deactivated people, now that their files are uploaded, and makes
+    /// links at which the others set a password. Somebody who has logged in to Rookery is left
+    /// alone.
     func finish() throws(ControlFailure) -> [ImportSummary.Link] {
         guard let target = upload.target else { return [] }
         var links: [ImportSummary.Link] = []

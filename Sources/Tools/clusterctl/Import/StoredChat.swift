@@ -14,9 +14,10 @@ struct StoredChat {
         let textHash: UInt64?
         let kind: OldEntry.Kind
         let filesCount: UInt8
-        /// It has a file, or words that stand for one.
+        /// Whether it has a file, or a text that stands for a file.
         let isFile: Bool
-        /// It has the time of the entry before it, which may be later than its own was.
+        /// Whether it has the same time as the entry before it. Its time in the export may then
+        /// have been earlier.
         let hasPreviousTime: Bool
     }
 
@@ -42,22 +43,25 @@ struct StoredChat {
 
     let id: String
     var head: Int64 = 0
-    /// Of the newest entry.
+    /// The time of the newest entry.
     var time: Int64 = 0
-    /// By `OldEntry.key`. It is negative once this run has met the entry, which saves a table.
+    /// The `seq` of each stored entry, by `OldEntry.key`. The value is negated once this import has
+    /// met the entry, which saves a second table.
     var seqs: [UInt64: Int64] = [:]
     var roles: [String: String] = [:]
-    /// As `GET /v1/chats/{id}` gives them.
+    /// The chat as `GET /v1/chats/{id}` returns it.
     var settings = JSONValue.null
-    /// By ascending `seq`.
+    /// The entries of earlier imports, by ascending `seq`.
     private(set) var imported: [Entry] = []
-    /// Messages that take no reactions, and those that cannot begin a thread.
+    /// The deleted messages, which take no reactions. `threadless` has those that cannot begin a
+    /// thread.
     private(set) var deleted: Set<Int64> = []
     private(set) var threadless: Set<Int64> = []
-    /// The first message of the imported thread that a message is in, or begins.
+    /// For each message of an imported thread, the `seq` of the thread's first message.
     private(set) var threads: [Int64: Int64] = [:]
     private(set) var allChanges = Changes()
-    /// Without those of an import, as far as their times show it.
+    /// The changes that people have made in Rookery. Those of imports are left out, as far as their
+    /// times show which they are.
     private(set) var ownChanges = Changes()
     private var ownChangeTime: Int64?
 
@@ -68,7 +72,8 @@ struct StoredChat {
     var isDirect: Bool { settings["kind"] == "direct" }
     var owner: String? { roles.first { $0.value == "owner" }?.key }
 
-    /// Earlier releases have stored WhatsApp's mark of an edit as part of the text.
+    /// Hashes a text without WhatsApp's mark of an edit, which earlier releases stored as part of
+    /// the text.
     static func hash(of text: String) -> UInt64 {
         XXH64.hash(Bytes(WhatsAppMarks.withoutEditMark(text)))
     }
@@ -83,7 +88,7 @@ struct StoredChat {
         return nil
     }
 
-    /// Returns false if the cluster refuses to list them.
+    /// Reads the members. Returns false if the cluster refuses to list them.
     mutating func readMembers(_ cluster: ImportCluster) throws(ControlFailure) -> Bool {
         let answer = try cluster.attempt(.get, "\(path)/members")
         roles = [:]
@@ -120,8 +125,8 @@ struct StoredChat {
         }
         guard head > 1 else { return }
         allChanges.add(entry)
-        // An import's changes take the time of the entry before them. So does the second entry
-        // that one call of a person adds.
+        // A change with the time of the entry before it was made by an import, unless it is the
+        // second entry of one call by a person.
         guard time != previousTime || time == ownChangeTime else { return }
         ownChanges.add(entry)
         ownChangeTime = time
@@ -134,7 +139,8 @@ struct StoredChat {
         if entry["thread"] != nil || isDeleted && entry["replies"] == nil {
             threadless.insert(head)
         }
-        // The cluster makes an imported entry's id from its time. A client makes its id earlier.
+        // An imported entry's client id contains exactly the entry's time. A client's id contains
+        // an earlier time.
         guard id.time.milliseconds == time, let kind = Self.kinds[entry["kind"]?.string ?? ""]
         else { return }
         if let first = entry["thread"]?.integer {

@@ -6,7 +6,7 @@ struct StoredThreads {
     private let isOfDiscord: Bool
     private let isOfTelegram: Bool
     private let deletedStarts: [String: String]
-    /// The source that stands for the topic of each new message, by `OldEntry.key`.
+    /// The `OldEntry.source` of the topic to which each new message belongs, by `OldEntry.key`.
     private var topics: [UInt64: String] = [:]
 
     init(_ chat: OldChat) {
@@ -14,14 +14,15 @@ struct StoredThreads {
         deletedStarts = chat.deletedStarts
     }
 
-    /// Takes the new entries in their order. Returns false for a thread's name that would stand in
-    /// for a first message which the chat has.
+    /// Puts an entry into its stored thread. Call this for the new entries in order. Returns false
+    /// for a substitute with a thread's name if the chat has the real first message.
     mutating func place(_ entry: inout OldEntry, in chat: inout StoredChat) -> Bool {
         guard entry.kind == .message else { return true }
         if let start = entry.thread.flatMap({ deletedStarts[$0] }),
             chat.seqs[OldEntry.key(of: start)] != nil
         {
-            // It was imported before its deletion, so the thread goes on under it.
+            // The thread's first message was imported before it was deleted, so the thread
+            // continues under it.
             (entry.thread, entry.reference) = (start, start)
         }
         if isOfTelegram, entry.thread == nil { inheritTopic(&entry, in: &chat) }
@@ -42,7 +43,8 @@ struct StoredThreads {
         guard let target = entry.reference.map({ OldEntry.key(of: $0) }) else { return }
         entry.thread = topics[target]
         if let seq = chat.seqs[target], let first = chat.threads[abs(seq)] {
-            // The chat has only a digest of the title's source, so it gets a second one.
+            // The chat has only a hash of the title's `source`, so register the title under a
+            // second, made-up source.
             let source = "topic/\(first)"
             chat.seqs[OldEntry.key(of: source)] = -first
             entry.thread = source

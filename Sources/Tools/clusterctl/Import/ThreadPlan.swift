@@ -4,7 +4,8 @@ import ChatTypes
 
 /// Decides which replies of one chat go into threads. The others become ordinary replies.
 struct ThreadPlan {
-    /// Both by `OldEntry.key`.
+    /// The replies in threads, and the number of replies to each first message, both by
+    /// `OldEntry.key`.
     private var replies: Set<UInt64> = []
     private var repliesCounts: [UInt64: Int] = [:]
 
@@ -12,13 +13,14 @@ struct ThreadPlan {
         "replies in threads become ordinary replies: \(reason)"
     }
 
-    /// Takes the entry out of a thread that cannot have it, and returns a note for the report.
+    /// Takes the entry out of its thread if the thread cannot have it, and returns a remark for the
+    /// report.
     ///
     /// - Parameter isKnown: whether the chat has an earlier message with this key.
     mutating func place(_ entry: inout OldEntry, isKnown: (UInt64) -> Bool) -> String? {
         guard let source = entry.thread.take() else { return nil }
         let first = OldEntry.key(of: source)
-        // The report counts this reply among those that lose their link.
+        // No remark is needed, because the report already counts replies whose target is missing.
         guard isKnown(first) else { return nil }
         guard !replies.contains(first) else { return Self.note("a reply cannot begin a thread") }
         guard repliesCounts[first, default: 0] < Replies.countMaximum else {

@@ -3,7 +3,9 @@ import Base
 import Configuration
 import Settings
 
-/// What a workload needs at given costs. Figures are for the whole cluster, rates for the peak.
+/// Estimates the nodes, memory, disks and bandwidth that a workload needs at given costs. Figures
+/// are for the whole cluster, and rates for the peak. A node's "first thread" runs all its logic,
+/// and `NodeOverhead` is the work that grows with the cluster's size.
 struct CapacityPlan {
     enum Limit: String, CaseIterable { case replicas, memory, disks, processors, connections }
 
@@ -14,9 +16,9 @@ struct CapacityPlan {
     private static let daysBetweenLogIns = 30.0
     /// An allowance for a socket in the kernel, which a node's resident memory does not show.
     private static let socketBytes = 4_096.0
-    /// An allowance for the log, the newest entries and the directories of runs.
+    /// An allowance for the log, the newest entries and the indexes of history files.
     private static let memoryBytesPerNode = Double(512 << 20)
-    /// An allowance for the log, and 12 GiB for trimming the largest run after a split.
+    /// An allowance for the log, and 12 GiB for rewriting the largest history file after a split.
     private static let diskBytesPerNode = Double(13 << 30)
     private static let diskBlockBytes = 4_096.0
 
@@ -28,14 +30,15 @@ struct CapacityPlan {
     let costs: PlanCosts
     /// The time that this machine takes, as a multiple of the built-in costs.
     private let slowness: Double
-    /// The size for which all other figures hold.
+    /// The number of nodes for which all other figures hold.
     private(set) var nodes: Double
 
     /// Finds the smallest cluster that is enough, unless the workload names a size.
     ///
-    /// Each further node changes the overhead and the time of each operation, so every possible
-    /// size is tried. Beyond those, the search takes long steps. It ends because the overhead
-    /// counts only up to its maximum, and both the groups and a user's chats are bounded.
+    /// Each further node changes the overhead and the time of each operation, so every size up to
+    /// the largest possible cluster is tried. Beyond that, the search takes long steps. It ends
+    /// because the overhead counts only up to its maximum, and both the groups and a user's chats
+    /// are bounded.
     init(load: Workload, costs: PlanCosts) {
         (self.load, self.costs, nodes) = (load, costs, max(1, load[.nodes]))
         slowness = costs[.messageTime] / PlanCosts.measured[.messageTime]
@@ -98,15 +101,17 @@ struct CapacityPlan {
     /// The room in which the other machines rebuild the replicas of a lost one.
     var spareDiskBytes: Double { rebuildsReplicas(among: nodes) ? storedBytes / (machines - 1) : 0 }
 
-    /// A node with an empty disk copies each group from its other voters. It is done sooner if its
-    /// groups have different voters. It builds its search indexes by itself.
+    /// How long a node with an empty disk takes to copy each group from the group's other voters.
+    /// It is done sooner if its groups have different voters. It builds its search indexes by
+    /// itself.
     var replacementSeconds: Double {
         let rate = Double(ReplicaSettings().snapshotBytesPerSecondMaximum)
         let bytes = (historyBytes + membershipBytes + fileListBytes) * load[.replicas] / nodes
         return bytes / (max(1, load[.replicas] - 1) * rate)
     }
 
-    /// Each full purge makes all runs new files, which backups must copy before the next one.
+    /// Each full purge rewrites all history files, and backups must copy them all before the next
+    /// purge.
     var backupBytesPerSecond: Double {
         let purgeSeconds = HistorySettings().purgeDelay / .seconds(1)
         return runBytesPerYear * load[.years] / purgeSeconds
@@ -126,12 +131,13 @@ struct CapacityPlan {
             + nodes * min(overheadShare, NodeOverhead.shareMaximum)
     }
 
-    /// Of one replica. A part of each chat is in a message group, so this is an upper bound.
+    /// The memory of accounts and chats on one replica. Some of each chat's memory is in a message
+    /// group, so this is an upper bound.
     private var membershipBytes: Double {
         load[.users] * (costs[.accountMemory] + load[.chatsPerUser] * costs[.chatMemory])
     }
 
-    /// The memory in which one replica lists all files.
+    /// The memory that one replica needs for the metadata of all attachments.
     private var fileListBytes: Double {
         (files - coldFiles) * partsPerFile * PlanCosts.filePartMemoryBytes
             + bucketObjects * PlanCosts.coldPartMemoryBytes
@@ -145,7 +151,7 @@ struct CapacityPlan {
         runBytesPerYear + (load.hasBucket ? 0 : filesPerDay * 365 * fileDiskBytes)
     }
 
-    /// The runs and files of one replica.
+    /// The history files and attachments of one replica.
     private var historyBytes: Double {
         let recent = load.hasBucket ? (files - coldFiles) * fileDiskBytes : 0
         return historyBytesPerYear * load[.years] + recent
@@ -157,7 +163,7 @@ struct CapacityPlan {
             + connections * tlsShare * costs[.tlsConnectionMemory]
     }
 
-    /// A new snapshot is written beside the old one.
+    /// The state counts twice, because a new snapshot is written beside the old one.
     private var storedBytes: Double {
         let indexBytes = indexBytesPerYear * load[.years]
         return (historyBytes + indexBytes + 2 * (membershipBytes + fileListBytes)) * load[.replicas]
@@ -165,14 +171,15 @@ struct CapacityPlan {
 
     private var filledDiskBytes: Double { storedBytes + nodes * Self.diskBytesPerNode }
 
-    /// That takes a majority of the group, and a node without a replica of it.
+    /// Whether a lost replica can be rebuilt. That takes a surviving majority of the group, and a
+    /// node without a replica of it.
     private func rebuildsReplicas(among nodes: Double) -> Bool {
         load[.replicas] >= 3 && nodes > load[.replicas]
     }
 
     // MARK: Processors
 
-    /// A connect includes its part of the overhead.
+    /// The first threads' time for each operation. A connect includes its share of the overhead.
     var firstThreadTimes: OperationTimes {
         var times = countedTimes
         times.connect += costs[.connectTime] * firstThreadShare + nodes * PlanCosts.Overhead.session
@@ -211,18 +218,19 @@ struct CapacityPlan {
     }
 
     private var messageMicroseconds: Double {
-        // One delivery goes to the sender, who marks nothing.
+        // One delivery goes to the sender, who causes no receipt.
         let readers = max(0, load[.deliveriesPerMessage] - 1) * load[.receiptsPercent] / 100
         return load[.replicas] * costs[.messageTime]
             + load[.deliveriesPerMessage] * costs[.deliveryTime] + readers * costs[.receiptTime]
     }
 
-    /// Messages, files and connections without TLS, at their costs among three nodes.
+    /// The cores for messages, files and connections without TLS, at the costs measured on three
+    /// nodes.
     private var plainCores: Double {
         // Nearly all the time of an idle connection goes to its pings.
         let idle = costs[.connectionTime] * PlanCosts.heartbeatSeconds / load[.heartbeatSeconds]
         let sockets = connections * idle + connectsPerSecond * costs[.connectTime]
-        // An upload has one entry in the log for its beginning, and one for each part.
+        // An upload has one entry in the log for its beginning, and one for each attachment part.
         let file = (1 + partsPerFile) * load[.replicas] * costs[.messageTime]
         return (messagesPerSecond * messageMicroseconds + filesPerSecond * file + sockets) / 1e6
     }
@@ -232,7 +240,8 @@ struct CapacityPlan {
         return tlsShare * (deliveries + connectsPerSecond * costs[.tlsConnectTime]) / 1e6
     }
 
-    /// The nodes whose first threads, or else whose other threads, would be fully used.
+    /// The number of nodes at which the first threads or the other threads would be fully used,
+    /// whichever is larger.
     private var busyNodes: Double {
         let first = plainCores * firstThreadShare
         let available = 1 - min(overheadShare, NodeOverhead.shareMaximum)
@@ -302,7 +311,8 @@ struct CapacityPlan {
 
     private var allGroups: Double { messageGroups + membershipGroups }
 
-    /// By default at least two for each node: all get the same share, and the cluster can grow.
+    /// The number of message groups. By default there are at least two for each node, so that all
+    /// nodes get the same share, and the cluster can grow.
     var messageGroups: Double {
         let limits = ControllerSettings()
         let chats = load[.users] * load[.chatsPerUser] * PlanCosts.Snapshot.chatInMessageGroup
@@ -331,7 +341,7 @@ struct CapacityPlan {
 
     // MARK: Limits
 
-    /// Why today's product cannot serve the workload.
+    /// Why Rookery cannot serve the workload; empty if it can.
     var obstacles: [String] {
         var found: [String] = []
         if nodes > Double(ClusterConfiguration.nodesMaximum) {

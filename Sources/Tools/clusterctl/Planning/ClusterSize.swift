@@ -8,8 +8,8 @@ struct ClusterSize {
     /// The chats in which one user is a member.
     let memberships: Double
 
-    /// What the costs that were measured on three nodes leave out: all of a sync and of a
-    /// notification, and what a message and a connect take beyond their measurements. Those had few
+    /// The times that the measurements on three nodes leave out: all of a sync and of a
+    /// notification, and the extra time of a message and of a connect. Those measurements had few
     /// groups, and their connects came in a burst, so more work shared a batch.
     var countedTimes: OperationTimes {
         let measured = PlanCosts.measured
@@ -17,7 +17,7 @@ struct ClusterSize {
         // A direct message has three replicas, two deliveries and one reader.
         let direct =
             3 * measured[.messageTime] + 2 * measured[.deliveryTime] + measured[.receiptTime]
-        // The overhead already has the time in which each node notes a session.
+        // Subtract the time in which each node records a session, because `NodeOverhead` counts it.
         let connect = interpolated { $1.connect - $0.nodes * PlanCosts.Overhead.session }
         return OperationTimes(
             connect: max(0, connect - measured[.connectTime] * share),
@@ -26,19 +26,21 @@ struct ClusterSize {
             notification: reach * interpolated { $1.notification / $0.reach })
     }
 
-    /// The groups and the nodes that a list or a badge asks: the user's membership group, the
+    /// How many groups and nodes a chat list or a badge asks: the user's membership group, the
     /// message groups of the user's chats, and their leaders on other nodes.
     private var reach: Double {
         let leaders = reached(among: min(nodes, messageGroups))
         return 1 + reached(among: messageGroups) + leaders * (1 - 1 / nodes)
     }
 
-    /// The expected number of places that have a chat of the user, if chats lie at random.
+    /// The expected number of groups or nodes, out of `places`, that have a chat of the user, if
+    /// chats are placed at random.
     private func reached(among places: Double) -> Double {
         places * (1 - pow(1 - 1 / places, memberships))
     }
 
-    /// Linear between the counted clusters, and constant beyond them.
+    /// Interpolates a figure linearly between the clusters of `PlanCosts.counted`. It is constant
+    /// beyond them.
     private func interpolated(_ figure: (ClusterSize, OperationTimes) -> Double) -> Double {
         let points = PlanCosts.counted.map {
             (nodes: $0.size.nodes, value: figure($0.size, $0.times))

@@ -8,9 +8,9 @@ struct NodeOverhead {
 
     /// A closed session can be resumed for so long, and stays in the tables meanwhile.
     private static let suspendedSeconds = 120.0
-    /// A session in a table that has just grown.
+    /// The bytes of a session in a hash table that has just grown.
     private static let sessionBytes = 11.0
-    /// A closing takes 32 bytes, and is kept for 11 seconds.
+    /// The record of a closed session takes 32 bytes, and is kept for 11 seconds.
     private static let closingByteSeconds = 32.0 * 11
 
     let connections: Double

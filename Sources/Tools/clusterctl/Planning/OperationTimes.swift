@@ -1,4 +1,5 @@
-/// The microseconds that all first threads of a cluster together spend on one operation.
+/// The microseconds that one operation takes on the first threads, which run the nodes' logic,
+/// summed over the cluster.
 struct OperationTimes {
     /// Opening and closing a session.
     var connect: Double

@@ -65,7 +65,7 @@ extension PlanCosts {
     static let heartbeatSeconds = 30.0
     /// Encrypting and sending a notification on its provider's thread, from `scripts/bench push`.
     static let pushMicroseconds = 750.0
-    /// What search indexes add to the size of the runs, from `scripts/costs --stored`.
+    /// What search indexes add to the size of the history files, from `scripts/costs --stored`.
     static let searchIndexShare = 0.21
 
     /// Bytes in snapshots, from `Tests/Loads/many_accounts.py costs`. They do not depend on the
@@ -77,9 +77,11 @@ extension PlanCosts {
         static let filePart = 176.0
     }
 
-    /// The bound that `ChaosTests/RealNodes/large_store.py` checks for a file of one part.
+    /// The memory for an attachment of one part: the bound that
+    /// `ChaosTests/RealNodes/large_store.py` checks.
     static let filePartMemoryBytes = 400.0
-    /// The bound that `ChaosTests/RealNodes/cold_files.py` checks for such a file in a bucket.
+    /// The memory for such an attachment in a bucket: the bound that
+    /// `ChaosTests/RealNodes/cold_files.py` checks.
     static let coldPartMemoryBytes = 250.0
 
     /// Microseconds of a node's first thread, fitted to 'Large clusters' in Measurements.md. They
