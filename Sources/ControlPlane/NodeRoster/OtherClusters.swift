@@ -7,7 +7,7 @@ public struct OtherClusters: Sendable {
     /// their disks and have created a new cluster.
     public enum Claim: Hashable, Sendable {
         case ofOlderCluster
-        /// The caller has not said when its cluster was founded.
+        /// The caller has not said when its cluster was created.
         case ofUnknownAge
     }
 

@@ -99,7 +99,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
           search     look for a word that no message has: how long that takes
           crowd      many idle sockets: their cost, and how they fare when a node dies
           messenger  thousands of users at a fixed rate, with typing and receipts: cost and delay
-          retry-storm clients write three times the capacity and repeat: what is served, recovery
+          retry-storm clients write three times the capacity and retry: what is served, recovery
           reconnect  thousands of clients while all nodes restart: how soon they have synced again
           plan-costs what accounts, sockets and messages cost, for "clusterctl plan"
           history    a large history on nodes of its own: writing, pages, restarts, a new replica

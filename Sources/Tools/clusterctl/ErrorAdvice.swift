@@ -2,7 +2,7 @@ import ChatWire
 
 /// What error codes mean, and what to do about them.
 enum ErrorAdvice {
-    private static let later = "Repeat it later. If it lasts, see `clusterctl problems`."
+    private static let later = "Retry it later. If it lasts, see `clusterctl problems`."
 
     static func of(_ code: ErrorCode) -> (means: String, todo: String) {
         switch code {
@@ -56,21 +56,21 @@ enum ErrorAdvice {
             )
         case .tooLong: ("The text has too many characters.", "Shorten or split it.")
         case .tooLarge: ("The request has too many bytes.", "Send less at once.")
-        case .wrongNode: ("Another node serves this request.", "Repeat it at `url`.")
+        case .wrongNode: ("Another node serves this request.", "Retry it at `url`.")
         case .rateLimited:
-            ("The client is over the limit that `message` names.", "Repeat it after `after_ms`.")
+            ("The client is over the limit that `message` names.", "Retry it after `after_ms`.")
         case .noQuorum: ("A group has no leader, or the node is fenced.", later)
         case .notReady: ("The node or the group cannot serve this yet.", later)
         case .overloaded: ("Too many requests wait, or a disk is full.", later)
         case .timeout:
             (
                 "No result came in time. The request may have been carried out.",
-                "Repeat it with the same client id."
+                "Retry it with the same client id."
             )
         case .internal:
             (
                 "The node met something unexpected. The request may have been carried out.",
-                "Repeat it with the same client id, and report it with the node's log."
+                "Retry it with the same client id, and report it with the node's log."
             )
         }
     }

@@ -4,7 +4,7 @@ extension HelpTopic {
         usage: chatbench [--config FILE] [--json] retry-storm [OPTIONS]
 
         Finds the best rate of acknowledged messages. Then clients write three times as much, and
-        repeat each refused message after its after_ms. Then they write half of the unbatched rate,
+        retry each refused message after its after_ms. Then they write half of the unbatched rate,
         until their backlog is gone and the latency is normal. Users stay at any node, so the
         cluster's configuration needs gateway.goawayPerSecondMaximum: 0.
 

@@ -46,7 +46,7 @@ struct HistoryTransfer {
         return missing
     }
 
-    // MARK: Runs
+    // MARK: History files
 
     /// Copies a group's history files. Merges and repairs replace files meanwhile, so after each
     /// failure it asks the nodes for their lists again.

@@ -8,8 +8,8 @@ struct BundleCommand: Command {
         path: ["bundle"], summary: "Writes the cluster's state to a file for a bug report.",
         operands: [.init("FILE", help: "a new file for the JSON; - for standard output")],
         details: """
-            It has versions, status, problems, roster, groups, storage, metrics, settings and the last
-            1000 events, from the nodes that answer. It takes numbers, switches, codes, and the
+            It has versions, status, problems, nodes, groups, storage, metrics, settings and the
+            last 1000 events, from the nodes that answer. It takes numbers, switches, codes, and the
             hosts, ports and zones of nodes. It takes no other text, so it has no secrets, messages,
             names or URLs. Exits with 0 if any node answers.
             JSON: {file, nodes, missing}; missing lists the parts that could not be read.

@@ -89,7 +89,7 @@ struct StoragePurgeCommand: Command {
         path: ["storage", "purge"], summary: "Takes deleted and expired texts off the disks now.",
         options: [.init("--accept-time", help: "the clocks are right, although the time jumped")],
         details: """
-            Each group with deleted, erased or expired texts rewrites all its runs. It also does so
+            Each group with deleted, erased or expired texts rewrites its history. It also does so
             by itself, history.purgeDelaySeconds after the first deletion, and within a day of an
             expiry. What chats.retentionSeconds hides is then lost. The command returns when all
             groups have the order. Each node logs history.finished_purge when it is done.

@@ -17,7 +17,7 @@ struct GroupRecoverCommand: Command {
             .init(
                 "--backup", "FOLDER", help: "no replica is left: go on from this backup or bucket"),
             BucketOptions.scratchOption,
-            .init("--skip-damaged", help: "leave out the damaged runs and parts of that backup"),
+            .init("--skip-damaged", help: "leave out the damaged files of that backup"),
             .init("--empty", help: "no replica is left: go on without the group's data"),
             .init("--on", "NODE", help: "with these two, the node for the first replica"),
             .init("--accept-loss", help: "go on although entries may be missing"),

@@ -4,7 +4,7 @@ import Base
 /// `clusterctl node list`
 struct NodeListCommand: Command {
     static let description = CommandDescription(
-        path: ["node", "list"], summary: "Lists the roster, and what still has to move.",
+        path: ["node", "list"], summary: "Lists all nodes, and what still has to move.",
         isWatchable: true,
         columns: columns,
         details: """

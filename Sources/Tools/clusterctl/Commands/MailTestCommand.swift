@@ -10,7 +10,7 @@ struct MailTestCommand: Command {
             One node hands it to the mail server, once. With --node you try that node's password
             and network. Waits up to 50 seconds. Outcomes:
               accepted  the server has taken the mail: now look into the mailbox
-              rejected  status 5xx, so a repeat would fail too: check "mail" and its secret
+              rejected  status 5xx, so a retry would fail too: check "mail" and its secret
               failed    the server is out of reach or busy, or its certificate is not trusted
             Exits with 1 unless the mail was accepted. JSON: {node, outcome, reason}.
             """)

@@ -12,7 +12,7 @@ struct PushTestCommand: AccountCommand {
             With --node you try that node's keys and network. Waits up to 50 seconds. Outcomes:
               delivered  the push service has accepted it
               dead       the token will never work again
-              rejected   a repeat would fail too: check the settings and the app
+              rejected   a retry would fail too: check the settings and the app
               failed     the service is out of reach or busy, or refuses the node's key
               hooks      nothing was sent, because a hook gets this token's notifications
               unserved   neither the node nor a hook takes this token's notifications

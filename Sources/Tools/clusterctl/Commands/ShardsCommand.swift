@@ -27,7 +27,7 @@ struct ShardsCommand: Command {
         .init("ENTRIES", .right, means: "the messages and other entries of all its chats"),
         .init(
             "DEDUP IDS", .right,
-            means: "ids of recent messages, which it keeps to store a repeated send only once"),
+            means: "ids of recent messages, which it keeps to store a retried send only once"),
     ]
 
     init(_ arguments: CommandArguments) {}

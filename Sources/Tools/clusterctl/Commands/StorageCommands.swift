@@ -9,23 +9,23 @@ struct StorageCommand: Command {
         isWatchable: true,
         columns: nodeColumns + replicaColumns + eventColumns,
         details: """
-            Prints each node, each replica with history, and the last events of files. A seal moves
-            a group's entries from memory into a run, which is an immutable file.
+            Prints each node, each replica with history, and the last events of files. A flush
+            (SEALS) moves a group's entries from memory into an immutable history file (RUNS).
             Names the nodes that do not answer. Exits with 3 if none answers.
             JSON: a list of {node, free_bytes, groups, events, ...} of the nodes that answer.
             """)
 
     private static let runColumns: [Table.Column] = [
-        .init("SIZE", .right, means: "the size of the runs"),
+        .init("SIZE", .right, means: "the size of the history files"),
         .init("RUNS", .right, means: "their number"),
-        .init("SEALS", .right, means: "how many seals there have been"),
+        .init("SEALS", .right, means: "how many flushes there have been"),
     ]
     private static let mergeDebt = Table.Column(
-        "MERGE DEBT", .right, means: "the size of the runs that are due to be merged")
+        "MERGE DEBT", .right, means: "the size of the files that are due to be merged")
     private static let nodeColumns: [Table.Column] =
         [.node] + runColumns + [
             mergeDebt,
-            .init("CACHE HITS", .right, means: "how often a run's directory was in memory"),
+            .init("CACHE HITS", .right, means: "how often a file's index was in memory"),
             .init("SCRUB", .right, means: "the progress of the present check of all files"),
             .init("SCRUBS", .right, means: "completed checks"),
             .init("DAMAGED", .right, means: "files found damaged since the node's start"),
@@ -35,18 +35,18 @@ struct StorageCommand: Command {
         ]
     private static let replicaColumns: [Table.Column] =
         [.group, .node] + runColumns + [
-            .init("UNWRITTEN", .right, means: "seals whose run is still being written"),
+            .init("UNWRITTEN", .right, means: "flushes whose file is still being written"),
             .init(
-                "MISSING", .right, means: "seals that no intact run covers; the node fetches them"),
+                "MISSING", .right, means: "flushes without an intact file; the node fetches them"),
             mergeDebt,
-            .init("OPEN", .right, means: "the size of the entries in memory that are not sealed"),
+            .init("OPEN", .right, means: "the size of the entries in memory, not yet flushed"),
             .init("CHATS", .right, means: "how many chats the group has"),
             .init(
                 "ROWS", .right, means: "the packed state of these chats, without their entries"),
             .init("FILES", .right, means: "the size of the attachments"),
             .init(
                 "SHARED RUNS", .right,
-                means: "runs from before a split that still have chats of the other half"),
+                means: "history files from before a split that still have chats of the other half"),
         ]
     private static let eventColumns: [Table.Column] = [
         .time,
