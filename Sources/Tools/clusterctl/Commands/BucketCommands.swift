@@ -71,7 +71,8 @@ struct BucketOnCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let calls = try BucketCalls(options)
-        // If the cluster has another address, the order's refusal says more than a test would.
+        // Test the nodes only if the cluster has no other bucket. Otherwise the cluster's refusal
+        // says more than a test would.
         let present = try calls.status().address
         if present ?? order.address == order.address {
             let tests = try calls.testNodes(at: order.address)
@@ -88,7 +89,8 @@ struct BucketOnCommand: Command {
             }
         }
         let first = try calls.ask(AdminRoutes.bucketOn(order))
-        // Only now is there an object that tells two servers apart.
+        // Test again. Only now is there an object `owner`, which shows whether all nodes reach the
+        // same server.
         let tests = try calls.testNodes(at: order.address)
         let expiry = tests.expiry.map { [BucketFindings.advice(onExpiry: $0)] } ?? []
         for warning in tests.faults + expiry + tests.warnings {
@@ -150,7 +152,7 @@ struct BucketCheckCommand: Command {
         ],
         details: """
             Tries each node's key, and compares the names and sizes of the objects with what the
-            groups expect. It reads the objects that nodes doubt, and \(BucketCheck.sampleCount) random others.
+            groups expect. It reads the objects that failed, and \(BucketCheck.sampleCount) random others.
             To check a backup, use "clusterctl restore --check".
             It may be interrupted and repeated, and names up to \(BucketFindings.namesMaximum) objects of each kind. Exits with 1
             if a node cannot use the bucket, if a rule expires objects, or if missing, damaged,

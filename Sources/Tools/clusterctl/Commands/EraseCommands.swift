@@ -28,7 +28,8 @@ struct UserEraseCommand: Command {
             _ = try operand.show(options, &console)
             throw .bad("nothing was erased: add --accept-loss if this is the account")
         }
-        // The name goes first, so only the id can continue an erasure that has failed.
+        // An erasure frees the name first, so an erasure that has failed can only be continued by
+        // id.
         let user = try UserOperand.ask(AdminRoutes.user(operand.user), options).user
         do throws(ControlFailure) {
             let request = AdminRoutes.changeUser(.id(user), AccountChange(.erase))
@@ -88,7 +89,7 @@ struct StoragePurgeCommand: Command {
         path: ["storage", "purge"], summary: "Takes deleted and expired texts off the disks now.",
         options: [.init("--accept-time", help: "the clocks are right, although the time jumped")],
         details: """
-            Each group with deleted, erased or expired texts rewrites all its runs. It also does so
+            Each group with deleted, erased or expired texts rewrites its history. It also does so
             by itself, history.purgeDelaySeconds after the first deletion, and within a day of an
             expiry. What chats.retentionSeconds hides is then lost. The command returns when all
             groups have the order. Each node logs history.finished_purge when it is done.
@@ -122,7 +123,8 @@ struct StoragePurgeCommand: Command {
                 + " over a day. If the nodes' clocks are right, add --accept-time")
     }
 
-    /// Only a group's leader says so, and that may be any node.
+    /// The groups that have seen the time jump. Only a group's leader reports that, so all nodes
+    /// are asked.
     private static func jumpedGroups(_ options: GlobalOptions) throws(ControlFailure)
         -> [ReplicaGroupID]
     {

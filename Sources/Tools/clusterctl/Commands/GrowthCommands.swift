@@ -4,7 +4,7 @@ import Base
 /// `clusterctl node list`
 struct NodeListCommand: Command {
     static let description = CommandDescription(
-        path: ["node", "list"], summary: "Lists the roster, and what still has to move.",
+        path: ["node", "list"], summary: "Lists all nodes, and what still has to move.",
         isWatchable: true,
         columns: columns,
         details: """
@@ -84,7 +84,8 @@ struct GroupMoveCommand: Command {
         }
         var left: [String]?
         if moved.outcome == .begun, let wait {
-            // The node that answers may not have read the order yet.
+            // The move counts as cancelled only after its assignment was seen, because the node
+            // that answers may not have read it yet.
             var (wasAssigned, isTakenBack) = (false, false)
             left = try wait.run(endpoints) { roster in
                 guard let row = roster[group] else { return ["\(group) has ended"] }

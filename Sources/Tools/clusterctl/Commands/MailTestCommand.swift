@@ -10,12 +10,12 @@ struct MailTestCommand: Command {
             One node hands it to the mail server, once. With --node you try that node's password
             and network. Waits up to 50 seconds. Outcomes:
               accepted  the server has taken the mail: now look into the mailbox
-              rejected  status 5xx, so a repeat would fail too: check "mail" and its secret
+              rejected  status 5xx, so a retry would fail too: check "mail" and its secret
               failed    the server is out of reach or busy, or its certificate is not trusted
             Exits with 1 unless the mail was accepted. JSON: {node, outcome, reason}.
             """)
 
-    /// The node gives the server 20 s for the mail, and as long for the end of the connection.
+    /// The node gives the server 20 s for the mail, and another 20 s to close the connection.
     private static let timeout = Duration.seconds(50)
 
     private let address: String
