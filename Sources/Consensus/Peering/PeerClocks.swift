@@ -163,6 +163,10 @@ public struct PeerClocks: Sendable {
         lastKnown = all.clocksCount > 1 ? Moment(monotonic: moment.monotonic, wall: agreed) : logged
     }
 
+    /// A peer that has restarted has only its logs to choose a clock by. So that both nodes choose
+    /// the same one, the next call of `follow` goes by this node's logs too.
+    public mutating func peerRestarted() { lastLogTime = nil }
+
     /// The peer whose clock is the only known one among `nodes`, beside this node's.
     public func onlyKnownPeer(among nodes: [NodeID], at moment: Moment) -> NodeID? {
         let known = nodes.filter { readings[$0]?.isFresh(at: moment) == true }

@@ -44,7 +44,9 @@ extension NodeInstance {
         case .refused(let node):
             rollback.peerIsSilent(node)
             driveAll(.peerRefused(node), at: moment)
-        case .replaced(let node): driveAll(.peerRefused(node), at: moment)
+        case .replaced(let node):
+            peers.peerRestarted()
+            driveAll(.peerRefused(node), at: moment)
         case .received(let node, _, let sections, let progress):
             if peers.reported(progress.wall, by: node, at: moment) { followClocks(at: moment) }
             rollback.peerReached(

@@ -254,6 +254,9 @@ package struct PeerLinks: Sendable {
         clocks.value.follow(nodes, own: own, logTime: logTime, at: moment)
     }
 
+    /// See `PeerClocks.peerRestarted`.
+    mutating func peerRestarted() { clocks.value.peerRestarted() }
+
     /// The only peer whose clock is known; nil if there are more, or none.
     func onlyOtherClock(at moment: Moment) -> NodeID? {
         clocks.read { $0.onlyKnownPeer(among: nodes, at: moment) }
