@@ -110,6 +110,7 @@ public struct PeerClocks: Sendable {
     /// clocks are set.
     private var lastKnown: Moment?
     private var lastLogTime: WallTime?
+    private var followedAt: Moment?
 
     public init() {}
 
@@ -139,7 +140,7 @@ public struct PeerClocks: Sendable {
     }
 
     /// Renews the cluster's last known time, which decides between two clocks. Call it about once a
-    /// second, and when `received` returns true.
+    /// second, and when `received` or `wasOwnClockSet` returns true.
     ///
     /// Two nodes must choose the same clock, or one would refuse the message ids that the other
     /// makes. So what they have in common, their logs, takes precedence over what each remembers:
@@ -150,7 +151,7 @@ public struct PeerClocks: Sendable {
     public mutating func follow(
         _ nodes: [NodeID], own: NodeID, logTime: WallTime?, at moment: Moment
     ) {
-        defer { (lastLogTime, lastClusterComparison) = (logTime, nil) }
+        defer { (lastLogTime, followedAt, lastClusterComparison) = (logTime, moment, nil) }
         guard let logTime else {
             lastKnown = nil
             return
@@ -161,6 +162,11 @@ public struct PeerClocks: Sendable {
         let agreed = WallTime(
             milliseconds: moment.wall.milliseconds &+ all.medianOffsetMilliseconds)
         lastKnown = all.clocksCount > 1 ? Moment(monotonic: moment.monotonic, wall: agreed) : logged
+    }
+
+    /// Whether this node's clock was set since the last call of `follow`.
+    public func wasOwnClockSet(at moment: Moment) -> Bool {
+        followedAt.map { Self.hasJumped(since: $0, at: moment) } ?? false
     }
 
     /// A peer that has restarted has only its logs to choose a clock by. So that both nodes choose

@@ -113,7 +113,7 @@ public struct NodeInstance: Sendable {
     public mutating func handle(
         _ event: NodeEvent, at moment: Moment, into directives: inout [NodeDirective]
     ) {
-        keepFence(at: moment)
+        checkClocks(at: moment)
         switch event {
         case .storageFailed(let reason):
             if isPlanted(.failedSyncIgnored) { return }
@@ -156,10 +156,18 @@ public struct NodeInstance: Sendable {
     public mutating func timeDidAdvance(
         to moment: Moment, into directives: inout [NodeDirective]
     ) {
-        keepFence(at: moment)
+        checkClocks(at: moment)
         advanceTime(to: moment)
         dispatch(at: moment, into: &directives)
         endStopIfDue(at: moment, into: &directives)
+    }
+
+    /// Comes before any other work, because the process may have been stopped for long, or its wall
+    /// clock may have been set. Clients get that clock's time plus an offset. If a clock that was
+    /// 200 days behind is set right, the old offset would make all tokens look expired.
+    private mutating func checkClocks(at moment: Moment) {
+        if peers.wasOwnClockSet(at: moment) { followClocks(at: moment) }
+        keepFence(at: moment)
     }
 
     mutating func advanceTime(to moment: Moment) {
@@ -215,7 +223,7 @@ public struct NodeInstance: Sendable {
     /// No component has directives after a `dispatch`. So a step needs another one only if the
     /// components that it has called have new directives.
     public mutating func endTurn(at moment: Moment, into directives: inout [NodeDirective]) {
-        keepFence(at: moment)
+        checkClocks(at: moment)
         leaveIfDue(at: moment)
         askCoordinationBarrier(at: moment)
         askForBlocks(at: moment)

@@ -254,6 +254,11 @@ package struct PeerLinks: Sendable {
         clocks.value.follow(nodes, own: own, logTime: logTime, at: moment)
     }
 
+    /// See `PeerClocks.wasOwnClockSet`.
+    func wasOwnClockSet(at moment: Moment) -> Bool {
+        clocks.read { $0.wasOwnClockSet(at: moment) }
+    }
+
     /// See `PeerClocks.peerRestarted`.
     mutating func peerRestarted() { clocks.value.peerRestarted() }
 

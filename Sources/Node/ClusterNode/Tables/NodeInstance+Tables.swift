@@ -103,7 +103,7 @@ extension NodeInstance {
         }
     }
 
-    /// Checks the clock before anything else happens: the process may have been stopped for long.
+    /// Raises or lowers the fence, by how long the node's registration is confirmed.
     mutating func keepFence(at moment: Moment) {
         let until = coordination?.session.confirmedUntil
         let isUp = Fence.isUp(wasUp: isFenced, confirmedUntil: until, at: moment.monotonic)

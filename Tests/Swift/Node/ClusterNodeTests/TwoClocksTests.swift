@@ -150,6 +150,14 @@ struct WrongClockOperatorTests {
         #expect(token.expires > scene.rightTime)
     }
 
+    @Test func `can set the clock right without making tokens expire`() throws {
+        var scene = try WrongClockScene(ahead: -200 * Self.day)
+        scene.cluster.nodes[1].wallOffset = 0
+        // The request arrives before any peer's next frame.
+        let sent = try scene.cluster.post(1, "hello", to: scene.chat, by: scene.anna, at: 1)
+        #expect(abs(sent.time.milliseconds - scene.rightTime.milliseconds) <= 1_100)
+    }
+
     @Test func `can apply an erasure`() throws {
         var scene = try WrongClockScene(ahead: -200 * Self.day)
         let sent = try scene.cluster.post(1, "erased", to: scene.chat, by: scene.anna, at: 0)
