@@ -105,8 +105,7 @@ extension NodeInstance {
         }
     }
 
-    /// Raises or lowers the fence by the clock. It runs before any event is handled, because the
-    /// process may have been paused for a long time.
+    /// Raises or lowers the fence, by how long the node's registration is confirmed.
     mutating func keepFence(at moment: Moment) {
         let until = coordination?.session.confirmedUntil
         let isUp = Fence.isUp(wasUp: isFenced, confirmedUntil: until, at: moment.monotonic)
