@@ -19,9 +19,9 @@ public struct Endpoint: Sendable {
         /// For reads, messages and log-ins. An operation that removes what others have written
         /// ends with a `Step.audit` of its own.
         case never
-        /// A user who makes the call is no moderator.
+        /// Only calls by server keys. A user who makes such a call moderates nothing.
         case forKeys
-        /// The call changes a group or its members.
+        /// Calls by keys and by users, because the call changes a group chat or its members.
         case always
     }
 

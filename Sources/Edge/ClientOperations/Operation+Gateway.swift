@@ -2,17 +2,19 @@ import ChatSchema
 public import ChatWire
 public import MessageWire
 
-// What the gateway must know about single operations, whose types it cannot see.
+// The types of the operations are internal to this module. These are the few facts that the gateway
+// must know about particular ones.
 extension Operation {
-    /// Over HTTP, a user's messages take a shorter path without the operation.
+    /// Whether this call posts a message. For a user's HTTP request, the gateway then takes a
+    /// faster path without the operation.
     public static var postsMessage: Bool { self == PostMessage.self }
-    /// The response depends on the request's conditional headers.
+    /// Whether this call downloads an attachment, and so obeys conditional headers.
     public static var downloads: Bool { self == GetAttachment.self }
     public static var needsLogInTerms: Bool {
         self == OpenSession.self || self == RefreshSession.self
     }
 
-    /// The positions that the call moves; nil for all other calls.
+    /// The delivered and read positions that a `PUT` of marks sets; nil for all other calls.
     public static func mark(in request: OperationRequest) throws(ErrorReport) -> Mark? {
         self == PutMarks.self ? try PutMarks(request).mark : nil
     }
@@ -28,7 +30,7 @@ extension Operation {
 }
 
 extension RequestBody {
-    /// The same as `ignoredFields` for a message that takes the shorter path.
+    /// Like `ignoredFields`, for a message that the gateway posts without an operation.
     public mutating func ignoredFieldsOfMessage() -> [String] {
         parse().map { PostMessage.contract.unreadFields(in: $0).names } ?? []
     }

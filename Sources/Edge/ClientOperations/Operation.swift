@@ -7,13 +7,24 @@ public import MembershipWire
 
 /// One call of the HTTP API: its endpoint, who may use it, and what it does.
 ///
-/// An operation is a small state machine. `start` returns the first step, and each answer leads to
-/// the next one. It knows its request and the answers, and nothing else of the gateway.
+/// A call often needs several answers from replica groups, but the node's one thread must never
+/// wait. So an operation is a small state machine. `start` returns the first `Step`, the gateway
+/// carries it out, and `next` turns its answer into the following step. An operation knows only its
+/// request and these answers. It has no connection, clock or random numbers.
+///
+/// For example, user 7 calls `GET /v1/users/me`. The gateway checks the token and creates a
+/// `ShowOwnUser`. Its `start` returns `.ask`, with a look-up of account 7, and the gateway serves
+/// other clients meanwhile. When the membership group has answered, `next` returns `.end` with
+/// status 200 and the profile. If the look-up times out, `next` returns nil, and the gateway sends
+/// the error `timeout`.
 public protocol Operation: RunningOperation {
     static var endpoint: Endpoint { get }
-    /// For `/openapi.json`. Answers name the fields of a body that it does not list as ignored.
+    /// What the call takes and answers, for `/openapi.json`. If a body has a field that the
+    /// contract does not list, the answer names that field as ignored.
     static var contract: Contract { get }
-    /// Whether the call ends log-ins, so that its repeat may find nothing left to do.
+    /// Whether the call ends log-ins. The retry of such a call can be refused because the first
+    /// attempt has taken effect, so the gateway delays its refusals: see
+    /// `GatewayInstance.holdBack`.
     static var revokesTokens: Bool { get }
     /// Reads the path, the query and the body. The user is already authenticated.
     init(_ request: OperationRequest) throws(ErrorReport)
@@ -26,8 +37,8 @@ extension Operation {
 
     static func unavailableFields(for request: OperationRequest) -> [String] { [] }
 
-    /// Whether the call changes something. Long polling only carries frames, and a chunk of a file
-    /// has no fields.
+    /// Whether answers list the ignored fields of the body. Only calls that change something do,
+    /// except for long polling, which only carries frames, and the chunks of an upload.
     static var namesIgnoredFields: Bool {
         let endpoint = endpoint
         return !endpoint.method.equals("GET") && !endpoint.segments[0].equals("poll")
@@ -35,10 +46,11 @@ extension Operation {
     }
 }
 
-/// The steps of an operation.
+/// An operation that has been created and can take steps. Wrappers and continuations, which have no
+/// endpoint of their own, conform only to this protocol.
 public protocol RunningOperation: Sendable {
-    /// Whether a call with `audit: .always` has moderated nothing, as when a member leaves. It is
-    /// read when the operation ends.
+    /// Whether the caller has only acted for themselves, as when a member leaves a chat. The audit
+    /// log then skips a user's call despite `audit: .always`. It is read when the operation ends.
     var isOwnAffair: Bool { get }
     mutating func start() -> Step
     /// Returns nil for a failure, a refusal or an unexpected answer, which all operations report in

@@ -10,7 +10,7 @@ public import Settings
 /// the parts of a node's configuration that only operations need.
 public struct OperationFactory: Sendable {
     private let push: PushOffer
-    /// Has the keys of the apps.
+    /// Verifies the tokens that apps sign for their users with a shared secret.
     public var assertions = AssertionVerifier()
     public var issuers: [IssuerSettings] = []
     /// What mails and authenticator apps call the service.
@@ -42,7 +42,8 @@ public struct OperationFactory: Sendable {
         try ResolvingOperation(type, request)
     }
 
-    /// The operation for a request. Log-in and registration each have a second one for apps.
+    /// The operation for a request. Log-ins with an assertion, and registrations with an external
+    /// id, get other operations than `type`.
     public func operation(
         _ type: any Operation.Type, for request: OperationRequest
     ) throws(ErrorReport) -> any RunningOperation {
@@ -51,7 +52,8 @@ public struct OperationFactory: Sendable {
                 try type.init(request)
             }
         if let confirming = ConfirmingOperation(plain, of: type, request) { plain = confirming }
-        // A message is on the busy path, where the gateway reports its refusals.
+        // Messages are the hot path, so they skip these wrappers. The gateway explains their
+        // refusals itself.
         let operation: any RunningOperation =
             type is PostMessage.Type
             ? plain

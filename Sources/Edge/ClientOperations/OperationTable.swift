@@ -32,7 +32,7 @@ public enum OperationTable {
         }
     }
 
-    /// Of `all`. To ask a type for its endpoint costs a copy.
+    /// The endpoints of `all`, cached because asking a type for its endpoint copies it.
     private static let rows: [Endpoint] = all.map { $0.endpoint }
 
     /// Longer targets match no operation.

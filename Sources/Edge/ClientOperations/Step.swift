@@ -10,10 +10,11 @@ public enum Step: Sendable {
     case ask(ClusterRequest)
     /// Send a request whose answer nobody waits for, and go on with the step.
     indirect case tell(ClusterRequest, then: Step)
-    /// The same as `ask` for a part of an upload, which gives way to messages.
+    /// Like `ask`, for an attachment part. The gateway may delay it so that messages are not
+    /// slowed.
     indirect case store(ClusterRequest, bytes: Int)
     case work(OperationWork)
-    /// Go on with the second step, unless the first refuses.
+    /// Do something about a mailed code, and go on with `then` unless that is refused.
     indirect case code(CodeStep, then: Step)
     /// Make 128 bits that nobody can guess.
     case makeSecret
@@ -21,9 +22,10 @@ public enum Step: Sendable {
     case findAccount(name: String)
     /// Check the signature of a refresh token.
     case readRefreshToken(Bytes)
-    /// Keep an attachment for a place while the operation runs. The answer is that of a command.
+    /// Keep an attachment from being deleted while the operation runs. The operation gets the
+    /// answer to that command.
     case hold(AttachmentClaim)
-    /// End the holds of an operation that has this result, and take its last step.
+    /// Turn the holds into claims, or withdraw them if the result is a refusal. Then take the step.
     indirect case settle([AttachmentHold], after: OperationResult, then: Step)
     /// Another operation goes on in the place of this one.
     case continueWith(any RunningOperation)
@@ -33,21 +35,22 @@ public enum Step: Sendable {
     /// End, and add an entry to the audit log.
     case audit(AuditedAct, end: OperationResult)
 
-    // These end the operation as well. Only the gateway knows what their results contain.
+    // The following steps also end the operation. The gateway makes their results.
 
-    /// Add a user's message and answer with its receipt.
+    /// Add a user's message to its chat, and answer with the acknowledgement.
     case post(Post)
-    /// The same for a server key, whose messages the app's check does not see.
+    /// Like `post`, for a server key. The app's check before publishing does not see its messages.
     case postByKey(Post)
-    /// The same after its attachments were checked, with the holds to settle after it.
+    /// Add a message whose look-ups are done, and then settle the holds on its attachments.
     indirect case postHeld(Post, [AttachmentHold])
     /// Pass a signal on. Without `recipients`, the sender must be a member who may write.
     indirect case signal(SignalCall, recipients: [UserID]?)
     /// Answer with the bytes of an attachment.
     case download(Download)
-    /// Answer with the first tokens of a log-in. `name` is the one that the user has typed.
+    /// Answer with the first tokens of a log-in. `name` is what the user has typed. `isProof` says
+    /// whether the log-in is fresh enough to stand in for the password in sensitive calls.
     indirect case openSession(name: String, OpenedLogIn, asCookie: Bool, isProof: Bool = true)
-    /// Answer with the tokens that follow a used one.
+    /// Answer with the new pair of tokens that replaces a used refresh token.
     indirect case renewSession(RefreshToken, OpenedLogIn, asCookie: Bool)
     /// Answer that the name or the password is wrong, and remember the guess.
     case rejectLogIn(name: String)
@@ -63,7 +66,8 @@ public enum Step: Sendable {
     case poll(PollRequest)
 }
 
-/// What an operation wants done about a code that goes by hook or mail.
+/// What an operation wants done about a code that resets a password or confirms an e-mail address.
+/// Such codes reach the user by mail or through a hook.
 public enum CodeStep: Sendable {
     /// Refuses a network that has asked for too many codes.
     case countRequest
@@ -73,8 +77,9 @@ public enum CodeStep: Sendable {
     case offerReset(to: String)
     /// Sends a code if the user has just entered an address. The operation does not wait for that.
     case offerConfirmation(to: UserID)
-    /// Refuses while this node lacks a list of revocations. `check` needs only that of its account,
-    /// but its refusal would tell a stranger that the account exists.
+    /// Refuses while this node has not read the revoked tokens of all membership groups. `check`
+    /// needs only those of one account's group, but a refusal at that later step would reveal that
+    /// the account exists.
     case requireAllLists
     case check(AccountCode, as: AccountCode.Purpose, Account)
     case forgiveGuesses(at: String)

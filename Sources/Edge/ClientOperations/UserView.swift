@@ -10,9 +10,9 @@ import MessageWire
 /// the calls that a server key with `read` may make on behalf of the user.
 public struct UserView: Sendable {
     public enum Progress: Sendable {
-        /// `next` takes the response.
+        /// Send this request, and pass its response to `next`.
         case ask(ClusterRequest)
-        /// A JSON document, or bytes of a file. These are empty from the file's end on.
+        /// A JSON document, or bytes of a file. The bytes are empty at or beyond the file's end.
         case found(Bytes)
         /// It does not exist, or the user may not see it.
         case missing
@@ -25,7 +25,8 @@ public struct UserView: Sendable {
     private var operation: (any RunningOperation)?
 
     /// - Parameter target: the path and the query of a `GET`.
-    /// - Parameter offsetBytes: where in a file the answer begins. It has at most one part.
+    /// - Parameter offsetBytes: where in a file the answer begins. An answer has at most one
+    ///   attachment part.
     public init(of user: UserID, target: Bytes, offsetBytes: Int) {
         (self.user, self.target, self.offsetBytes) = (user, target, offsetBytes)
     }
@@ -55,11 +56,11 @@ public struct UserView: Sendable {
     }
 
     private mutating func progress(after step: Step) -> Progress {
-        // A list may repeat an acceptance that was lost. A view changes nothing.
+        // Skip the repairs that a read may send on the side. A view must change nothing.
         if case .tell(_, let next) = step { return progress(after: next) }
         if case .ask(let request) = step { return .ask(request) }
         operation = nil
-        // Who is online is no data of the user.
+        // Leave out the friends' presence, which is not stored data of the user.
         if case .showFriends(let list, _) = step { return .found(list.encoded()) }
         if case .download(var download) = step {
             download.rest = download.rest.dropFirst(max(0, offsetBytes))

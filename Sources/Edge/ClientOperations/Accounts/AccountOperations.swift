@@ -21,7 +21,8 @@ struct CreateUser: Operation {
         errors: [.nameTaken])
     private let request: UserRequest
     private let password: NewPassword
-    /// A server key vouches for the address. A user gets a code to confirm it.
+    /// Whether a server key registers the user. The key vouches for the e-mail address, while a
+    /// user who registers alone gets a code to confirm it.
     private let isFromApp: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -89,13 +90,14 @@ struct EditProfile: Operation, ProvenOperation {
 
     var check: ProofCheck
     private let user: UserID
-    /// Until it is stored. It goes first, because only the membership group knows whether it fits.
-    /// Only keys give it, and they need no proof.
+    /// The new `data`; nil once it is stored. It is stored first, because only the membership group
+    /// knows whether it fits. Only server keys can set it, and they need no `ProofCheck`.
     private var data: AppData?
-    /// Until it is stored. It precedes the commands, so that a call without proof changes nothing.
+    /// The new e-mail address; nil once it is stored. Changing it may need the password, so it is
+    /// stored before `commands`: a call without the password then changes nothing.
     private var email: String?
     private var offersConfirmation = false
-    /// In order.
+    /// The commands that remain to be sent, in order.
     private var commands: [MembershipCommand]
     private var claims: AttachmentClaims
 
@@ -112,7 +114,8 @@ struct EditProfile: Operation, ProvenOperation {
             status: status)
         try request.check(body.data, needing: .users)
         data = body.data
-        // These two are stored first, and a refused call must change nothing.
+        // `data` and `email` are stored before the rest. Check the other fields now, so that a
+        // refused call changes nothing.
         if body.email != nil || body.data != nil, let field = change.refusedField {
             throw ErrorReport(MembershipRefusal.invalidField(field))
         }
@@ -155,7 +158,8 @@ struct EditProfile: Operation, ProvenOperation {
     }
 }
 
-/// The user leaves all groups, some with each command, then the account is emptied.
+/// Deletes the caller's account. The command is sent until it is finished: each one takes the user
+/// out of some group chats, and the last one empties the account.
 struct DeleteUser: Operation, ProvenOperation {
     static let endpoint = Endpoint(
         "DELETE /v1/users/me", .user, onBehalf: .needs(.users), audit: .forKeys)
@@ -166,7 +170,8 @@ struct DeleteUser: Operation, ProvenOperation {
 
     var check: ProofCheck
     private let user: UserID
-    /// Groups have their heirs, and direct chats take no messages, when the call returns.
+    /// Delays the answer until the user's group chats have their new owners, and the user's direct
+    /// chats refuse messages.
     private var settlement: Settlement?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -179,7 +184,7 @@ struct DeleteUser: Operation, ProvenOperation {
     mutating func resume(_ answer: ClusterResponse) -> Step? {
         guard settlement == nil else { return settlement?.next(answer) ?? .end(.noContent) }
         if case .membership(.unfinished) = answer {
-            // The first command has accepted the proof, and used up its code.
+            // The first command has already accepted the password and used up the one-time code.
             return .ask(.decide(.access(.change(user, .account(.delete), by: .trusted))))
         }
         guard answer.recorded != nil else { return nil }
@@ -212,7 +217,8 @@ extension OwnUserAnswer {
 }
 
 extension ClusterResponse {
-    /// The end of an operation that has no result.
+    /// The last step (status 204) if this response says that the command was applied; otherwise
+    /// nil.
     var recorded: Step? {
         switch self {
         case .membership(.recorded), .membership(.revoked), .membership(.settled):

@@ -12,14 +12,16 @@ extension OperationTable {
     ]
 }
 
-/// Sends another code. It needs no proof, because the address was entered with one.
+/// Sends another code that confirms the e-mail address. It does not ask for the password: any need
+/// for that was checked when the address was entered.
 struct RequestConfirmation: Operation {
     static let endpoint = Endpoint(
         "POST /v1/users/me/email", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract("requestConfirmation", answers: [204: .nothing])
 
     private let user: UserID
-    /// An app's server asks for all its users from one address.
+    /// An app's server asks for all its users from one IP address, so it is exempt from the rate
+    /// limit of a network.
     private let isFromApp: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -40,8 +42,9 @@ struct RequestConfirmation: Operation {
     }
 }
 
-/// It needs the user's token besides the code. So neither a program that opens the links in mails
-/// nor the owner of a mistyped address can confirm it.
+/// Confirms an e-mail address with the mailed code. The call also needs the user's token, so
+/// neither a scanner that opens the links in mails nor the owner of a mistyped address can confirm
+/// the address.
 struct ConfirmEmail: Operation {
     static let endpoint = Endpoint(
         "PUT /v1/users/me/email", .user, onBehalf: .needs(.users), audit: .forKeys)

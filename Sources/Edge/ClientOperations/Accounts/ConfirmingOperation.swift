@@ -4,9 +4,11 @@ import ChatWire
 import ClusterRequests
 import MembershipWire
 
-/// Runs a server key's creation or change of an account, and then confirms the account's address as
-/// a mailed code would. The call has succeeded by then, so a confirmation that fails, such as for
-/// the address of another account, only names `email_confirmed` as ignored.
+/// Wraps a call by which a server key creates or changes an account with `email_confirmed: true`.
+/// After the call it confirms the e-mail address, as a mailed code would.
+///
+/// The call has succeeded by then. So if the confirmation fails, for example because another
+/// account has the address, the answer is still a success and lists `email_confirmed` as ignored.
 struct ConfirmingOperation: RunningOperation {
     static let field = "email_confirmed"
 
@@ -16,7 +18,7 @@ struct ConfirmingOperation: RunningOperation {
     /// The result of `operation`, once it has succeeded.
     private var result: OperationResult?
 
-    /// Nil for every other call.
+    /// Returns nil unless the call creates or edits an account and asks for the confirmation.
     init?(
         _ operation: any RunningOperation, of type: any Operation.Type, _ request: OperationRequest
     ) {
@@ -37,8 +39,8 @@ struct ConfirmingOperation: RunningOperation {
         }
         let (recovery, address) = (account.access.recovery, email ?? account.email)
         if recovery.isConfirmed(address) { return .end(result) }
-        // Status 200 is a repeated creation, which changes nothing. An address that the user has
-        // entered is confirmed only if the key names it, since the user may just have changed it.
+        // Status 200 means that the account existed, so nothing may change. An address that the
+        // user has entered is confirmed only if the key names it, since it may just have changed.
         guard result.document.status != 200, email != nil || recovery.standing == .vouched,
             recovery.unconfirmed?.text == address
         else { return unconfirmed }
@@ -58,7 +60,8 @@ struct ConfirmingOperation: RunningOperation {
 }
 
 extension OperationRequest {
-    /// Users' apps send whole profiles back, so from them `email_confirmed` is no error.
+    /// Whether a server key asks to confirm the e-mail address. From a user, `email_confirmed` is
+    /// ignored and not refused, because apps send whole profiles back.
     var confirmsAddress: Bool {
         isKey(with: .users) && body[ConfirmingOperation.field]?.bool == true
     }

@@ -12,7 +12,8 @@ extension OperationTable {
     ]
 }
 
-/// Makes a secret for the user's authenticator app. It counts once `EnableFactor` has a code of it.
+/// Makes a TOTP secret for the user's authenticator app. Log-ins need it only after the user has
+/// sent a code from that app to `EnableFactor`.
 struct BeginFactor: Operation, ProvenOperation {
     static let endpoint = Endpoint(
         "POST /v1/users/me/totp", .user, onBehalf: .needs(.users), audit: .forKeys)
@@ -103,7 +104,7 @@ struct RemoveFactor: Operation, ProvenOperation {
 }
 
 extension FactorSecret {
-    /// The names are those that the authenticator app shows beside its codes.
+    /// - Parameter account: what the authenticator app shows beside its codes, with `service`.
     public init(_ secret: Bytes, account: String, service: String) {
         let (account, service) = (Query.escaped(Bytes(account)), Query.escaped(Bytes(service)))
         let text = Base32.encode(secret)

@@ -30,7 +30,8 @@ struct ListIdentities: Operation {
 
     func next(_ answer: ClusterResponse) -> Step? {
         guard case .found(.account(let account)) = answer else { return nil }
-        // The id under which an app or an import knows the account would mean nothing to its user.
+        // Hide the ids that an app's server or an import has given the account: they would mean
+        // nothing to the user.
         let shown = account.access.identities.filter {
             seesExternalIDs || $0.isUsersOwn || !$0.issuer.isEmpty
         }
@@ -43,8 +44,11 @@ struct ListIdentities: Operation {
     }
 }
 
-/// Nothing is merged, or linked by an e-mail address: the holder of that address at any provider
-/// would get the account.
+/// Links an outside identity (the user's id at an app or an identity provider) to the caller's
+/// account, so that the user can log in with it.
+///
+/// Accounts are never merged or linked by e-mail address. Otherwise anybody who has that address at
+/// any provider would get the account.
 struct LinkIdentity: Operation {
     static let endpoint = Endpoint(
         "POST /v1/users/me/identities", .user, onBehalf: .needs(.users), audit: .forKeys)
@@ -94,8 +98,8 @@ struct LinkIdentity: Operation {
     }
 }
 
-/// Checks the password before it verifies the assertion. A provider's code works once, so a
-/// mistyped password must not use it up.
+/// Links an identity for a user, and checks the password before it verifies the assertion. A
+/// provider's authorization code works only once, so a mistyped password must not use it up.
 struct ProvenLink: ProvenOperation {
     var check: ProofCheck
     /// Verifies the assertion, and goes on as a `LinkIdentity`.

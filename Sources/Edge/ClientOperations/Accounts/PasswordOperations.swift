@@ -20,7 +20,8 @@ struct RequestResetCode: Operation {
         "requestResetCode", body: .object("ResetCodeRequest", ["name": .accountName]),
         answers: [200: .emptyAnswer])
     private let name: String
-    /// An app's server asks for all its users from one address.
+    /// An app's server asks for all its users from one IP address, so it is exempt from the rate
+    /// limit of a network.
     private let isFromApp: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -29,7 +30,8 @@ struct RequestResetCode: Operation {
     }
 
     func start() -> Step {
-        // Names are public, addresses are not. So even the answer's time must not depend on one.
+        // For an e-mail address, answer before the look-up. Otherwise the response time would
+        // reveal whether an account has that address. Account names are public anyway.
         let lookUp: Step =
             EmailAddress(name) == nil
             ? .ask(.lookUp(.account(name: name)))
@@ -74,7 +76,8 @@ struct ResetPassword: Operation {
         switch answer {
         case .found(.account(let found)):
             account = found
-            // The user has probably guessed wrong before, by name or by address, and logs in next.
+            // The user has probably tried wrong passwords, and will log in next. Clear the log-in
+            // delays for the account's name and for its e-mail address.
             var next = Step.code(.forgiveGuesses(at: found.name), then: password.hash(for: found))
             if let address = found.access.recovery.confirmed {
                 next = .code(.forgiveGuesses(at: address.text), then: next)
@@ -124,7 +127,7 @@ struct ChangePassword: Operation, ProvenOperation {
     }
 }
 
-/// For a user who logs in at a provider from now on.
+/// Removes the password of a user who will log in at an identity provider from now on.
 struct RemovePassword: Operation, ProvenOperation {
     static let endpoint = Endpoint(
         "DELETE /v1/users/me/password", .user, onBehalf: .needs(.users), audit: .forKeys)
@@ -144,7 +147,8 @@ struct RemovePassword: Operation, ProvenOperation {
 
     func resume(_ answer: ClusterResponse) -> Step? {
         switch answer {
-        // A repeat finds no password and succeeds, so it waits as a refusal does: see `holdBack`.
+        // There was no password, so this may be a retry. Wait until all nodes know of the tokens
+        // that the first attempt revoked, as `GatewayInstance.holdBack` does.
         case .membership(.recorded): .ask(.lookUp(.awaitRevocations(RevocationScope(user))))
         case .found: .end(.noContent)
         default: answer.recorded

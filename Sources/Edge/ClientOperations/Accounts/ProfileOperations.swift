@@ -70,7 +70,7 @@ struct ShowUser: Operation {
     }
 }
 
-/// Profiles of several users. Ids of nobody are left out.
+/// Profiles of several users. Unknown ids are left out.
 struct ListUsers: Operation {
     static let endpoint = Endpoint(
         "GET /v1/users", .user, onBehalf: .needs(.read), audit: .never, requiring: "ids")

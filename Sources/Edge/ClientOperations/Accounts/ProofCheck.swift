@@ -4,18 +4,22 @@ import ClusterRequests
 import Credentials
 import MembershipWire
 
-/// Checks the password that a user gives with a call. The membership group decides whether the call
-/// needs it, and checks the one-time code: see `AccountAccess`.
+/// Checks the password that a user sends with a sensitive call, such as deleting the account.
+///
+/// A stolen token must not be enough to take over an account, so such calls can need **proof**: the
+/// password, a log-in that has just begun, or a server key. This type only verifies the password.
+/// The membership group decides whether the call needs proof, and checks the one-time code of the
+/// second factor: see `AccountAccess`.
 struct ProofCheck: Sendable {
     private let user: UserID
     private let code: OneTimeCode?
-    /// What the account may have as its password, in the order in which it is tried.
+    /// The forms of the typed password that remain to be checked against the hash, in order.
     private var candidates: [Bytes]
-    /// True at once if no password was given.
+    /// Whether the check has passed. It is true from the start if the call has no password.
     private(set) var isDone: Bool
-    /// Known once a password was checked.
+    /// The user's account. It is looked up only if the call has a password.
     private(set) var account: Account?
-    /// It has the proof when the check is done.
+    /// The caller as the membership group will see it. A right password adds the proof to it.
     private(set) var caller: Caller
 
     init(_ proof: Proof, of request: OperationRequest) {
@@ -36,7 +40,8 @@ struct ProofCheck: Sendable {
         guard case .found(.account(let found)) = answer else { return nil }
         let isFirst = account == nil
         account = found
-        // Somebody with a stolen token may guess, so this is delayed like a log-in.
+        // Somebody with a stolen token could guess passwords here, so `findAccount` applies the
+        // same delays as for a log-in.
         return isFirst ? .findAccount(name: found.name) : verifyNext()
     }
 
@@ -90,8 +95,9 @@ extension ProvenOperation {
 }
 
 extension OneTimeCode {
-    /// Apps show their digits in two groups, and people copy the space. Any other text is taken for
-    /// a recovery code. Nil for an empty field.
+    /// Reads a code as a user has typed it. Spaces are dropped, because authenticator apps show the
+    /// digits in two groups. Any text but six digits is taken for a recovery code. Returns nil for
+    /// an empty field.
     init?(typed: String) {
         let text = typed.filter { !$0.isWhitespace }
         guard !text.isEmpty else { return nil }
@@ -106,6 +112,6 @@ extension OneTimeCode {
 }
 
 extension Account {
-    /// Nil for an account without a password, which no guess opens.
+    /// Nil for an account without a password. Every password check then fails.
     var passwordHash: Bytes? { hash.isEmpty ? nil : hash }
 }

@@ -5,12 +5,12 @@ import ChatWire
 import ClusterRequests
 import MembershipWire
 
-/// Finds people by their names: the user with exactly this name, then the caller's contacts, then
-/// everybody else. Each query reads a part of the accounts.
+/// Finds people by their names. The results are the user with exactly this name, then the caller's
+/// contacts, then everybody else. The accounts are read in several queries.
 ///
-/// A cursor is the number of users on the earlier pages, and each page searches from the start. So
-/// no cursor leads beyond `directoryResultsMaximum` users, tells where an account is stored, or
-/// costs more than a search that finds nobody.
+/// A cursor is only the number of users on the earlier pages, and each page searches from the
+/// start. So a cursor cannot lead beyond `directoryResultsMaximum` users, and does not reveal where
+/// an account is stored. No page costs more than a search that finds nobody.
 struct SearchDirectory: Operation {
     private enum Stage { case contacts, matchingContacts, accounts, profiles }
 
@@ -26,12 +26,12 @@ struct SearchDirectory: Operation {
     private let text: String
     private let viewer: Viewer
     private let showsExternal: Bool
-    /// The places of the page in `found`.
+    /// The indices in `found` of the requested page.
     private let page: Range<Int>
     private var stage: Stage = .contacts
-    /// In the order of the answer.
+    /// The matching users so far, in the order of the answer.
     private var found: [UserID] = []
-    /// The profiles that came with the accounts. Only used for look-ups.
+    /// The profiles that the queries have returned so far. Never iterated.
     private var profiles: [UserID: Profile] = [:]
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -57,7 +57,8 @@ struct SearchDirectory: Operation {
         case (.contacts, .found(.users(let matches))),
             (.matchingContacts, .found(.users(let matches))):
             (stage, found) = (.accounts, Array(matches.prefix(Self.usersMaximum)))
-            // The first answer has the exact name, so it is needed even after a page of contacts.
+            // Read the accounts even if the contacts fill the page: the first answer has the user
+            // with exactly this name.
             return readAccounts(from: 0)
         case (.accounts, .found(.directory(let matches, let next))):
             for profile in matches { add(profile) }
@@ -91,7 +92,8 @@ struct SearchDirectory: Operation {
         ask(.directoryByWords(text, position: position, for: viewer))
     }
 
-    /// A contact comes again among the accounts. After a split between two queries, others do too.
+    /// Adds a match, unless it is in `found` already. Contacts are found again among the accounts,
+    /// and so are others if a membership group is split between two queries.
     private mutating func add(_ profile: Profile) {
         profiles[profile.user] = profile
         if let name = AccountName(text), name == AccountName(profile.name) {

@@ -6,13 +6,16 @@ import MessageWire
 
 /// Finds out whether a user may see an attachment: as its owner, in a message, or as a picture.
 ///
-/// Claims only say where to ask. Each place answers from its present state, and each message group
-/// is asked once at most.
+/// An attachment has a claim for each **place** that uses it: a chat's messages, a group's picture
+/// or a user's picture. A claim gives no right, because the message may have been deleted or the
+/// user may have left the chat. So this type asks the places whether they show the attachment to
+/// the user now. It asks each message group once at most.
 struct AttachmentAccess: Sendable {
     enum Progress {
         case ask(ClusterRequest)
         case granted(Upload)
-        /// Also if it does not exist, or is not complete. Users cannot tell these apart.
+        /// The user may not see the attachment, or it is missing or incomplete. Users cannot tell
+        /// these cases apart.
         case denied
         case failed
     }
@@ -21,14 +24,16 @@ struct AttachmentAccess: Sendable {
         case description
         /// In which partitions the user has chats.
         case partitions
-        /// About all places in the group of the first one.
+        /// Whether one of `places` shows the attachment. The message group of the first place
+        /// answers for all the places that it stores.
         case places
         case profile
-        /// For the owner, who sees the attachment unless it has expired in all its places.
+        /// Whether the attachment has expired in all its places. Until then its owner may see it.
         case expiry
     }
 
-    /// With up to this many chats, it takes no longer to ask these than to find the user's.
+    /// If more chats than this use the attachment, the user's chat list is looked up first to rule
+    /// some out. With fewer, it is as fast to ask the chats directly.
     private static let fewChatsCount = 2
 
     let id: AttachmentID
@@ -36,7 +41,7 @@ struct AttachmentAccess: Sendable {
     private var user: UserID { reader.user }
     private var asked = Question.description
     private var upload: Upload?
-    /// Those in chats that have not answered yet, the newest claim first.
+    /// The places in chats that have not answered yet, the newest claim first.
     private var places: [AttachmentPlace] = []
     private var mayBeOwnersPicture = false
 
@@ -52,7 +57,7 @@ struct AttachmentAccess: Sendable {
         switch (asked, answer) {
         case (.expiry, .page(.attachment(.notShown(let others)))): return askExpiry(in: others)
         case (.partitions, .found(.chatList(let list))): keepPlaces(in: list.partitions)
-        // The chats can answer without the membership group.
+        // The chat list only saves queries, so go on without it.
         case (.partitions, _): break
         case (.places, .page(.attachment(.notShown(let others)))): places = others
         case (_, .page(.attachment(.readable))): return .granted(upload)

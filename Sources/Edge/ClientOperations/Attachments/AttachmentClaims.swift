@@ -4,13 +4,16 @@ import ChatWire
 import ClusterRequests
 import MessageWire
 
-/// The first steps of an operation that puts attachments somewhere: each is held for the place,
-/// and `HoldingOperation` does the rest. Other ids are the app's own, and pass.
+/// The first steps of an operation that puts attachments into a message or a picture.
+///
+/// For each attachment it checks that the user may use it, and takes a hold, which keeps the file
+/// from being deleted while the call runs. `HoldingOperation` ends the holds afterwards. An id that
+/// is not in Rookery's format names a file that the app stores itself, and is not checked.
 struct AttachmentClaims: Sendable {
     private let user: UserID
     private let place: AttachmentPlace
     private var left: [AttachmentAccess]
-    /// Whether only the user's own uploads will do, as for every picture.
+    /// Whether the attachments must be the user's own uploads. Pictures must always be.
     fileprivate var needsOwner = false
     /// The attachment for which `next` has refused the call.
     private(set) var unseen: AttachmentID?
@@ -23,17 +26,17 @@ struct AttachmentClaims: Sendable {
         }
     }
 
-    /// A picture, if there is one.
+    /// For a user's or a group's picture. A nil `id` needs no steps.
     init(_ id: String?, for place: AttachmentPlace, by user: UserID) {
         self.init(id.map { [$0] } ?? [], for: place, by: ChatReader(user: user))
     }
 
     var isDone: Bool { left.isEmpty }
 
-    /// Nil when all are held.
+    /// The next step; nil when all attachments are held.
     func start() -> Step? { left.first.map { .ask($0.firstQuestion) } }
 
-    /// Nil when all are held.
+    /// The next step; nil when all attachments are held.
     mutating func next(_ answer: ClusterResponse) -> Step? {
         switch answer {
         case .message(.marked):
@@ -45,7 +48,7 @@ struct AttachmentClaims: Sendable {
         switch left[0].next(answer) {
         case .ask(let question): return .ask(question)
         case .granted(let upload):
-            // A picture is public, which only the owner may decide.
+            // Everybody can see a picture, so only a file's owner may make it one.
             if place.isPicture || needsOwner, upload.owner != user { return refuse() }
             return .hold(AttachmentClaim(left[0].id, for: place))
         case .denied: return refuse()
@@ -73,7 +76,8 @@ struct PostWithAttachments: RunningOperation {
         self.post = post
         let sender = ChatReader(user: post.sender, isKey: post.extras?.keyReadsAllChats == true)
         claims = AttachmentClaims(post.body.attachments, for: .messages(of: post.chat), by: sender)
-        // Neither a retention nor the deletion of a message ends the files of a commit.
+        // An MLS commit is never deleted and never expires, so the chat would keep its files in
+        // use. They must therefore be the sender's own.
         claims.needsOwner = post.isHandshake
     }
 
@@ -82,7 +86,8 @@ struct PostWithAttachments: RunningOperation {
     mutating func next(_ answer: ClusterResponse) -> Step? {
         let step = claims.next(answer) ?? start()
         guard let unseen = claims.unseen else { return step }
-        // A repeat gets its first answer, also after its file has expired or was deleted.
+        // Do not refuse here. This may be the retry of a stored message whose file has since
+        // expired or was deleted. The chat answers a retry as before, and refuses a new message.
         post.extras = post.extras ?? MessageExtras()
         post.extras?.unseenAttachment = unseen
         return .postHeld(post, [])

@@ -59,7 +59,8 @@ struct CreateAttachment: Operation {
     }
 }
 
-/// Stores a chunk as parts of equal size, one after the other.
+/// Stores one chunk of an upload. The chunk is divided into attachment parts of equal size, and
+/// each part is one command. The commands are sent one after the other.
 struct PutChunk: Operation {
     static let endpoint = Endpoint(
         "PUT /v1/attachments/{key}", .user, onBehalf: .needs(.write), audit: .never)
@@ -70,7 +71,7 @@ struct PutChunk: Operation {
     private let user: UserID
     private let id: AttachmentID
     private let partBytes: Int
-    /// What has not been sent yet, and where it begins.
+    /// The rest of the chunk that has not been sent yet. `offset` is where it begins in the file.
     private var rest: Bytes
     private var offset: UInt64
 

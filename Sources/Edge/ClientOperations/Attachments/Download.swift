@@ -4,30 +4,33 @@ public import ClusterRequests
 public import HTTPWire
 import MessageWire
 
-/// The response with an attachment, as far as it has not been sent.
+/// The state of a download: the head and the bytes of the attachment that remain to be sent.
 public struct Download: Sendable {
-    /// Browsers may show these. None can have a script; everything else is only saved.
+    /// Media types that browsers may show inline, because they cannot contain a script. Browsers
+    /// are told to save files of all other types.
     private static let shownTypes: Set<Bytes> = [
         "image/png", "image/apng", "image/jpeg", "image/gif", "image/webp", "image/avif",
         "image/bmp", "image/heic", "image/heif", "audio/mpeg", "audio/mp4", "audio/aac",
         "audio/ogg", "audio/opus", "audio/flac", "audio/wav", "audio/webm", "audio/3gpp",
         "video/mp4", "video/ogg", "video/webm", "video/quicktime", "video/3gpp",
-        // What browsers and phones call some of them.
+        // Other names that browsers and phones use for such types.
         "audio/mp3", "audio/m4a", "audio/x-m4a", "audio/x-aac", "audio/x-flac", "audio/x-wav",
         "audio/wave", "audio/vnd.wave", "video/x-m4v", "video/x-matroska",
     ]
 
-    /// A client whose socket stays full for longer gains nothing from reading ahead.
+    /// A client is slow if its socket stays full for longer than this. The node then does not read
+    /// ahead for it, since that would gain nothing.
     private static let slowWait: Duration = .milliseconds(250)
-    /// Such a client counts as slow for this long, since it need not wait before every part.
+    /// How long a client counts as slow. Even a slow client does not wait before every part.
     private static let slowDuration: Duration = .seconds(1)
 
     let id: AttachmentID
     private let upload: Upload
-    /// It is sent with the first bytes, so that a failure to read these still gets its status.
+    /// The status and headers; nil once they are sent. They are sent with the first bytes, so that
+    /// a failure to read those can still become an error status.
     public var head: HTTPResponse?
     public var rest: Range<Int>
-    /// When the last part was given to the socket.
+    /// When the last attachment part was given to the socket.
     public var sentAt: Instant?
     private var slowUntil: Instant?
 
@@ -67,7 +70,8 @@ public struct Download: Sendable {
 
     private static func headers(of id: AttachmentID, _ upload: Upload) -> HTTPHeaders {
         let shown = shownTypes.contains(upload.type) ? upload.type.text : nil
-        // RFC 8187 §3.2: the name cannot end the field.
+        // Source: RFC 8187 §3.2 — percent-encoding keeps the file name from breaking out of the
+        // header.
         var name = ByteWriter()
         Query.write(upload.name, into: &name)
         let disposition = shown == nil ? "attachment" : "inline"
@@ -87,7 +91,8 @@ public struct Download: Sendable {
         if let end = slowUntil, end <= now { slowUntil = nil }
     }
 
-    /// The answer has one part at most. A larger count lets the node read cold parts ahead.
+    /// The query for the next bytes. Its answer has one attachment part at most. Asking for more
+    /// lets the node fetch the following parts from the bucket ahead of time.
     public var nextQuestion: ClusterRequest {
         let count = slowUntil == nil ? rest.count : min(rest.count, AttachmentPart.bytesMaximum)
         let query = AttachmentQuery.bytes(

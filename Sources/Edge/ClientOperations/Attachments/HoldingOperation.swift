@@ -5,7 +5,9 @@ import Credentials
 import MembershipWire
 public import MessageWire
 
-/// Runs the rest of an operation that holds attachments, and has the holds settled when it ends.
+/// Wraps an operation that has taken holds on attachments. A hold keeps a file from being deleted
+/// while the call is undecided. When the operation ends, this wrapper tells the gateway to settle
+/// the holds: to make them permanent claims, or to withdraw them if the call was refused.
 struct HoldingOperation: RunningOperation {
     private var operation: any RunningOperation
     private var holds: [AttachmentHold]
@@ -38,7 +40,7 @@ struct HoldingOperation: RunningOperation {
 }
 
 extension RunningOperation {
-    /// The rest of this operation, which has `hold` settled when it ends.
+    /// Wraps this operation, so that `hold` is settled when it ends.
     public func holding(_ hold: AttachmentHold) -> any RunningOperation {
         HoldingOperation(self, adding: hold)
     }

@@ -42,8 +42,8 @@ struct ListUploads: Operation {
     }
 }
 
-/// Ends one of the user's uploads, or anybody's for a key that moderates. One that has ended
-/// already is no error.
+/// Deletes one of the user's uploads. A server key that moderates can delete anybody's. Deleting an
+/// upload that is already gone is no error.
 struct DeleteUpload: Operation {
     static let endpoint = Endpoint(
         "DELETE /v1/attachments/{key}", .user, onBehalf: .needs(.write), audit: .never)
@@ -58,7 +58,8 @@ struct DeleteUpload: Operation {
         (user, id) = (request.user, try request.attachment())
         (owner, isModerator) = (user, request.moderatesAsKey)
         guard !isModerator else { return }
-        // It cannot be this user's, and the answer must not tell whether it exists.
+        // All uploads of a user are in one partition, so this one is somebody else's. Refuse it
+        // without a look-up, which would reveal whether it exists.
         guard PartitionID.of(chat: id.route) == PartitionID.of(chat: user.uploadsRoute) else {
             throw ErrorReport(MessageRefusal.attachmentMissing)
         }
@@ -85,7 +86,7 @@ struct DeleteUpload: Operation {
         .ask(.command(.attachment(.delete(id, by: owner)), chat: id.route))
     }
 
-    /// The audit log notes the deletion of another user's file.
+    /// Ends the call. The deletion of another user's file also goes into the audit log.
     private func end(_ result: OperationResult, as outcome: String) -> Step {
         guard owner != user else { return .end(result) }
         let action = "delete attachment \(id.text) of \(owner)"
@@ -108,7 +109,7 @@ extension UploadPlace {
 
 extension ListedUpload {
     fileprivate init(_ row: UploadList.Row) {
-        // The gateway has made both texts from strings.
+        // The name and the type were strings when they were uploaded, so they are valid UTF-8.
         let upload = UploadRequest(
             name: row.upload.name.text ?? "", type: row.upload.type.text ?? "",
             size: UInt64(row.upload.bytesCount))

@@ -6,14 +6,15 @@ import MessageWire
 
 /// One page of a user's chat list, the most recent chats first.
 ///
-/// All pages of a list are based on the log indexes that the cursor contains. A chat that changes
-/// in the meantime moves to the top, which later pages do not show. The next `sync` returns it,
-/// because it changed after these indexes. So a chat can appear twice, but never be missing.
+/// Chats change while a client reads the pages. A changed chat moves to the top, so later pages do
+/// not show it. To lose none, the cursor keeps the log index that each message group had at the
+/// first page. The next `sync` returns all chats that changed after these indexes. So a chat can
+/// appear twice, but never be missing.
 struct ChatList: Sendable {
     struct Page: Sendable {
-        /// As JSON.
+        /// The page's chats, already encoded as JSON.
         let rows: Bytes
-        /// Without its `chats` and `people`.
+        /// The other fields of the page: all but `chats` and `people`.
         var rest: ConversationPage
 
         func encoded(people: [UserProfile]) -> Bytes {
@@ -27,7 +28,7 @@ struct ChatList: Sendable {
     let limit: Int
 
     private static let pageBytesMaximum = 512 << 10
-    /// About the most that one of `people` takes.
+    /// An estimate of the largest size of one profile in `people`.
     private static let profileBytes = 700
 
     /// - Parameter text: the client's cursor. One that does not decode leads to a full sync.
@@ -43,15 +44,15 @@ struct ChatList: Sendable {
     /// Whether this is a later page of a list.
     var isContinued: Bool { cursor.unfinished != nil }
 
-    /// Only chats that changed after the cursor's positions are needed, below the last one of the
-    /// previous page.
+    /// Asks for the chats that have changed after the cursor's log indexes, and that come after the
+    /// last chat of the previous page.
     func request(of user: UserID) -> ListRequest {
         ListRequest(
             user: user, since: cursor.headsPositions,
             before: cursor.unfinished.map { ListPlace(time: $0.time, chat: $0.chat) }, limit: limit)
     }
 
-    /// The page without its `people`, and who they are.
+    /// Builds the page, and returns the users whose profiles the caller must add to it.
     func page(of found: ListedChats) -> (page: Page, people: [UserID]) {
         var people = HashTable<UserID, Bool>()
         var rows = JSONWriter(reserving: 512 * found.heads.count)
@@ -79,7 +80,7 @@ struct ChatList: Sendable {
         let next = cursor(after: count, of: found)
         var page = ConversationPage(
             chats: [], cursor: next.encoded(), isDone: next.unfinished == nil)
-        // Later pages are of the same moment as the first one.
+        // Only the first page has the changes, since the whole list is based on its moment.
         if !isContinued { page.changes = found.updates.compactMap(UserChange.init) }
         (page.unreadTotal, page.unreadChats) = (found.totals?.messages, found.totals?.chats)
         if found.accountVersion > 0 { page.accountVersion = found.accountVersion }
@@ -104,8 +105,9 @@ struct ChatList: Sendable {
         return min(entry.body?.text.count ?? 0, EntryFrame.wholeBytesMaximum)
     }
 
-    /// A chat's `data` counts four times: two of its bytes can be a JSON value, and the Swift
-    /// library parses only `JSONValue.valuesMaximum` of them in one page.
+    /// The bytes that a chat's `data` counts for: four times its size. It can have a JSON value in
+    /// every two bytes, and the Swift library parses only `JSONValue.valuesMaximum` values in a
+    /// page.
     private static func weight(of settings: GroupSettings?) -> Int {
         4 * (settings?.data?.json.count ?? 0)
     }
@@ -116,8 +118,9 @@ struct ChatList: Sendable {
     func cursor(after count: Int, of found: ListedChats) -> SyncCursor {
         var groups = cursor.unfinished?.groups ?? cursor.raised(by: found)
         if !found.missing.isEmpty {
-            // The next list begins where this one did, for the chats that are left out. That is
-            // before the cursor if this one had to repeat unchanged rows.
+            // Some message groups did not answer, so their chats are missing. Keep the index from
+            // which each was asked, so that the next list has these chats. That index is below the
+            // cursor's if this list had to return unchanged rows again.
             groups = groups.compactMap { position in
                 guard let part = found.missing.first(where: { $0.group == position.group }) else {
                     return position
@@ -144,8 +147,9 @@ extension SyncCursor {
         groups.map { HeadsPosition(group: $0.group, index: $0.index, timeline: $0.timeline) }
     }
 
-    /// The cursor's positions and the new ones. The higher one counts for each group. A position of
-    /// another timeline stays, so that it leads to a `reset`. Groups that have ended drop out.
+    /// Merges the cursor's positions with those of the answer, keeping the higher one for each
+    /// message group. A position from before a recovery or restore (another timeline) is kept, so
+    /// that the client gets a `reset`. Groups in `found.ended` are dropped.
     public func raised(by found: ListedChats) -> [GroupPosition] {
         var merged: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
         for next in headsPositions + found.positions where !found.ended.contains(next.group) {

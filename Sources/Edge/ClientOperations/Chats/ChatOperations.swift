@@ -90,8 +90,8 @@ struct RemoveMember: Operation {
         "removeMember", query: ["ban?": .flag, "time?": .importTime],
         answers: [200: .memberAnswer], errors: [.notMember])
     private let command: MembershipCommand
-    /// An owner who leaves, or whom a key removes, has an heir. The heir must be the owner when the
-    /// call returns.
+    /// If the owner leaves or a key removes the owner, another member becomes owner. This delays
+    /// the answer until that has happened.
     private var settlement: Settlement?
     private var end: Step?
     let isOwnAffair: Bool
@@ -121,7 +121,8 @@ struct RemoveMember: Operation {
 }
 
 extension ClusterResponse {
-    /// None after a failure: a page is useful without them, and clients can ask for profiles.
+    /// The profiles in this response. Empty after a failure: a page is useful without profiles, and
+    /// clients can ask for them.
     var people: [UserProfile] {
         if case .found(.profiles(let profiles)) = self {
             profiles.map(UserProfile.init)
@@ -137,7 +138,8 @@ extension ClusterResponse {
     }
 }
 
-/// Moves the user's own positions, like a `mark` frame. The answer follows when this is committed.
+/// Moves the user's delivered and read positions in a chat, like a `mark` frame. It answers when
+/// the change is committed.
 struct PutMarks: Operation {
     static let endpoint = Endpoint(
         "PUT /v1/chats/{id}/marks", .user, onBehalf: .needs(.write), audit: .never)

@@ -5,7 +5,8 @@ public import MembershipWire
 public import MessageWire
 
 extension ChatSettings {
-    /// The row's `active` and its preview, if they have brought the chat back from the archive.
+    /// If activity in the chat has brought it back from the user's archive, returns the point of
+    /// that activity: the row's `active` time and the `seq` of its preview. Otherwise returns nil.
     func returnPoint(in row: ChatHead, at now: WallTime) -> ActivityPoint? {
         guard let archived = returnsAfter(at: now), let news = row.details?.news else { return nil }
         let newest = row.encodedLast?.kind == .message ? row.head : row.details?.lastMessage?.seq
@@ -14,7 +15,8 @@ extension ChatSettings {
         return point > archived ? point : nil
     }
 
-    /// Ends the archiving if the chat has returned. The result is the command that stores this.
+    /// Unarchives the chat in these settings if new activity has brought it back. Returns the
+    /// command that stores this change in the user's account; nil if nothing has changed.
     public mutating func recordReturn(in row: ChatHead, of user: UserID, at now: WallTime)
         -> ClusterRequest?
     {
@@ -27,7 +29,8 @@ extension ChatSettings {
 }
 
 extension ClusterRequest {
-    /// Asks for a row whose `active` leaves out the messages of these users.
+    /// Asks for the chat's row in the user's chat list. Messages of the `blocked` users do not
+    /// count for its `active` time.
     public static func row(of chat: ChatID, for user: UserID, blocking blocked: [UserID]) -> Self {
         .query(.shownRow(chat: chat, user: user, cleared: .zero, blocked: blocked), chat: chat)
     }

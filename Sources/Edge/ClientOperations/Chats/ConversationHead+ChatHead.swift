@@ -5,7 +5,9 @@ import MembershipWire
 import MessageWire
 
 extension ConversationHead {
-    /// - Parameter last: the row's last entry; nil if the caller writes it.
+    /// Converts a message group's row of a chat into the row that clients get.
+    ///
+    /// - Parameter last: the chat's last entry; nil if the caller encodes that itself.
     init(_ head: ChatHead, last: ChatEntry?) {
         self.init(
             chat: head.chat, kind: head.kind, title: head.title.isEmpty ? nil : head.title,
@@ -32,7 +34,7 @@ extension ConversationHead {
         preview = news.preview.map { .message(EntryFrame(listing: $0, chat: chat)) } ?? .nothing
     }
 
-    /// Adds the user's own settings, and takes out the messages that she has cleared.
+    /// Adds the user's own settings, and takes out the messages that the user has cleared.
     mutating func apply(_ own: ChatSettings, to row: ChatHead) {
         settings = ConversationSettings(own)
         if row.hasLostAcceptance(own) { settings.requestedBy = nil }
@@ -46,7 +48,8 @@ extension ConversationHead {
 }
 
 extension ChatHead {
-    /// Whether the user has answered a request that the membership group still takes for open.
+    /// Whether the user has accepted a chat request by acting in the chat, but the membership group
+    /// still lists the request as open. A leader's crash can lose that update.
     func hasLostAcceptance(_ settings: ChatSettings) -> Bool {
         settings.request?.isDeclined == false && details?.hasAnswered == true
     }

@@ -13,9 +13,11 @@ struct CreateChat: Operation {
         case creating
         /// Reads the newest position of a chat that existed.
         case findingHead
-        /// Reads the chat, which may be that of an earlier request with other fields.
+        /// Reads the chat to compare its fields with the request's. An earlier request with other
+        /// values may have created it.
         case comparing
-        /// An upload is held for its chat, so it can only become the picture after the creation.
+        /// A hold on an upload names a chat, so the upload can become the group's picture only
+        /// after the chat is created.
         case holdingPicture(AttachmentClaims)
         case settingPicture
     }
@@ -33,7 +35,7 @@ struct CreateChat: Operation {
     private var stage = Stage.creating
     private var body = ConversationAnswer(chat: ChatID(0), seq: .zero)
     private var isNew = false
-    /// The fields whose values the chat does not have.
+    /// The requested fields that have not taken effect. The answer lists them in `ignored`.
     private var missing: [String] = []
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -105,7 +107,8 @@ struct CreateChat: Operation {
             return reader.ask(
                 .page(chat: chat, user: reader.user, anchor: .newest, limit: 1), about: chat)
         }
-        // A repeat with an `Idempotency-Key` also counts as new, whichever settings it has.
+        // A retry with the same `Idempotency-Key` is also answered as new, even if it asks for
+        // other settings. So the stored settings must be compared with the requested ones.
         let mayBeRepeat = command.creation?.key.isEmpty == false
         return mayBeRepeat && wanted.settings != GroupSettings()
             ? compare() : complete(sentSettings)
@@ -116,8 +119,9 @@ struct CreateChat: Operation {
         return .ask(.lookUp(.image(of: body.chat)))
     }
 
-    /// `ignored` confirms a guess at the chat's values, so a former member must not get a
-    /// comparison. A key that names the chat by its own id, or manages all chats, may get one.
+    /// Whether the caller may learn which requested fields match the chat. By trying values and
+    /// reading `ignored`, a former member could find out the present title or members. A server key
+    /// may compare if it manages all chats, or names the chat by its external id.
     private func mayCompare(with chat: ChatImage) -> Bool {
         reader.isKey || wanted.hasExternalID || chat.members.contains { $0.user == reader.user }
     }
@@ -128,10 +132,10 @@ struct CreateChat: Operation {
         return settings
     }
 
-    /// Goes on with a new chat that has these settings.
+    /// Finishes the creation of a chat that now has these settings: sets its picture, if needed.
     private mutating func complete(_ settings: GroupSettings) -> Step {
         missing = wanted.settings(missingIn: settings)
-        // A repeat must not replace a picture that was set since.
+        // A retry must not replace a picture that was set after the first attempt.
         guard let upload, settings.avatar == nil else { return end }
         let claims = AttachmentClaims(upload, for: .groupPicture(body.chat), by: reader.user)
         stage = .holdingPicture(claims)

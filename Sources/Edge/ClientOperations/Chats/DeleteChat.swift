@@ -6,18 +6,19 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// The answer follows when the chat's message group has applied the deletion, and no member lists
-/// the chat any more.
+/// Deletes a chat. It answers when the chat's message group has applied the deletion, and no member
+/// lists the chat any more.
 ///
-/// After a recovery, a message group can have a chat that the membership group has lost. A key
-/// deletes it there directly. The membership group must miss the chat after the message group has
-/// described it: otherwise it could be a chat that was created between the two answers.
+/// A membership group that was recovered may have lost a chat that its message group still has. A
+/// server key then deletes the chat in the message group directly. To be sure of the loss, the
+/// operation asks the membership group again after the message group has described the chat.
+/// Otherwise it could mistake a chat that was created between the two answers for a lost one.
 struct DeleteChat: Operation {
     static let endpoint = Endpoint(
         "DELETE /v1/chats/{id}", .user, onBehalf: .needs(.members), audit: .always)
     static let contract = Contract("deleteChat", answers: [204: .nothing])
     private let command: GroupCommand
-    /// For a chat that seems lost, the version of the last change that its message group applied.
+    /// For a chat that seems lost, the last version of its members that its message group applied.
     private var version: UInt64?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -44,8 +45,8 @@ struct DeleteChat: Operation {
     }
 }
 
-/// Ends `ShowChat` for a group's owner. Owners cannot see whether the group has an external id, so
-/// the answer tells them whether they may delete it.
+/// The last step of `ShowChat` if the caller owns the group chat. An owner may not delete a group
+/// that has an external id, and cannot see that id. So the answer says whether it is deletable.
 struct ShowOwnGroup: RunningOperation {
     var head: ConversationHead
     let showsExternal: Bool
@@ -54,7 +55,7 @@ struct ShowOwnGroup: RunningOperation {
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         guard let ids = ExternalIDs(answer) else {
-            // The chat is there, so a failure is an error only for a key that wants the id.
+            // The chat was found, so a failed look-up is an error only for a key that wants the id.
             return showsExternal ? nil : .end(.body(status: 200, head.encoded()))
         }
         head.isDeletable = ids.chats[head.chat] == nil

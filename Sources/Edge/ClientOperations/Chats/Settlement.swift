@@ -3,8 +3,11 @@ import ChatWire
 import ClusterRequests
 import MembershipWire
 
-/// Waits until the message groups have applied what a user's command has left in the outbox, also
-/// where that is more than the one change which its reply names.
+/// Waits until the message groups have applied all changes that a user's command has caused.
+///
+/// The membership group passes changes of members to the message groups through its outbox. A reply
+/// waits for only one change, but a command can cause several: deleting an account changes many
+/// chats. So this type waits for the user's chats one by one, from the highest id down.
 struct Settlement: Sendable {
     private let user: UserID
     private let after: ChatID
@@ -19,10 +22,10 @@ struct Settlement: Sendable {
 
     func start() -> Step { .ask(.decide(.awaitChanges(by: user, after: after, through: through))) }
 
-    /// Nil when nothing is left.
+    /// The next step; nil when all changes are applied.
     mutating func next(_ answer: ClusterResponse) -> Step? {
         if answer == .membership(.recorded) { return nil }
-        // The command itself was carried out, so no error may say that nothing has changed.
+        // The command has taken effect, so report an error that means "outcome unknown".
         guard case .membership(.settled(let chat, _, _, _)) = answer else {
             let failure: GatewayFailure = answer == .failed(.undecodable) ? .undecodable : .timeout
             return .end(.refused(ErrorReport(failure)))

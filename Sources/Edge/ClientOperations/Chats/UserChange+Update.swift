@@ -3,7 +3,8 @@ public import ChatWire
 public import MembershipWire
 
 extension UserChange {
-    /// Nil for an update of which devices are not told.
+    /// Converts a membership group's update into the change that clients get. Returns nil for an
+    /// update that they are not told of.
     public init?(_ update: UserUpdate) {
         switch update {
         case .left(let chat): self = .chat(ConversationChange(chat: chat, change: .removed))

@@ -5,12 +5,14 @@ import ChatWire
 /// What `POST /v1/chats` asks for, to compare it with the chat that the call returns.
 struct WantedChat: Sendable {
     private let kind: ChatKind
-    /// Nil without `external`, since any other chat is found by its kind and its members.
+    /// The requested members. Nil unless the request has `external`, the app's id of the chat: only
+    /// that id can find an existing chat of another kind or with other members.
     private var members: Set<UserID>?
     private var title: String?
     private var history: HistoryAccess?
     private(set) var settings = GroupSettings()
-    /// The names of the settings that `PATCH` would refuse.
+    /// The names of requested settings with invalid values. `PATCH` would refuse them, but a
+    /// creation only lists them as ignored.
     private(set) var invalidSettings: [String] = []
     let importTime: WallTime?
 
@@ -34,7 +36,8 @@ struct WantedChat: Sendable {
 
     var hasExternalID: Bool { members != nil }
 
-    /// The fields whose values an existing chat lacks. Without its image, all that it may lack.
+    /// The names of the requested fields whose values the existing chat does not have. If `chat` is
+    /// nil, all fields that could differ.
     func fields(missingIn chat: ChatImage?) -> [String] {
         var names: [String] = []
         if members != nil, kind != chat?.kind { names.append("kind") }

@@ -39,7 +39,7 @@ struct DeclineChat: Operation {
     func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
 }
 
-/// Declines all requests of one sender.
+/// Declines all chat requests from one sender.
 struct DeclineSender: Operation {
     static let endpoint = Endpoint(
         "DELETE /v1/requests/{id}", .user, onBehalf: .needs(.users), audit: .forKeys)

@@ -35,7 +35,7 @@ extension ErrorReport {
             self.init(.tooLong, "text: \(limit)")
             field = "text"
         case .invalidField(let name): self = .invalidField(name, Self.messageRule(of: name))
-        // The node has asked the right group already, if it knows that.
+        // The chat has moved to another message group, and this node does not know which yet.
         case .notHere: self.init(GatewayFailure.notReady)
         case .unreadable:
             self.init(GatewayFailure.notReady)
@@ -64,10 +64,10 @@ extension ErrorReport {
             self = .invalidField(
                 "attachments", "\(id.text) is no complete upload that this user may attach here")
         case .attachmentMissing: self.init(.notFound, "attachment not found")
-        // `ExplainedOperation` knows the quota, and reports it.
+        // `ExplainedOperation` replaces this with an error that names the quota.
         case .quotaExceeded: self.init(.limitReached, "size: the caller's quota is used up")
         case .tooManyClaims:
-            // The upload itself has one of the claims.
+            // One of the attachment's claims belongs to the upload itself, so one fewer is left.
             let limit = ReachedLimit(
                 of: .attachment, AttachmentClaim.countMaximum - 1, "chats and pictures that use it")
             self.init(.limitReached, "\(limit); upload it again")
@@ -157,8 +157,9 @@ extension ErrorReport {
         }
     }
 
-    /// A client whose message has waited in vain for an overloaded leader pauses for as long again.
-    /// An earlier repeat would meet the same queue, and its refusal would take time from others.
+    /// The error for a message that has failed after `wait`. If the leader was overloaded, the
+    /// client is told to pause for as long again, up to 5 s. An earlier retry would meet the same
+    /// queue, and refusing it would cost the leader more time.
     public init(_ answer: ClusterResponse, afterWaitOf wait: Duration) {
         self.init(answer)
         guard case .failed(.overloaded) = answer, let usual = afterMilliseconds else { return }
@@ -181,7 +182,7 @@ extension ErrorReport {
         case .overloaded:
             self.init(.overloaded, "the server is overloaded", afterMilliseconds: 1_000)
         case .diskFull:
-            // Clients know what to do with this code; only operators can do more.
+            // Report it as `overloaded`: a client can only wait and retry in both cases.
             self.init(.overloaded, "the server's disk is full", afterMilliseconds: 5_000)
         case .notReady:
             self.init(.notReady, "the server is starting", afterMilliseconds: 500)
@@ -190,8 +191,8 @@ extension ErrorReport {
         }
     }
 
-    /// The answer does not belong to the request. This is a fault in the server, but no reason to
-    /// stop.
+    /// A group's answer does not fit the request. That is a bug in the server, but it fails only
+    /// this request and does not stop the node.
     public static var unexpectedAnswer: ErrorReport {
         ErrorReport(.internal, "internal error", afterMilliseconds: 1_000)
     }

@@ -6,13 +6,14 @@ import Credentials
 import MembershipWire
 import MessageWire
 
-/// Runs another operation, and reports the refusals that it does not handle. It remembers the last
-/// request, because only that tells which limit or rule a refusal means.
+/// Wraps an operation, and turns the refusals that it does not handle into precise errors. A
+/// refusal such as `limitReached` does not say which limit or rule it means. The refused request
+/// does, so this wrapper remembers the last request.
 struct ExplainedOperation: RunningOperation {
     private var operation: any RunningOperation
     private let limits: MachineLimits
     private var asked: ClusterRequest?
-    /// While the membership group is asked whose limit refused it.
+    /// The refused command, while the membership group is asked which of several limits it reached.
     private var refused: RefusedCommand?
 
     init(_ operation: any RunningOperation, under limits: MachineLimits) {
@@ -49,7 +50,7 @@ struct ExplainedOperation: RunningOperation {
         return step
     }
 
-    /// Nil if the request adds nothing to the answer.
+    /// The step that explains a refusal; nil if the last request cannot improve the usual error.
     private mutating func explain(_ answer: ClusterResponse) -> Step? {
         switch (asked, answer) {
         case (.decide(let command)?, .membership(.refused(let refusal))),

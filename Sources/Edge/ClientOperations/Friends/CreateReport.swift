@@ -6,8 +6,8 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Reads the message, and stores the report with a copy. The answer never has the copy, because it
-/// can contain what the user may not read.
+/// Reports a user or a message to the moderators. A report of a message stores a copy of it. The
+/// answer never has the copy, because it can contain text that the reporter may not read.
 struct CreateReport: Operation {
     static let endpoint = Endpoint(
         "POST /v1/reports", .user, onBehalf: .needs(.write), audit: .never)

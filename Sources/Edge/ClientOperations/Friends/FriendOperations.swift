@@ -21,7 +21,7 @@ struct ListFriends: Operation {
                 "FriendsAnswer", ["friends": .list(.friend), "people": .list(.userProfile)])
         ])
     private let user: UserID
-    /// While the membership group is asked who shows his presence.
+    /// The answer so far, while the membership group is asked whose presence the user may see.
     private var list: FriendsAnswer?
 
     init(_ request: OperationRequest) { user = request.user }
@@ -132,7 +132,7 @@ struct ListBlocks: Operation {
     }
 }
 
-/// Answered when the blocked user can no longer write in the direct chat of the two.
+/// Blocks a user. It answers when the blocked user can no longer write in their direct chat.
 struct Block: Operation {
     static let endpoint = Endpoint(
         "PUT /v1/blocks/{id}", .user, onBehalf: .needs(.users), audit: .forKeys)

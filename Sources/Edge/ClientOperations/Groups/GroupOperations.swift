@@ -23,7 +23,8 @@ struct EditGroup: Operation {
     private let command: GroupCommand
     private let expireSeconds: UInt32?
     private var claims: AttachmentClaims
-    /// Expiry is all that a user can change in a direct chat, and that is no moderation.
+    /// True until it is known whether the chat is a direct one. A user can change only the expiry
+    /// of a direct chat, and the audit log does not record that as moderation.
     private var mayBeDirect: Bool
     private(set) var isOwnAffair = false
 
@@ -46,7 +47,8 @@ struct EditGroup: Operation {
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         if mayBeDirect {
-            // Only the command's answer reaches the caller, who may be no member.
+            // Ignore a refusal of this look-up. The caller may be no member, and must get only the
+            // command's answer.
             if case .found(.image(let chat)) = answer { isOwnAffair = chat.kind == .direct }
             mayBeDirect = false
             return start()
@@ -100,7 +102,7 @@ struct CreateInvite: Operation {
 }
 
 struct ListInvites: Operation {
-    // The codes let anybody join, so a key needs more than `read`.
+    // An invite's code lets anybody join, so a server key needs `members` and not only `read`.
     static let endpoint = Endpoint(
         "GET /v1/chats/{id}/invites", .user, onBehalf: .needs(.members), audit: .never)
     static let contract = Contract(
@@ -213,7 +215,7 @@ struct ListBans: Operation {
     private static let peopleMaximum = 1_000
     private let query: PrivacyQuery
     private let viewer: Viewer
-    /// While its people are looked up.
+    /// The answer so far, while the profiles of the banned users are looked up.
     private var list: BansAnswer?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -233,7 +235,7 @@ struct ListBans: Operation {
         guard case .found(.bans(let found)) = answer else { return nil }
         let bans = found.all.map(BansAnswer.Ban.init(user:time:)).sorted { $0.time > $1.time }
         list = BansAnswer(bans: bans)
-        // An admin can ban any id, so that must not show him a profile which he cannot find.
+        // An admin can ban any id. That must not reveal a profile that the admin could not look up.
         let named = ProfileQuery.people(bans.prefix(Self.peopleMaximum).map(\.user))
         return .ask(.lookUp(.privacy(.profiles(named, for: viewer))))
     }

@@ -2,12 +2,13 @@ import Base
 import ChatWire
 import MembershipWire
 
-/// An invite as clients name it: its secret in 22 characters of base64url, then the id of its chat.
-/// So the membership group needs no index of all invites.
+/// An invite as clients see it: its secret in 22 characters of base64url, then the id of its chat.
+/// The code names its chat, so the membership group needs no index of all invites.
 struct InviteCode: Sendable {
     private static let secretCharactersCount = 22
 
-    /// For every code that does not work, so that guesses tell nothing about a chat.
+    /// The one error for every code that does not work, so that guesses reveal nothing about a
+    /// chat.
     static let unknown = ErrorReport(.notFound, "invite not found")
 
     let chat: ChatID

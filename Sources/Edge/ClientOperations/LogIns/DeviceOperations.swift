@@ -43,7 +43,7 @@ struct RemoveDevice: Operation, ProvenOperation {
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         command = AccountCommand(request.user, .removeDevice(try request.id()))
-        // Released programs may send any body.
+        // Read the body only under `accounts.strict`: released clients may send anything in it.
         check = request.isStrict ? try ProofCheck(request) : ProofCheck(Proof(), of: request)
     }
 
@@ -51,7 +51,8 @@ struct RemoveDevice: Operation, ProvenOperation {
         request.isStrict ? [] : ["password", "otp"]
     }
 
-    /// As an `AccessChange`, a key's call would also end the user's assertions, like `user revoke`.
+    /// A server key sends a plain account command. As an `AccessChange`, its call would also
+    /// invalidate the user's earlier assertions, as `clusterctl user revoke` does.
     func begin() -> Step {
         check.caller == .trusted
             ? .ask(.decide(.account(command))) : check.decide(.account(command.change))

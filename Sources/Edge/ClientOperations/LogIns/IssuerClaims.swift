@@ -3,14 +3,15 @@ import Credentials
 import MembershipWire
 import Settings
 
-/// The rules for what an issuer's token says. They apply once its signature is verified.
+/// Checks the claims in a token of an identity provider (an issuer), and derives the user's
+/// external id from them. Use it only after the token's signature is verified.
 struct IssuerClaims: Sendable {
     let issuer: IssuerSettings
     let token: SignedClaims
     let claims: JSONObject
     /// The setting `accounts.strict`.
     let isStrict: Bool
-    /// What the client that asked for the token has put into its request.
+    /// The nonce that the client sent to the provider with its log-in. The token must repeat it.
     var nonce: String?
 
     func verified(at now: WallTime) throws(AssertionFailure) -> VerifiedAssertion {
@@ -29,7 +30,8 @@ struct IssuerClaims: Sendable {
         var verified = try VerifiedAssertion(
             assertion, idFrom: issuer.sharesUsers ? .signer : .hash)
         (verified.issuer, verified.fingerprint) = (issuer.name, SHA256.hash(token.signed))
-        // Among shared ids, this user's `sub` may be the id of somebody else.
+        // With `sharesUsers`, this user's `sub` could be the app's id of somebody else, so it must
+        // not be used to find an earlier account.
         if issuer.subjectClaim != nil, !issuer.sharesUsers {
             verified.earlierSubject = hashedID(of: sub.array)
         }
@@ -57,7 +59,7 @@ struct IssuerClaims: Sendable {
             throw .refused("reports a log-out or another event, and is not an ID token")
         }
         guard isStrict, !issuer.allowsAccessTokens else { return }
-        // The marks of RFC 9068 §2.1, of Keycloak, and of Cognito.
+        // How RFC 9068 §2.1, Keycloak and Cognito mark their access tokens.
         let kind = claims["typ"]?.string?.lowercased()
         if type == "at+jwt" || kind == "bearer" || kind == "dpop"
             || claims["token_use"] == .text("access")
@@ -66,7 +68,8 @@ struct IssuerClaims: Sendable {
         }
     }
 
-    /// If the claim is a list, one matching element is enough.
+    /// Whether the claim at `path` has one of the values. In a list, one matching element is
+    /// enough.
     private func has(_ path: String, among values: [JSONValue]) -> Bool {
         guard let value = claims.claim(at: path) else { return false }
         return (value.array ?? [value]).contains(where: values.contains)

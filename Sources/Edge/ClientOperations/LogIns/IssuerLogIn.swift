@@ -4,11 +4,11 @@ import ClusterRequests
 import Credentials
 import Settings
 
-/// Verifies an issuer's assertion, and then runs the operation that uses it. With a code, it first
-/// gets the assertion from the provider.
+/// Verifies an ID token of an identity provider (an issuer), and then runs the operation that uses
+/// it. If the client sends an authorization code, the token is first fetched from the provider.
 ///
-/// Only `iss` is used before a worker has checked the signature, so strangers do not learn what the
-/// other claims must be.
+/// Only the claim `iss` is checked before a worker has verified the signature. So the errors for
+/// forged tokens do not reveal what the other claims must be.
 struct IssuerLogIn: RunningOperation {
     private enum State {
         case exchanging(AuthorizationCode, IssuerSettings)
@@ -27,7 +27,7 @@ struct IssuerLogIn: RunningOperation {
     /// Whether the client sent a code, and so has never seen the assertion.
     private let beganWithCode: Bool
 
-    /// Nil for HS256 without the name of an issuer.
+    /// Returns nil for an HS256 token whose `iss` names no issuer. That is an app's own assertion.
     init?(
         _ token: SignedClaims, for use: any AssertionUse, among issuers: [IssuerSettings],
         _ request: OperationRequest

@@ -1,4 +1,4 @@
-/// Work for the threads of one issuer. It does not wait behind passwords.
+/// Work for the threads of one identity provider. It does not wait behind password hashing.
 public enum IssuerTask: Hashable, Sendable {
     case signature(SignatureCheck)
     case code(CodeExchange)
@@ -19,9 +19,9 @@ public enum IssuerAnswer: Hashable, Sendable {
 
 /// Asks a provider's token endpoint for the ID token of an authorization code.
 public struct CodeExchange: Hashable, Sendable {
-    /// A reason has no text that the provider or the client chose.
+    /// The reasons never quote the provider or the client.
     public enum Outcome: Hashable, Sendable {
-        /// Nothing in it is verified yet.
+        /// The token is not verified yet.
         case idToken(String)
         case refused(reason: String)
         /// The provider has not decided, so another attempt may work.

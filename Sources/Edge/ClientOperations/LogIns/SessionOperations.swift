@@ -7,7 +7,8 @@ import Credentials
 import MembershipWire
 
 extension OperationTable {
-    /// `EndLogIn` takes any word, so it follows the other calls with `DELETE`.
+    /// The route of `EndLogIn` matches any word after `sessions/`, so it must come after
+    /// `DELETE /v1/sessions/current` and `DELETE /v1/sessions/others`.
     static let sessionOperations: [any Operation.Type] = [
         OpenSession.self, RefreshSession.self, ListLogIns.self, LogOut.self, EndOtherLogIns.self,
         EndLogIn.self, ShowLogIns.self,
@@ -16,19 +17,19 @@ extension OperationTable {
 
 /// Finds the account, checks the password, opens a device and returns its tokens.
 struct OpenSession: Operation {
-    // On behalf of a user, a log-in would give the key that user's tokens.
+    // No server key may call this on behalf of a user: it would get that user's tokens.
     static let endpoint = Endpoint("POST /v1/sessions", .anyone, onBehalf: .never, audit: .never)
     static let contract = Contract(
         "logIn", body: .logIn, answers: [201: .sessionAnswer], errors: [.wrongCredentials])
     private let request: SessionRequest
     private let terms: LogInTerms
-    /// What the account may have as its password, in the order in which it is tried.
+    /// The forms of the typed password that remain to be checked against the hash, in order.
     private var candidates: [Bytes]
     private var account: Account?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
         self.request = try request.body(SessionRequest.self)
-        // Keyboards of phones add one after a word. That is no wrong guess.
+        // Keyboards of phones add a space after a word. Say so, and do not count a wrong guess.
         guard !self.request.name.hasSuffix(" "), !self.request.name.hasPrefix(" ") else {
             throw .invalidField("name", "must not begin or end with a space")
         }
@@ -41,7 +42,8 @@ struct OpenSession: Operation {
     mutating func next(_ answer: ClusterResponse) -> Step? {
         switch answer {
         case .found(.account(let found)): account = found
-        // The password of an unknown user is checked as well, so that the time reveals nothing.
+        // Check a password for an unknown name too, so that the response time does not reveal which
+        // accounts exist.
         case .found(.refused): break
         case .membership(.refused(.notFound)):
             return .end(.refused(.invalidField("device", "does not belong to this user")))
@@ -60,8 +62,8 @@ struct OpenSession: Operation {
         return .ask(.decide(.access(.logIn(account.user, request.device, proof, terms))))
     }
 
-    /// The number of candidates depends on the typed password alone, so it reveals nothing about
-    /// the name.
+    /// Checks the next form of the password. The number of forms depends on the typed password
+    /// alone, so the time that they take does not reveal whether the account exists.
     private mutating func verifyNext() -> Step {
         guard !candidates.isEmpty else { return .rejectLogIn(name: request.name) }
         return .work(.verify(password: candidates.removeFirst(), hash: account?.passwordHash))

@@ -6,9 +6,9 @@ public struct SignatureCheck: Hashable, Sendable {
         case valid
         case forged
         case unknownKey
-        /// The key that `kid` names is only for these algorithms.
+        /// The key that `kid` names is for other algorithms than the token's. The text lists them.
         case otherAlgorithm(String)
-        /// No known key fits, and the present keys cannot be read.
+        /// No cached key fits, and the issuer's present keys cannot be fetched.
         case unavailable
     }
 

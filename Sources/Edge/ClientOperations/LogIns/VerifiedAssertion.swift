@@ -2,7 +2,7 @@ import Base
 import Credentials
 import MembershipWire
 
-/// An assertion whose signature and claims were checked.
+/// A JSON Web Token that names a user, after its signature and claims were checked.
 struct VerifiedAssertion: Sendable {
     enum IDSource {
         /// An app or an issuer with `sharesUsers` has chosen the id.
@@ -15,17 +15,18 @@ struct VerifiedAssertion: Sendable {
     let claims: Assertion
     /// The name in the configuration. Empty for an app with a shared secret.
     var issuer = ""
-    /// The external id that `sub` gives, if the issuer names its users by another claim. Accounts
-    /// from before that setting have this one.
+    /// The external id that was derived from `sub`, if the issuer now names its users by another
+    /// claim. Accounts that were created before `subjectClaim` was set have this id.
     var earlierSubject: Bytes?
-    /// The SHA-256 of an issuer's header and claims. It leaves out the signature, because one text
-    /// can have several valid ones.
+    /// Identifies an issuer's token, so that it can be used only once: the SHA-256 of its header
+    /// and claims. It leaves out the signature, because one text can have several valid signatures.
     var fingerprint: Bytes?
-    /// When the node asked the provider for it. Nil if a client has brought it.
+    /// When the node fetched the token from the provider. Nil if a client has sent it.
     var fetched: WallTime?
 
-    /// An app's secret must not open the account of an issuer's user, and neither must another
-    /// issuer. So a signer cannot choose a `subject` with the prefix of issuers.
+    /// Refuses a `subject` that its signer has chosen in the form of the ids that the node derives
+    /// for issuers. Otherwise an app or another issuer could log in to the account of an issuer's
+    /// user.
     init(_ claims: Assertion, idFrom source: IDSource) throws(AssertionFailure) {
         guard source == .hash || !OutsideIdentity(claims.subject).isIssuers else {
             throw .invalid("the user's id must not begin with \(OutsideIdentity.issuersPrefix)")
@@ -33,7 +34,8 @@ struct VerifiedAssertion: Sendable {
         self.claims = claims
     }
 
-    /// Microsoft Entra ID dates `iat` five minutes back, but a token that the node fetched is new.
+    /// When the token counts as issued. Microsoft Entra ID sets `iat` five minutes back, so a token
+    /// that the node has fetched counts from the time of that fetch.
     var issued: WallTime? { claims.issued.map { max($0, fetched ?? $0) } }
 }
 

@@ -6,26 +6,28 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Adds the history of a chat from another system, with one command. Before that it checks that
-/// the former members exist and that no author is another key's bot, and holds the attachments in
-/// the names of their senders.
+/// Imports a batch of a chat's history from another system, with one command.
+///
+/// Before the command, it checks that the former members exist and that no author is the bot of
+/// another server key. It also takes a hold on each attachment, on behalf of the entry's author.
 struct ImportEntries: Operation {
     static let endpoint = Endpoint(
         "POST /v1/chats/{id}/import", .user, onBehalf: .needs(.import), audit: .forKeys)
     static let contract = Contract(
         "importEntries", body: .importRequest, answers: [200: .importAnswer])
-    /// Leaves room in a log entry for what the leader looks up.
+    /// Leaves room in the log entry for the data that the leader adds to the command.
     private static let batchBytesMaximum = Limits.commandBytesMaximum / 16 * 13
 
-    /// Up to the first one that ends the import.
+    /// The request's items, up to and including the first invalid one. A dry run has them all.
     private let items: [ImportRequest.Item]
     private var batch: EntryImport
     private let limits: MachineLimits
     private var needsFormerMembers: Bool
-    /// The authors besides the key's own bot, until they are looked up.
+    /// The authors that are not looked up yet. The key's own bot needs no look-up.
     private var uncheckedAuthors: [UserID]
     private var otherBots: Set<UserID> = []
-    /// For each entry, up to the last one whose attachments are not held yet.
+    /// Element `n` holds the attachments of entry `n`. They are processed from the last entry to
+    /// the first, and removed when they are done.
     private var claims: [AttachmentClaims] = []
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -109,7 +111,8 @@ struct ImportEntries: Operation {
         uncheckedAuthors.prefix(MembershipBounds.peopleMaximum)
     }
 
-    /// Like any refused entry, the first of them ends the import unless that is a dry run.
+    /// Drops the entries whose author is the bot of another key. Like any refused entry, the first
+    /// of them also ends the import, unless this is a dry run.
     private mutating func dropEntriesOfOtherBots() {
         let bots = otherBots
         batch.entries =

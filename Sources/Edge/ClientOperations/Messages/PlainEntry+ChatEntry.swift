@@ -23,7 +23,8 @@ extension EncodedEntry {
             chat: chat, seq: seq, ord: ord, time: time, from: from, message: (id, text, digest))
     }
 
-    /// Writes the entry as a page has it. It decodes no plain message and no plain reply.
+    /// Writes the entry as JSON for a page of messages. A message or a reply with only a text is
+    /// written straight from its encoded bytes, which saves decoding it.
     func write(in chat: ChatID, into json: inout JSONWriter) {
         if let plain = plain(in: chat) { return json.value(plain) }
         if let reply = plainReply {

@@ -12,7 +12,8 @@ extension OperationTable {
     ]
 }
 
-/// Repeated HTTP requests do not come here: `HTTPSession.Call` keeps what they need.
+/// Sends a message, an edit, a deletion, a reaction or a pin. A user's HTTP request skips this
+/// operation for speed, and goes straight to the gateway: see `HTTPSession.Call`.
 struct PostMessage: Operation {
     static let endpoint = Endpoint(
         "POST /v1/chats/{id}/messages", .user, onBehalf: .needs(.write), audit: .never)
@@ -48,7 +49,8 @@ struct PostMessage: Operation {
     func next(_ secret: InviteSecret) -> Step? { withoutID?.next(secret) }
 }
 
-/// A message or an edit with mentions. They do not count for those who have blocked the sender.
+/// Prepares a message or an edit with mentions. It looks up who has blocked the sender, because a
+/// mention must not count for those users.
 struct PostWithMentions: RunningOperation {
     private var post: Post
     /// The steps after the look-up.
@@ -56,7 +58,7 @@ struct PostWithMentions: RunningOperation {
 
     init(_ post: Post) { self.post = post }
 
-    /// It needs only the groups of the mentioned users, unless it mentions all members.
+    /// Asks only about the mentioned users, unless the post mentions all members.
     func start() -> Step {
         guard !post.body.mentionsAll else {
             return .ask(.lookUp(.privacy(.blockers(of: post.sender, in: post.chat))))
@@ -67,7 +69,8 @@ struct PostWithMentions: RunningOperation {
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         guard rest == nil else { return rest?.next(answer) }
-        // Messages do not depend on membership groups: after a failure all mentions count.
+        // A message must not fail because a membership group does. Without an answer, all mentions
+        // count.
         var blockers: [UserID] = []
         if case .found(.users(let users)) = answer { blockers = users }
         if case .found(.blocks(let blocks)) = answer { blockers = blocks.map(\.by) }
@@ -81,8 +84,8 @@ struct PostWithMentions: RunningOperation {
 }
 
 extension Post {
-    /// The look-ups that must come before the command; nil if there are none. Their first step is
-    /// a question, and their last one is `postHeld` or a refusal.
+    /// The operation that must run before this post is proposed; nil if it needs none. Its first
+    /// step is always a query, and its last one is `postHeld` or a refusal.
     @inlinable @inline(__always)
     public func preparation() -> (any RunningOperation)? {
         body.hasMentions || !body.attachments.isEmpty || extras != nil ? lookUps() : nil

@@ -5,10 +5,11 @@ public import ChatWire
 import ClusterRequests
 import MessageWire
 
-/// Sends a signal like the frame does, for callers without a socket.
+/// Sends a signal like the frame `signal` does, for callers without a socket.
 ///
-/// A key that manages chats may signal where it may post without being a member: in groups that
-/// are not sealed. This operation finds the recipients in that case. The gateway does all the rest.
+/// A server key that manages chats may signal wherever it may post without being a member: in group
+/// chats that are not end-to-end encrypted. In that case this operation finds the recipients. The
+/// gateway does all the rest.
 struct PostSignal: Operation {
     static let endpoint = Endpoint(
         "POST /v1/chats/{id}/signals", .user, onBehalf: .needs(.write), audit: .never)

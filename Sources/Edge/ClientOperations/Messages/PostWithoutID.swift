@@ -4,8 +4,8 @@ import MembershipWire
 import MessageWire
 
 /// Gives a post over HTTP the `client_id` that it lacks: a random one, or one that is derived from
-/// its `Idempotency-Key`. Then the post takes the same path as one that came with an id, so no
-/// table of keys is needed.
+/// its `Idempotency-Key`. The chat then detects a retry by that id as usual, so no table of
+/// idempotency keys is needed.
 struct PostWithoutID: RunningOperation {
     private var post: Post
     private let now: WallTime
@@ -36,7 +36,8 @@ struct PostWithoutID: RunningOperation {
         return isByKey ? .postByKey(post) : .post(post)
     }
 
-    /// The periods of each key begin at another time of day, since many jobs run at midnight.
+    /// The id for an `Idempotency-Key`. The time in an id must be recent, so the id changes once a
+    /// day. Each key changes at its own time of day, because many jobs run at midnight.
     private func derivedID(from bits: (UInt64, UInt64)) -> ClientMessageID {
         let period = Post.derivedIDPeriodMilliseconds
         let elapsed = (now.milliseconds + Int64(bits.0 >> 16)) % period

@@ -4,11 +4,12 @@ import ChatWire
 import ClusterRequests
 import MessageWire
 
-/// A reaction that is blank or has words. It is refused if its sender may not post, and would
-/// otherwise get a message in front of all members this way.
+/// Checks a reaction that is blank or has several words. A reaction can be any short text, so a
+/// member who may not post could use one to show a message to all members. Such a reaction is
+/// refused in a group chat where only admins may post.
 ///
-/// The gateway decides, because `apply` must not depend on a version of Unicode. There is no list
-/// of emoji, since it would refuse new ones and the names of an app's own.
+/// The gateway decides this, because a state machine must not depend on a version of Unicode. It
+/// does not check against a list of emoji, which would refuse new emoji and an app's custom ones.
 struct PostWordedReaction: RunningOperation {
     private let post: Post
     private let emoji: Bytes
@@ -37,7 +38,7 @@ struct PostWordedReaction: RunningOperation {
             }
             return ask(.page(chat: post.chat, user: post.sender, anchor: .at(target), limit: 1))
         case .page(.page(let entries, _)):
-            // A repeat adds no words, nor does agreeing with a reaction that the message shows.
+            // Allow a reaction that the message already shows, because it adds no new words.
             if entries.contains(where: showsReaction) { return .postHeld(post, []) }
             let rule = "must be visible and have no space, control or direction mark"
             return .end(.refused(.invalidField("emoji", "\(rule), since only admins may post")))
@@ -52,7 +53,8 @@ struct PostWordedReaction: RunningOperation {
             && EntryFrame(entry.decoded, chat: post.chat).reactions.contains { $0.emoji == emoji }
     }
 
-    /// Hangul fillers and the empty Braille pattern look like spaces, and are none for Unicode.
+    /// Hangul fillers and the empty Braille pattern look like spaces, although Unicode does not
+    /// class them as white space.
     private static func separatesWords(_ scalar: Unicode.Scalar) -> Bool {
         let properties = scalar.properties
         return properties.isWhitespace || properties.isBidiControl || scalar == "\u{2800}"

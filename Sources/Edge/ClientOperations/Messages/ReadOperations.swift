@@ -52,7 +52,7 @@ struct ShowChat: Operation {
             query = .shownRow(
                 chat: chat, user: user, cleared: own.hiddenThrough, blocked: account.blocked)
             return start()
-        // The chat is there, so a failure of the membership group is no error for the client.
+        // The chat was found, so answer without the user's settings if the membership group fails.
         case .failed where row != nil && settings == nil, .found where row != nil: break
         default: return nil
         }
@@ -81,7 +81,7 @@ struct ListChats: Operation {
     private let user: UserID
     private var list: ChatList
     private var isReset = false
-    /// While its people are looked up.
+    /// The page so far, while the profiles of its users are looked up.
     private var page: ChatList.Page?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -135,9 +135,11 @@ struct ReadPage: Operation {
     private var user: UserID { reader.user }
     private var query: MessageQuery
     private var knowsHidden = false
-    /// A page with unread threads, while the user's blocks are looked up.
+    /// A page with unread replies, while the user's blocks and cleared chats are looked up. If
+    /// these change the unread counts, the page is read again.
     private var uncorrected: MessageAnswer?
-    /// While the group is asked whether the user may read anything before it.
+    /// A page that begins with the user's own join, while the message group is asked whether the
+    /// user's history starts there. If it does, the answer gets the digest of the entries before.
     private var page: (entries: [EncodedEntry], head: SequenceNumber)?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -198,6 +200,7 @@ struct ReadPage: Operation {
         return reader.ask(.start(chat: chat, user: user), about: chat)
     }
 
+    /// Changes the query so that the unread counts of threads leave out the `hidden` messages.
     /// Returns whether the query has changed.
     private mutating func leaveUncounted(_ hidden: HiddenMessages) -> Bool {
         guard !hidden.isEmpty else { return false }
@@ -223,7 +226,7 @@ struct ReadPage: Operation {
     }
 }
 
-/// The welcomes that commits in a sealed chat have for the caller's device.
+/// Lists the MLS Welcome messages for the caller's device in a sealed (end-to-end encrypted) chat.
 struct ListWelcomes: Operation {
     static let endpoint = Endpoint(
         "GET /v1/chats/{id}/welcomes", .user, onBehalf: .never, audit: .never)
@@ -246,7 +249,8 @@ struct ListWelcomes: Operation {
     }
 }
 
-/// What a member's device needs to join the MLS group of a sealed chat by itself.
+/// Lists the MLS GroupInfos of a sealed (end-to-end encrypted) chat. With one of them, a member's
+/// device can join the MLS group without the help of another device.
 struct ListGroupInfos: Operation {
     static let endpoint = Endpoint(
         "GET /v1/chats/{id}/group-infos", .user, onBehalf: .never, audit: .never)
@@ -269,8 +273,8 @@ struct ListGroupInfos: Operation {
 }
 
 extension Step {
-    /// The same step. It also tells the membership group that the user has answered these chats,
-    /// which a leader that crashed has left undone.
+    /// This step, preceded by a command that records that the user has accepted these chat
+    /// requests. That repairs updates which were lost when a leader crashed.
     fileprivate func accepting(_ rows: [ChatHead], for user: UserID) -> Step {
         guard !rows.isEmpty else { return self }
         let chats = rows.map {

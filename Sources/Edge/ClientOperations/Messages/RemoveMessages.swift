@@ -6,18 +6,19 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Removes one user's messages and reactions from a part of a chat.
+/// Removes one user's messages and reactions from a chat. One call covers a limited range of
+/// entries, and its answer says where the next call continues.
 ///
-/// Each removal is an ordinary post, which clients, hooks and purges already follow. They go one
-/// after the other, so a call takes no more from the chat's group than one busy sender.
+/// Each removal is an ordinary post, so clients, hooks and purges need no special case. The posts
+/// are sent one after the other, so a call loads the message group no more than one busy sender.
 struct RemoveMessages: Operation {
     static let endpoint = Endpoint(
         "DELETE /v1/chats/{id}/messages", .user, onBehalf: .needs(.write), audit: .never)
     static let contract = Contract(
         "removeMessages", query: ["from": .reference, "before?": .number],
         answers: [200: .object("RemovalAnswer", ["removed": .number, "before?": .number])])
-    /// In a slow group the call ends early. Otherwise clients would time out, and repeat it while
-    /// it still runs.
+    /// A call stops after this time. Otherwise a slow message group would make clients time out,
+    /// and retry the call while it still runs.
     private static let durationMaximum = Duration.seconds(3)
 
     private let wanted: WantedRemovals
@@ -25,7 +26,7 @@ struct RemoveMessages: Operation {
     private let keyName: String?
     private let isFromKey: Bool
     private let reader: ChatReader
-    /// Makes the ids of the posts.
+    /// The random bits of the posts' client ids. Each post increments them.
     private var random: (high: UInt64, low: UInt64) = (0, 0)
     private var left: ArraySlice<Amendment> = []
     /// The first entry that this call has added.
@@ -72,7 +73,7 @@ struct RemoveMessages: Operation {
         first = start
         guard !left.isEmpty, posted.time > start.time.advanced(by: Self.durationMaximum)
         else { return }
-        // The next call reads the same entries, and passes over what is gone by then.
+        // Stop early. The next call reads the same range again, and skips what is removed by then.
         (left, answer.before) = ([], min(wanted.before ?? start.seq, start.seq))
     }
 
@@ -88,7 +89,7 @@ struct RemoveMessages: Operation {
         return post
     }
 
-    /// The audit log also gets what was removed before a failure.
+    /// Ends the call. The audit log records the removals even if a later one has failed.
     private func end(_ result: OperationResult) -> Step {
         var outcome = "removed \(answer.removed)"
         if case .refused(let report) = result, report.isOutcomeUnknown {

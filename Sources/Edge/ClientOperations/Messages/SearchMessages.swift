@@ -23,10 +23,10 @@ struct SearchMessages: Operation {
                     "done": .flag,
                 ])
         ])
-    /// So many previews fit a page.
+    /// The most hits in a page, so that their previews always fit into it.
     private static let hitsMaximum = 30
-    /// Up to so many message groups, most users have chats in all of them. A search then asks all,
-    /// and needs the user's chat list only if it has hits.
+    /// With at most this many message groups, most users have chats in all of them. A search then
+    /// asks all groups, and looks up the user's chat list only if there are hits.
     private static let fewGroupsMaximum = 8
     private static let invalidWords = ErrorReport.invalidField(
         "q", "must have 1 to \(Search.wordsMaximum) words and \(Search.bytesMaximum) bytes at most")
@@ -36,9 +36,9 @@ struct SearchMessages: Operation {
     private let hasFewGroups: Bool
     /// The user's cleared chats, once the chat list has been looked up.
     private var cleared: [ClearedChat]?
-    /// While the user's settings are looked up.
+    /// The hits, while the chats that the user has cleared are looked up.
     private var found: SearchPage?
-    /// While its people are looked up.
+    /// The answer so far, while the profiles of the senders are looked up.
     private var page: SearchAnswer?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -109,9 +109,9 @@ struct SearchMessages: Operation {
 extension EntryPlace {
     var cursor: String { Base64URL.encode(encoded()) }
 
-    /// Nil for the first page.
+    /// Reads the parameter `cursor`. Returns nil without one, which means the first page.
     ///
-    /// - Parameter list: for the words of a refusal.
+    /// - Parameter list: what the error calls the list, such as "a search".
     init?(cursorIn query: Query, of list: String) throws(ErrorReport) {
         guard let cursor = try query.value(of: "cursor")?.text, !cursor.isEmpty else { return nil }
         do throws(DecodeFailure) {

@@ -6,7 +6,7 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// The threads in which replies have concerned the user, in all her chats or in one.
+/// Lists the threads with replies that are relevant to the user, in all chats or in one.
 struct ListThreads: Operation {
     static let endpoint = Endpoint("GET /v1/threads", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
@@ -16,7 +16,7 @@ struct ListThreads: Operation {
     /// A page ends with the row that reaches about this size.
     private static let pageBytesMaximum = 256 << 10
     private var query: ThreadQuery
-    /// While its people are looked up.
+    /// The answer so far, while the profiles of its users are looked up.
     private var page: ThreadPage?
 
     init(_ request: OperationRequest) throws(ErrorReport) {

@@ -21,9 +21,10 @@ struct PutSettings: Operation {
     private let chat: ChatID
     private let time: WallTime
     private var change = ChatSettingsChange()
-    /// A muting hides whether the chat has returned from the archive, so that is settled first.
+    /// Whether the user's account must be read first. A muted chat does not return from the
+    /// archive, so a return under the old muting must be stored before the muting changes.
     private let needsAccount: Bool
-    /// The settings by which the chat may have returned.
+    /// The earlier settings, which decide whether the chat has already returned from the archive.
     private var before: ChatSettings?
     private var isReadingRow = false
 
@@ -56,7 +57,7 @@ struct PutSettings: Operation {
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         if exchange(&isReadingRow, with: false) {
-            // Settings can also change while the chat's group is unavailable.
+            // Store the settings even without the row: its message group may be unavailable.
             if let row = answer.row { record(row) }
             return store()
         }
@@ -74,7 +75,8 @@ struct PutSettings: Operation {
 
     private mutating func record(_ row: ChatHead) {
         change.returnedAt = before?.returnPoint(in: row, at: time)
-        // `active` is a time of the chat's log, whose clock may differ from this node's.
+        // Use the time of the chat's last entry. It is later compared with `active`, which also
+        // comes from the chat's log, and that log's clock may differ from this node's.
         if change.archivedAt != nil, let last = row.last {
             change.archivedAt = ActivityPoint(time: last.time, seq: row.head)
         }

@@ -18,7 +18,8 @@ extension PollRequest {
 }
 
 struct BeginPolling: Operation {
-    // A polled session belongs to the caller's own device, and a key has none of the user's.
+    // A polled session belongs to the caller's device. A server key that acts on behalf of a user
+    // has no device, so it may not poll.
     static let endpoint = Endpoint("POST /v1/poll", .user, onBehalf: .never, audit: .never)
     static let contract = Contract("beginPolling", body: .pollHello, answers: [201: .welcome])
     private let step: Step

@@ -1,6 +1,7 @@
 public import Base
 
-/// What a client wants of its polled session. The node that the client asks has checked its token.
+/// A client's request to its long-polling session. The node that received the request has checked
+/// the token, and may pass the request on to the node that has the session.
 public struct PollRequest: Hashable, Sendable {
     public enum Action: Hashable, Sendable {
         case receive(ack: UInt64, waitMilliseconds: UInt16)

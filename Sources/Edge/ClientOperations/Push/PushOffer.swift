@@ -6,14 +6,14 @@ public import Settings
 
 /// The push services to which this node sends, as far as clients must know them.
 public struct PushOffer: Sendable {
-    /// To `GET /v1/push`.
+    /// The answer to `GET /v1/push`.
     let answer: PushProviders
     /// Nil unless the node does Web Push.
     private let hostsAllowed: [String]?
     /// Empty unless the node sends to APNs.
     private let appleApps: [AppleApp]
 
-    /// No service: all tokens are for hooks.
+    /// An offer without push services. Devices' tokens then serve only hooks.
     public init() {
         answer = PushProviders(providers: [], webPushKey: nil)
         hostsAllowed = nil
@@ -28,8 +28,9 @@ public struct PushOffer: Sendable {
         appleApps = settings.apns?.apps ?? []
     }
 
-    /// Refuses wrong options, and a subscription or an app to which the node would never send.
-    /// Only their receivers can judge other tokens.
+    /// Refuses wrong options, and a Web Push subscription or an Apple app to which the node would
+    /// never send. Other tokens pass, since only their push service or hook can tell if they are
+    /// valid.
     func check(_ request: PushRequest) throws(ErrorReport) {
         let options = request.options
         if let fault = options.fault(for: request.provider) ?? options.fault(among: appleApps) {

@@ -55,7 +55,7 @@ struct SetPush: Operation {
         let target = PushTarget(provider: body.provider, token: body.token, options: body.options)
         let caller = request.identity
         let logIn = caller.logIn
-        // A key on behalf of a user has no log-in of hers.
+        // A server key that acts on behalf of a user has no log-in of that user.
         let hasLogIn = caller.device != Identity.nobody.device
         command = AccountCommand(
             request.user,

@@ -6,9 +6,9 @@ public import MembershipWire
 public struct Identity: Hashable, Sendable {
     public let user: UserID
     public let device: DeviceID
-    /// Tells the log-ins of a device apart.
+    /// Distinguishes the successive log-ins of one device.
     public var generation: UInt32
-    /// The epoch of the token; nil for a server key.
+    /// The token epoch under which the token was signed; nil for a server key.
     public var epoch: TokenEpoch?
 
     public init(user: UserID, device: DeviceID, generation: UInt32 = 0, epoch: TokenEpoch? = nil) {

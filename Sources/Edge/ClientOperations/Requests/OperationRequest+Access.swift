@@ -7,13 +7,15 @@ import MembershipWire
 // Who calls, and what `accounts.strict` allows.
 
 extension OperationRequest {
-    /// A server key needs no proof: the endpoint or `KeyGuardedOperation` has checked its right.
+    /// The caller as the membership group sees it. A server key is trusted without a password,
+    /// because the endpoint or `KeyGuardedOperation` has already checked its right.
     var caller: Caller {
         identity.epoch == nil ? .trusted : .logIn(identity.logIn, nil, isStrict: isStrict)
     }
 
-    /// Released programs may keep any text in `email`. But a line break could add a header to a
-    /// mail that a hook writes.
+    /// Checks a new `email`. Without `accounts.strict` it need not be an address, since released
+    /// apps may store any text there. Control characters are always refused: a line break could add
+    /// a header to a mail that a hook writes.
     func check(email: String?) throws(ErrorReport) {
         guard let email, !email.isEmpty else { return }
         guard !EmailAddress.hasControlCharacter(email) else {
@@ -41,7 +43,8 @@ struct NewPassword: Sendable {
         }
     }
 
-    /// Hashes it, unless `accounts.strict` refuses it for an account with these names.
+    /// The step that hashes the password. Under `accounts.strict` it refuses a weak password, which
+    /// is also compared with `names`: the account's name and e-mail addresses.
     func hash(unlike names: [String]) -> Step {
         do throws(PasswordRefusal) {
             if isStrict { try PasswordRules.checkStrictly(bytes, of: names) }

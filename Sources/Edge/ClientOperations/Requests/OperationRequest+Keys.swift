@@ -10,7 +10,7 @@ extension OperationRequest {
     /// Whether the caller is a server key with this right, as its bot or on behalf of a user.
     func isKey(with right: KeyRight) -> Bool { serverKey?.rights.contains(right) == true }
 
-    /// Refuses every other caller.
+    /// Throws unless the caller is a server key with this right.
     func require(_ right: KeyRight) throws(ErrorReport) {
         guard isKey(with: right) else { throw .lacking(right) }
     }
@@ -27,7 +27,8 @@ extension OperationRequest {
 
     var chatReader: ChatReader { ChatReader(user: user, isKey: managesChats(with: .read)) }
 
-    /// The caller's change of a group. It is marked if the caller need not be a member.
+    /// The command for the caller's change of a group chat. For a server key that manages chats,
+    /// the command says that the caller need not be a member.
     func groupCommand(
         _ change: GroupCommand.Change, in chat: ChatID, at importTime: WallTime? = nil
     ) -> GroupCommand {
@@ -37,8 +38,8 @@ extension OperationRequest {
         return command
     }
 
-    /// The parameter `time` of a call that changes a chat. The times in a chat never decrease, so
-    /// an entry of today would stop a later import from adding older messages.
+    /// The parameter `time`, with which an import backdates a change of a chat. The times in a chat
+    /// never decrease, so a change dated today would keep the import from adding older messages.
     func importTime() throws(ErrorReport) -> WallTime? {
         guard let milliseconds = try query.number("time") else { return nil }
         try require(.import)
@@ -48,7 +49,8 @@ extension OperationRequest {
     /// Whether the caller may see and use the app's ids of users and chats.
     var seesExternalIDs: Bool { isKey(with: .read) || isKey(with: .users) || isKey(with: .chats) }
 
-    /// Refuses a call that would end the key itself because a header was forgotten.
+    /// Refuses a server key's call without `On-Behalf-Of`. A forgotten header must not make the key
+    /// delete or disable its own bot.
     func refuseOwnBot() throws(ErrorReport) {
         guard serverKey?.bot == user else { return }
         throw .invalidField("On-Behalf-Of", "must name the user: this call would end the key's bot")

@@ -5,17 +5,18 @@ import Settings
 
 // What `accounts.reach` allows the caller.
 extension OperationRequest {
-    /// Whether the caller reaches only those with whom the app has put him into a chat.
+    /// Whether the caller can reach only the users with whom they already share a chat.
     var isConfined: Bool { reach == .sharedChat && serverKey == nil }
 
     var viewer: Viewer { Viewer(user, needsSharedChat: isConfined) }
 
-    /// Refuses a call with which users would reach each other by themselves.
+    /// For calls with which users would contact each other without the app, such as invites.
     func refuseIfConfined() throws(ErrorReport) {
         guard isConfined else { return }
         throw ErrorReport(.notAllowed, "only the app brings users together (accounts.reach)")
     }
 
-    /// Whether a chat that the caller begins is a request. What a server key does needs no consent.
+    /// Whether a chat that the caller begins can be a chat request, which the other user has to
+    /// accept. Chats that a server key creates need no consent.
     var asksForConsent: Bool { serverKey == nil }
 }

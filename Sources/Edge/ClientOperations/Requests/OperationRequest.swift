@@ -4,15 +4,16 @@ public import Credentials
 public import MembershipWire
 import Settings
 
-/// A request without its method and path.
+/// What an operation knows of its request: the parameters, the body, the caller, and the settings
+/// of the node that matter to it.
 public struct OperationRequest: Sendable {
     /// The ids and keys in the path, in order.
     var ids: [Bytes]
     var query: Query
     public var body: RequestBody
-    /// When the operation starts, as the nodes agree on it.
+    /// When the operation starts, by the time that the nodes agree on.
     public var time = WallTime(milliseconds: 0)
-    /// Empty for none.
+    /// The header `Idempotency-Key`; empty if there is none.
     public let idempotencyKey: Bytes
     /// The field `Range` of an HTTP request.
     var range: String?
@@ -34,9 +35,10 @@ public struct OperationRequest: Sendable {
     public var identity: Identity
     /// The token of an HTTP request; nil in a `call` frame.
     public var token: AccessToken?
-    /// The refresh token of a page of this cluster.
+    /// The refresh token from the cookie, if the request comes from a page of this cluster.
     public var refreshCookie: Bytes?
-    /// The key of an HTTP request. `identity` is then its bot, or the user of `On-Behalf-Of`.
+    /// The server key of an HTTP request. `identity` is then the key's bot, or the user that
+    /// `On-Behalf-Of` names.
     @OnHeap public var serverKey: ServerKey?
 
     public init(

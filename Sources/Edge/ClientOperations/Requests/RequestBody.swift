@@ -13,7 +13,7 @@ public enum RequestBody: Sendable {
         }
     }
 
-    /// Nil for a null, and before `parse`.
+    /// A field of the body. Nil if it is missing or null, or if a document is not parsed yet.
     subscript(field: String) -> JSONValue? {
         guard case .value(let body) = self, let value = body?.object?[field] else { return nil }
         return value.isNull ? nil : value

@@ -28,7 +28,8 @@ extension Step {
     }
 }
 
-/// Fails if the look-up does, since an answer without `external` would say that there is no id.
+/// Adds the external ids to an answer. It fails if the look-up fails, because an answer without
+/// `external` would claim that there is no id.
 private struct AddExternalIDs<Answer: AnswerWithExternalIDs>: RunningOperation {
     var answer: Answer
 

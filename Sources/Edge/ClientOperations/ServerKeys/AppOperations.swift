@@ -12,12 +12,13 @@ extension OperationTable {
     ]
 }
 
-/// Creates the account with the app's id, or returns the one that has it.
+/// Creates an account with an external id (the app's own id of the user), or returns the account
+/// that already has this id.
 struct CreateAppUser: RunningOperation {
     private let user: AppUser
     private let name: String
     private let password: NewPassword?
-    /// An account that had the id already, while it is compared with the request.
+    /// The account that already had the id, while its fields are compared with the request.
     private var existing: UserID?
 
     /// Nil for a registration without `external`.
@@ -56,7 +57,7 @@ struct CreateAppUser: RunningOperation {
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         if let existing {
-            // The account exists, so a failure here is no error for the client.
+            // The account exists, so the call succeeds even if this look-up has failed.
             let found: Account? =
                 if case .found(.account(let found)) = answer { found } else { nil }
             let result = OperationResult.body(status: 200, UserAnswer(user: existing).encoded())
@@ -70,8 +71,9 @@ struct CreateAppUser: RunningOperation {
         return .end(.body(status: isNew ? 201 : 200, UserAnswer(user: user).encoded()))
     }
 
-    /// The fields whose values an existing account lacks. Without the account, all that it may
-    /// lack. The password is never compared, since that would allow guesses without a delay.
+    /// The names of the requested fields whose values the existing account does not have. If
+    /// `account` is nil, all fields that could differ. The password is never compared, since that
+    /// would allow guesses without the delays of a log-in.
     private func fields(missingIn account: Account?) -> [String] {
         var names: [String] = []
         if !name.isEmpty, name != account?.name { names.append("name") }
@@ -128,7 +130,8 @@ extension OperationRequest {
         switch command {
         case .createGroup(let group):
             chat = AppChat(.group(group), external: app.external, time: app.time)
-            // An import continues the old group, and a key that manages chats can add members.
+            // Normally a new group takes the id over from one without members. An import keeps the
+            // old group, and so does a key that manages chats, since it can add members there.
             chat.replacesEmptyGroup = app.external != nil && app.time == nil && !group.isByKey
         case .createDirect(let actor, let other):
             chat = AppChat(
@@ -151,7 +154,8 @@ extension OperationRequest {
 }
 
 extension OperationRequest {
-    /// Users may not set an address, because its server would learn who looks at the picture.
+    /// Checks a picture's URL. Only a server key may set one, because the server behind a user's
+    /// URL would learn who looks at the picture.
     func check(pictureAddress: String) throws(ErrorReport) {
         guard isKey(with: .users) else {
             throw .invalidField(

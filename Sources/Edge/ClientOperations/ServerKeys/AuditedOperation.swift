@@ -6,7 +6,8 @@ import ClusterRequests
 import Credentials
 import MembershipWire
 
-/// Runs another operation, and notes its end for the audit log unless it has changed nothing.
+/// Wraps an operation, and adds its outcome to the audit log unless the call was refused or has
+/// created nothing new.
 struct AuditedOperation: RunningOperation {
     private var operation: any RunningOperation
     private let action: String
@@ -48,7 +49,7 @@ struct AuditedOperation: RunningOperation {
         return .audit(AuditedAct(action, as: user, result: outcome), end: result)
     }
 
-    /// Nil if nothing was changed.
+    /// The result for the audit log; nil if the call needs no entry.
     private func outcome(of result: OperationResult) -> String? {
         if case .refused(let report) = result {
             guard report.isOutcomeUnknown else { return nil }
@@ -66,7 +67,8 @@ struct AuditedOperation: RunningOperation {
 }
 
 extension AuditedOperation {
-    /// Members of a body that say what a moderator did, and are no texts of users.
+    /// The fields of a body that the audit log records. They say what a moderator did, and contain
+    /// no text that a user wrote.
     private static let recordedMembers: [StaticString] = [
         "role", "silenced_until", "disabled", "post", "slow_s", "dry_run",
     ]
@@ -82,7 +84,8 @@ extension AuditedOperation {
         }.joined(separator: "/")
     }
 
-    /// It leaves out what the call ignores, such as `role` in the body of a `PATCH`.
+    /// The recorded fields as `name=value`. It leaves out what the call ignores, such as `role` in
+    /// the body of a `PATCH`.
     private static func details(of type: any Operation.Type, _ request: OperationRequest)
         -> [String]
     {
@@ -102,7 +105,7 @@ extension AuditedOperation {
             let bans = try request.query.flag("ban")
             return (bans ? ["ban=true"] : []) + members
         } catch {
-            // What cannot be read bans nobody.
+            // With an invalid `ban` the call bans nobody.
             return members
         }
     }

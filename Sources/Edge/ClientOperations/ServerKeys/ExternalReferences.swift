@@ -11,7 +11,7 @@ public struct ExternalReference: Hashable, Sendable {
 
     let kind: Kind
     let id: Bytes
-    /// For errors: where the request has it.
+    /// Where in the request the reference stands, for errors.
     let field: String
 
     /// Nil for a text without the prefix.
@@ -25,7 +25,8 @@ public struct ExternalReference: Hashable, Sendable {
         }
     }
 
-    /// The same for a text from a path or a header. Generated clients also escape the colon.
+    /// Like `init(_:to:in:)`, for a percent-encoded text from a path or a header. Generated clients
+    /// also escape the colon of `ext:`.
     public init?(escaped text: Bytes, to kind: Kind, in field: String) throws(ErrorReport) {
         guard text.decimalNumber == nil, let plain = Query.unescaped(text, plusAs: "+") else {
             return nil
@@ -33,7 +34,7 @@ public struct ExternalReference: Hashable, Sendable {
         try self.init(plain, to: kind, in: field)
     }
 
-    /// The look-up of this reference alone, if the request's key may make it.
+    /// The look-up of this reference alone. Throws if the request's key may not use external ids.
     public func lookup(for request: OperationRequest) throws(ErrorReport) -> ClusterRequest? {
         try ExternalReferences([self], in: request).lookup
     }
@@ -58,7 +59,7 @@ struct ExternalReferences: Sendable {
     private static let parameters: [(name: StaticString, kind: ExternalReference.Kind)] = [
         ("from", .user), ("chat", .chat),
     ]
-    /// The members of a body that have one id or a list of ids.
+    /// The fields of a body that have one id or a list of ids.
     private static let bodyMembers: [(name: String, kind: ExternalReference.Kind)] = [
         ("user", .user), ("members", .user), ("mentions", .user), ("to", .user), ("chat", .chat),
     ]
@@ -66,7 +67,7 @@ struct ExternalReferences: Sendable {
     private var users: [Bytes] = []
     private var chats: [Bytes] = []
 
-    /// - Parameter request: of a key, for its rights.
+    /// - Parameter request: has the server key, whose rights are checked.
     init(_ references: [ExternalReference], in request: OperationRequest) throws(ErrorReport) {
         guard let field = references.first?.field else { return }
         guard request.seesExternalIDs else {
@@ -81,7 +82,7 @@ struct ExternalReferences: Sendable {
         }
     }
 
-    /// Finds those in the path, the query and the body.
+    /// Finds the references in the path, the query and the body.
     init(in request: OperationRequest, to endpoint: Endpoint) throws(ErrorReport) {
         var found: [ExternalReference] = []
         _ = try Self.rewrite(request, to: endpoint) { reference in
@@ -91,7 +92,7 @@ struct ExternalReferences: Sendable {
         try self.init(found, in: request)
     }
 
-    /// Nil if the request has none.
+    /// The query for the numbers; nil if the request has no references.
     var lookup: ClusterRequest? {
         users.isEmpty && chats.isEmpty ? nil : .lookUp(.app(.owners(users: users, chats: chats)))
     }
@@ -123,7 +124,7 @@ struct ExternalReferences: Sendable {
             else { continue }
             request.query.replace(name, with: try replace(reference))
         }
-        // The body of a chunk is a part of a file, whatever it looks like.
+        // The body of an upload is file data and must not be rewritten, even if it is JSON.
         guard !segments[0].equals("attachments"), var body = request.body.objectWithReferences
         else { return request }
         for (name, kind) in bodyMembers {
@@ -150,7 +151,7 @@ struct ExternalReferences: Sendable {
 
 /// The answer to the `lookup` of `ExternalReferences`.
 struct ExternalOwners: Sendable {
-    /// Both are only used for look-ups.
+    /// From external id to number. Neither dictionary is iterated.
     private var users: [Bytes: UInt64] = [:]
     private var chats: [Bytes: UInt64] = [:]
 
@@ -170,8 +171,9 @@ struct ExternalOwners: Sendable {
 }
 
 extension RequestBody {
-    /// A JSON string begins with `ext:` only if the body has that text, or an escape of one of its
-    /// characters. Escapes of other letters are common, and must not cause a second parse.
+    /// A body can have a string that begins with `ext:` only if it contains one of these: that
+    /// text, or the JSON escape of one of its characters. Searching for any `\u` would be simpler,
+    /// but many bodies have one, and would be parsed twice.
     private static let signsOfReference = [
         #""ext:"#, #"\u0065"#, #"\u007"#, #"\u003a"#, #"\u003A"#,
     ]

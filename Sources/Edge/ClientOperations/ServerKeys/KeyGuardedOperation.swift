@@ -4,17 +4,17 @@ import ClusterRequests
 import Credentials
 import MembershipWire
 
-/// Runs a call by which a server key, as its bot, would end or change the bot's other keys. Such a
-/// call needs the right `users`.
+/// Wraps a call by which a server key, acting as its bot, would revoke or change the bot's other
+/// keys. Such a call needs the right `users`.
 ///
-/// A session does not know the rights of its key, so the membership group is asked for them. That
-/// gives HTTP requests, WebSockets and long polling one rule.
+/// A session does not know the rights of its key, so this wrapper asks the membership group for
+/// them. The same rule then holds for HTTP requests, WebSockets and long polling.
 struct KeyGuardedOperation: RunningOperation {
     private var operation: any RunningOperation
-    /// Nil once its right is known.
+    /// The calling key; nil once it is known to have the right.
     private var key: DeviceID?
 
-    /// Nil for every other call.
+    /// Returns nil for a call that needs no such check.
     init?(
         _ operation: any RunningOperation, of type: any Operation.Type, _ request: OperationRequest
     ) {
@@ -23,7 +23,8 @@ struct KeyGuardedOperation: RunningOperation {
         (self.operation, self.key) = (operation, key)
     }
 
-    /// Keys are the devices of their bot. A deletion and a new password remove devices as well.
+    /// Whether the call affects other keys than `key`. A bot's keys are stored as its devices, and
+    /// deleting the account or changing its password removes devices too.
     private static func reachesOthers(
         _ type: any Operation.Type, _ request: OperationRequest, than key: DeviceID
     ) -> Bool {
@@ -51,7 +52,8 @@ struct KeyGuardedOperation: RunningOperation {
 }
 
 extension Identity {
-    /// The server key, if one acts as its own bot. On behalf of a user it has no device.
+    /// The id of the server key, if the caller is a key that acts as its own bot. A key that acts
+    /// on behalf of a user has no device.
     public var ownKey: DeviceID? {
         epoch == nil && device != Self.nobody.device ? device : nil
     }

@@ -8,7 +8,7 @@ struct ResolvingOperation: RunningOperation {
     private let request: OperationRequest
     private let lookup: ClusterRequest
 
-    /// Nil for every other call.
+    /// Returns nil unless a server key makes the call, and the request has an `ext:ID`.
     init?(_ type: any Operation.Type, _ request: OperationRequest) throws(ErrorReport) {
         guard request.serverKey != nil,
             let lookup = try ExternalReferences(in: request, to: type.endpoint).lookup
