@@ -10,13 +10,13 @@ public enum GatewayDirective: Hashable, Sendable {
     case close(ConnectionID)
     /// Send a message to another node's gateway. It may be lost with the link.
     case tell(NodeID, ConnectedUsersMessage)
-    /// The same for a message that may wait for the next frame to that node.
+    /// Like `tell`, but the message may wait briefly to share a write with others to that node.
     case tellSoon(NodeID, ConnectedUsersMessage)
     /// Answer with one call of `answered`. Commands for one chat must reach its log in array order.
     case ask(RequestID, ClusterRequest)
     /// Do this on another thread, and answer with one call of `workDone`.
     case work(RequestID, GatewayWork)
-    /// A device with a recent sign of the user has answered a `probe`.
+    /// The user is at a device: it was used recently, and has answered the ping of a `probe`.
     case recordPresence(UserID)
     /// Add an entry to the audit log.
     case audit(AuditEntry)

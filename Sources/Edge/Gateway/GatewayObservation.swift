@@ -4,7 +4,8 @@ public import Base
 public enum GatewayObservation: Hashable, Sendable {
     /// The name or the password was wrong.
     ///
-    /// - Parameter account: nil for a name that no account can have. People type passwords there.
+    /// - Parameter account: nil for a name that no account can have. Such a name is not logged,
+    ///   because people type their passwords into that field.
     case logInRejected(account: String?, from: String)
     /// The web client cannot move to this node, whose URL has an IPv6 address.
     case nodeNeedsName(NodeID, url: String)
@@ -21,8 +22,9 @@ extension GatewayObservation: Loggable {
     public var logLine: LogLine {
         switch self {
         case .logInRejected(let account, let host):
-            // Each one is printed, since programs count them. The delays after wrong guesses limit
-            // their number. Account names have no spaces, so they cannot forge an address.
+            // Every failure is logged, since tools such as fail2ban count the lines. The delays
+            // after wrong guesses limit their number. An account name has no spaces, so it cannot
+            // make the line show another address.
             .warn(
                 "gateway.rejected_login",
                 "rejected log-in from \(host): wrong name or password for \"\(account ?? "?")\"",

@@ -2,12 +2,13 @@ public import Base
 import ChatWire
 import ClientOperations
 
-/// What metrics say of clients beyond `GatewayCounters`. Counting a message allocates nothing.
+/// The metrics of the client port that `GatewayCounters` does not have. Counting a message
+/// allocates nothing.
 public struct GatewayTraffic: Sendable {
     /// Pages, probes, unknown paths, and requests that are refused before their path is read.
     static let otherRoute = OperationTable.Route.max
 
-    /// Of accepted messages, without duplicates.
+    /// The time from proposing a message to its acknowledgement. Duplicates are not counted.
     public internal(set) var sends = Histogram()
     public internal(set) var messagesRefused: UInt64 = 0
     public internal(set) var isOverloaded = false
@@ -21,9 +22,10 @@ public struct GatewayTraffic: Sendable {
     public internal(set) var reconnects: UInt64 = 0
     /// Open sessions whose home node is another one.
     public internal(set) var sessionsAway = 0
-    /// By route in the upper bits and status in the lower 16.
+    /// The number of responses. A key has the route in its upper bits and the status in the lower
+    /// 16.
     private var responseCounts = SortedMap<Int, UInt64>()
-    /// Only used for look-ups.
+    /// Never iterated, because a dictionary's order is random.
     private var refusalCounts: [ErrorCode: UInt64] = [:]
     private var sessionCounts = HashTable<UserID, UInt32>()
 
@@ -45,7 +47,8 @@ public struct GatewayTraffic: Sendable {
     public var shedByGatewayCount: UInt64 { messagesShed + typingShed }
     public var shedByRouterCount: UInt64 { messagesShedByRouter + requestsShedByRouter }
 
-    /// All codes. A failure is caused by a limit or by the cluster, not by the request.
+    /// The count of each error code. `isFailure` means that a limit or the cluster has caused the
+    /// error, and not a fault in the request.
     public var refusals: [(code: String, isFailure: Bool, count: UInt64)] {
         ErrorCode.allCases.map { ($0.rawValue, $0.status >= 429, refusalCounts[$0] ?? 0) }
     }

@@ -6,46 +6,46 @@ import MessageWire
 
 /// What continues when the answer to a request arrives.
 enum PendingOperation: Sendable {
-    // Indirect, so that the cases of the busy path are small and quick to copy.
+    // Most cases are indirect, so that those of the hot path stay small and quick to copy.
     indirect case operation(any RunningOperation, RequestContext)
     indirect case key(KeyCheck)
     /// An operation that waits for an issuer's worker.
     indirect case signature(any RunningOperation, RequestContext)
     /// A code or a notice that waits for the answer of a hook or of the mail server.
     indirect case notice(NoticeQueue.Notice)
-    /// A message on the busy path. It needs no operation, only the context for the answer.
+    /// A message on the hot path. It needs no operation, only the context for the answer.
     case post(RequestContext, since: Instant)
-    /// The same for a deletion or the removal of a reaction, which the audit log may need.
+    /// Like `post`, for a deletion or the removal of a reaction, which the audit log may need.
     indirect case deletion(Post, RequestContext, since: Instant)
-    /// The same for a message or an edit with attachments.
+    /// Like `post`, for a message or an edit with holds on attachments.
     indirect case heldPost([AttachmentHold], RequestContext, Instant)
     /// A post on its way through the app's check.
     case check(MessageChecks.Ticket)
-    /// Whose message this post has deleted.
+    /// The look-up of the author of a deleted message, for the audit log.
     indirect case deleted(Post, RequestContext)
     indirect case download(Download, RequestContext)
     indirect case part(PendingPart, since: Instant)
     /// The refusal of a call that revokes tokens, until all nodes know of earlier revocations.
     indirect case refusal(ErrorReport, RequestContext)
-    /// The account that is to get a code. The caller has its answer already.
+    /// The look-up of the account that is to get a mailed code. The client is already answered.
     case code(AccountCode.Purpose)
     /// Nobody waits for the answer.
     case unanswered
 
-    // Sessions.
+    // Sessions. `join` checks whether the cursor of a `hello` is behind.
     case join(ConnectionID)
-    /// What a user may have missed of a group.
+    /// The query for what a user may have missed of a replica group's stream.
     case updates(UserID, ReplicaGroupID)
     indirect case archive(ArchiveReview)
 
-    // What may be lost.
-    /// The groups of a user whose home node is gone.
+    // Requests for things that clients can do without if the request fails.
+    /// The look-up of the message groups of a user whose home node is gone.
     case lostHome
-    /// Whose presence a session may see.
+    /// The query for whose presence a session may see.
     case watch(ConnectionID)
     indirect case signal(PendingSignal)
-    /// Which of these recipients a block keeps from a signal.
+    /// The query for which of these recipients must not get a signal because of a block.
     indirect case audience(PendingSignal, [UserID])
-    /// Who gets which part of a batch of receipts.
+    /// The query for who may get each of a batch of delivery and read receipts.
     case receipts(ReceiptQueue.Batch)
 }

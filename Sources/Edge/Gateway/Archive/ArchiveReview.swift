@@ -5,15 +5,17 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Finds out which of some chats have returned from a user's archive, and stores that.
+/// Finds out which of the given chats have returned from a user's archive, and stores that in the
+/// account. A chat that is archived until the next message returns when it has new activity.
 ///
-/// It reads the account, and then the row of each chat that a message can bring back.
+/// The review reads the account, and then the row of each chat that a message can bring back.
 struct ArchiveReview: Sendable {
     let user: UserID
     /// The chats that are not done yet. The last one is in progress.
     private var chats: [ChatID]
     private var account: UserChatList?
-    /// The chats whose groups have not answered. They must not hold up the others.
+    /// The chats whose message groups have not answered. They are reviewed again later, so that
+    /// they do not hold up the others.
     private(set) var skipped: [ChatID] = []
 
     init(of chats: [ChatID], for user: UserID) {

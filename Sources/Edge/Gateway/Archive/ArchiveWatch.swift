@@ -6,10 +6,12 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Decides when the archived chats of this node's users need an `ArchiveReview`, so that open
-/// sessions learn that a chat has returned.
+/// Decides when the archived chats of this node's users need an `ArchiveReview`.
 ///
-/// It only guesses from the pushes. A needless review changes nothing.
+/// A user can archive a chat until its next message. The membership group stores the archiving, but
+/// only the message group sees the message, so somebody must compare the two before open sessions
+/// can be told. This type watches the frames that are pushed to a user, and starts a review when
+/// one may have brought a chat back. A needless review changes nothing.
 struct ArchiveWatch: Sendable {
     private struct Watched: Sendable {
         /// For each chat that is archived until a message, the end of its muting. Nil until a list
@@ -19,15 +21,16 @@ struct ArchiveWatch: Sendable {
         var changed = SortedMap<ChatID, Bool>()
     }
 
-    /// Messages that bring no chat back, such as a blocked user's, cause a review only so often.
+    /// How long a review waits to collect further messages. This limits the reviews for messages
+    /// that bring no chat back, such as those of a blocked user.
     private static let delay: Duration = .milliseconds(250)
     private static let retryDelay: Duration = .seconds(2)
-    /// Further reviews wait, because one message can concern all members of a large group.
+    /// The most reviews at a time. One message in a large group chat can need one for each member.
     private static let runningMaximum = 64
-    /// A timer for a longer muting is set again after a day.
+    /// The longest timer for the end of a muting. For a later end, the timer is set again.
     private static let timerMillisecondsMaximum: Int64 = 86_400_000
 
-    /// The users with a session, except those who are known to have no such chat.
+    /// The users with a session here, except those known to have no chat archived until a message.
     private var users = HashTable<UserID, Watched>()
     private var running = HashTable<UserID, Bool>()
     private var reviews = DeadlineQueue<UserID>()
@@ -55,7 +58,8 @@ struct ArchiveWatch: Sendable {
     /// Corrects the settings of the returned chats in a list, and returns the commands that store
     /// the corrections.
     mutating func recordReturns(in list: inout ListedChats, at now: Moment) -> [ClusterRequest] {
-        // A slow list can be older than the archiving for which a review is running.
+        // Do not learn from the list while a review runs: a slow list can predate the archiving
+        // that caused the review.
         if lacksSettings(of: list.user), running[list.user] == nil {
             record(list.settings.sorted { $0.key < $1.key }, of: list.user, at: now)
         }
@@ -78,7 +82,7 @@ struct ArchiveWatch: Sendable {
         users[user].map { $0.archived == nil } ?? false
     }
 
-    /// Takes the settings of the user's chats.
+    /// Remembers which of the user's chats are archived until a message.
     private mutating func record(
         _ settings: [(ChatID, ChatSettings)], of user: UserID, at now: Moment
     ) {
@@ -87,7 +91,8 @@ struct ArchiveWatch: Sendable {
         for (chat, own) in settings {
             guard let time = own.archivedAt?.time else { continue }
             archived[chat] = own.mutedUntil
-            // The end of a muting changes no row, so `sync` does not show that chat.
+            // A muting may have ended while the user was away. That can bring the chat back without
+            // changing its row, so `sync` would not show it.
             if isFirst, own.mutedUntil > time, own.mutedUntil <= now.wall {
                 review(chat, of: user, at: now.monotonic + Self.delay)
             }
@@ -99,7 +104,7 @@ struct ArchiveWatch: Sendable {
 
     // MARK: Pushes
 
-    /// Notes something that may have moved the chat's `active`.
+    /// Schedules a review if this activity may have brought the chat back from the user's archive.
     mutating func recordActivity(in chat: ChatID, for user: UserID, at now: Moment) {
         let mayReturn = users.update(user) { watched in
             guard let archived = watched.archived else { return true }
@@ -108,11 +113,12 @@ struct ArchiveWatch: Sendable {
         if mayReturn == true { review(chat, of: user, at: now.monotonic + Self.delay) }
     }
 
-    /// Call it only for a user with a session.
+    /// Schedules a review if the push calls for one. Call it only for a user with a session.
     mutating func record(_ push: ClientSession.Push, to user: UserID, at now: Moment) {
         if case .gap(let chat, _) = push { return recordActivity(in: chat, for: user, at: now) }
         guard case .change(.chat(let news)) = push else { return }
-        // A message can overtake the settings, since they come from different groups.
+        // Review a newly archived chat too. Its next message may have been pushed before these
+        // settings, since the two come from different replica groups.
         let isArchived = news.settings?.isArchivedUntilMessage == true
         if isArchived { add(user) }
         if isArchived || news.change == .muted {

@@ -5,7 +5,7 @@ import ClusterRequests
 import HTTPWire
 import MessageWire
 
-// An attachment is read part by part, and only as fast as the client takes it.
+// Downloads. An attachment is read one part at a time, and only as fast as the client takes it.
 //
 //     asked ──▶ sent ──▶ asked ...
 //                └──▶ waiting for the socket ──┘
@@ -37,7 +37,8 @@ extension GatewayInstance {
         guard case .page(.attachment(.bytes(let bytes))) = answer,
             (1...download.rest.count).contains(bytes.count)
         else {
-            // After the head, only the missing bytes can tell the client. It goes on with `Range`.
+            // Once the head is sent, closing early is the only way to report a failure. The client
+            // can continue with `Range`.
             if download.head == nil { return close(connection) }
             return finish(context, .refused(ErrorReport(answer)))
         }
@@ -66,7 +67,8 @@ extension GatewayInstance {
         continueRequests(connection)
     }
 
-    /// While the shell has bytes for the socket, it reports each change of their number.
+    /// Asks for the next attachment part if the socket has room. Otherwise the download waits, and
+    /// this is called again when the shell reports a change of the socket's backlog.
     mutating func continueDownload(on connection: ConnectionID) {
         guard connections[connection]?.backlog.reported ?? 0 < AttachmentPart.bytesMaximum,
             case (var download, let context)? = waitingDownloads.removeValue(forKey: connection)

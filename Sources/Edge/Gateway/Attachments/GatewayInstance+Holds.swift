@@ -3,7 +3,7 @@ import ClientOperations
 import ClusterRequests
 import MessageWire
 
-// Keeps the attachments that a call names until its outcome is known.
+// A hold keeps an attachment from being deleted while the call that names it is undecided.
 extension GatewayInstance {
     mutating func hold(
         _ claim: AttachmentClaim, for operation: any RunningOperation, _ context: RequestContext
@@ -12,8 +12,9 @@ extension GatewayInstance {
         ask(.hold(hold), .operation(operation.holding(hold), context))
     }
 
-    /// Makes claims of the holds, unless the call was refused. The client need not wait for that:
-    /// if the command is lost, the hold keeps the attachment until a sweep has asked its place.
+    /// Turns the holds into permanent claims, or withdraws them if the call was refused. The client
+    /// does not wait for this. If the command is lost, the hold keeps the attachment until the
+    /// periodic sweep has checked whether the chat or picture uses it.
     mutating func settle(_ holds: [AttachmentHold], after result: OperationResult) {
         var isRefused = false
         if case .refused(let report) = result { isRefused = !report.isOutcomeUnknown }

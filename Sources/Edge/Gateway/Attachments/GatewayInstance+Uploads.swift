@@ -2,7 +2,7 @@ import Base
 import ClusterRequests
 import MessageWire
 
-/// The command that stores a part, and the operation that waits for its answer.
+/// The command that stores an attachment part, and the operation that waits for its answer.
 struct PendingPart: Sendable {
     let request: ClusterRequest
     let bytes: Int

@@ -1,23 +1,26 @@
 import Base
 
-/// Spaces out the parts of uploads while clients send messages.
+/// Spaces out the attachment parts of uploads, so that they do not slow down messages.
 ///
-/// Parts and messages share the logs and the links, so a message waits for each part before it. The
-/// **cost** of a part is how much longer it takes than the fastest recent message. That leaves out
-/// the distance between the nodes, and grows when parts queue up.
+/// Parts and messages share the Raft logs and the links between nodes, so a message waits for each
+/// part ahead of it. The **cost** of a part is how much longer it takes to commit than the fastest
+/// recent message. That excludes the network's latency, and grows when parts queue up. The pause
+/// between parts follows their cost: if a part of 448 KiB costs 2 ms, the next one waits about 32
+/// ms. Without a message in the last second, there is no pause.
 package struct UploadPace<Part: Sendable>: Sendable {
-    /// Smaller parts cost little more than a message, and need no pace.
+    /// Smaller parts cost little more than a message, so they are sent at once.
     package static var bytesMinimum: Int { 64 << 10 }
-    /// The distance between two parts in costs. Each replica also takes the parts of other nodes.
+    /// The pause between two parts, as a multiple of a part's cost. It leaves room for the parts
+    /// that other nodes send to the same replicas.
     private static var costsPerPart: Int { 16 }
-    /// Leaves the uploads of a node 4 MB/s, however slow a part was.
+    /// Bounds the pause, so that a node's uploads get at least 4 MB/s however slow a part was.
     private static var nanosecondsPerByteMaximum: Int { 250 }
-    /// Keeps each of very many uploads going.
+    /// No part waits longer, so each upload makes progress even if there are very many.
     private static var waitMaximum: Duration { .seconds(1) }
     /// How long a message counts as recent.
     private static var memoryNanoseconds: Int64 { 1_000_000_000 }
 
-    /// At most one for each request, oldest first.
+    /// The parts that wait, oldest first. Each request has at most one here.
     private var waiting: [(part: Part, bytes: Int, since: Instant)] = []
     private var fastest: (nanoseconds: Int64, at: Instant)?
     private var pacedUntil = Instant(nanoseconds: 0)

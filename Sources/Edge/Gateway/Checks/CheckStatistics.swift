@@ -9,14 +9,16 @@ public struct CheckStatistics: Sendable {
         case overloaded
     }
 
-    /// A quiet node may run no further check that would show a repair.
+    /// How long a failure is reported if no check has succeeded since. It must expire, because a
+    /// quiet node may run no further check that would show that the app works again.
     private static let memory: Duration = .seconds(3_600)
-    /// An app that fails only some checks is reported all the time, and not at random.
+    /// How long a failure is reported after a later success. So an app that fails only some checks
+    /// is reported steadily, and the problem does not come and go.
     private static let memoryAfterAnswer: Duration = .seconds(10)
 
-    /// From the request to its end, of failed checks too.
+    /// The durations of the requests to the app, including failed ones.
     public internal(set) var durations = Histogram()
-    /// Only used for look-ups.
+    /// Never iterated, because a dictionary's order is random.
     private var totals: [Outcome: UInt64] = [:]
     public private(set) var failure: HookFailure?
 

@@ -10,7 +10,8 @@ enum CheckVerdict: Sendable {
     case refused(reason: String?)
     /// The app wants a change that the post cannot have, so the post is refused.
     case unchangeable(cause: String)
-    /// The app has decided nothing. No cause quotes its answer, which may have a user's text.
+    /// The app has given no valid answer. `cause` never quotes the answer, which may contain a
+    /// user's text.
     case failed(cause: String)
 
     init(_ result: GatewayWorkResult, about post: Post, under limits: MachineLimits) {
@@ -43,7 +44,7 @@ enum CheckVerdict: Sendable {
         changed.body.text = text ?? post.body.text
         (extras.data, extras.isChanged) = (data ?? extras.data, true)
         changed.extras = extras
-        // An app may answer with the output of its filter, whether or not that has found anything.
+        // An app may return the output of its filter even if that has changed nothing.
         if changed.body.text == post.body.text, extras.data == post.extras?.data {
             self = .accepted
         } else if extras.ciphertext != nil {

@@ -9,7 +9,7 @@ extension GatewayInstance {
         checks.use(hooks, random: random.stream(Self.checksStream))
     }
 
-    /// Returns false if the post goes on without a check.
+    /// Hands the post to `MessageChecks`. Returns false if the caller must post it without a check.
     mutating func check(_ post: Post, for context: RequestContext) -> Bool {
         guard connections[context.connection]?.identity.ownKey == nil else { return false }
         guard let wanted = checks.begin(post, for: context) else { return false }

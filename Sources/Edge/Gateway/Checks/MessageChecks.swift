@@ -6,14 +6,18 @@ import ClusterRequests
 import MessageWire
 import Settings
 
-/// Takes users' messages and edits through the app's check, and lets them go on in their order.
+/// Lets the app's server accept, change or refuse users' messages and edits before they are stored.
 ///
 ///     dry run ──▶ asking the app ──▶ preparing ──▶ ready ──first of its queue──▶ proposed
 ///        └──────────────┴────────────────┴──▶ answered
 ///
-/// Each connection has a queue for each chat. The posts in it take their steps side by side, but
-/// only the first may be proposed. A post that needs no check, such as a reaction, joins a queue
-/// that exists and begins with `preparing`.
+/// The dry run asks the chat whether it would take the post, so that refused posts and retries
+/// never reach the app. `preparing` looks up mentions and attachments.
+///
+/// The app may answer in any order, but a sender's messages must keep theirs. So each connection
+/// has a queue for each chat. The posts in a queue take their steps concurrently, but only the
+/// first may be proposed. A post that needs no check, such as a reaction, also waits in the queue
+/// if there is one, and begins with `preparing`.
 struct MessageChecks: Sendable {
     struct Ticket: RawRepresentable, Hashable, Sendable {
         let rawValue: UInt64
@@ -56,23 +60,23 @@ struct MessageChecks: Sendable {
         var queue: QueueID { QueueID(connection: context.connection, chat: post.chat) }
     }
 
-    /// All that a send looks at on a node without a check.
+    /// Whether a hook checks messages. If not, a send reads only this flag.
     private(set) var isOn = false
     private(set) var statistics = CheckStatistics()
     private var hook: HookSettings?
     private var random = SeededRandom(seed: 0)
-    /// The limits of each connection's requests bound them.
+    /// The posts in progress. The limit on each connection's requests bounds their number.
     private var posts = HashTable<Ticket, Pending>()
-    /// None is empty. Only used for look-ups.
+    /// The posts of each queue, in order. Empty queues are removed. Never iterated.
     private var queues: [QueueID: [Ticket]] = [:]
     private var lastTicket: UInt64 = 0
     /// How many posts are in the stage `askingApp`: in all, and of each user.
     private var runningCount = 0
     private var runningCounts = HashTable<UserID, Int>()
 
-    /// Call it before the first post.
+    /// Selects the hook that checks messages. Call it before the first post.
     ///
-    /// - Parameter random: for the tickets of holds.
+    /// - Parameter random: makes the tickets of holds on attachments.
     mutating func use(_ hooks: [HookSettings], random: SeededRandom) {
         hook = hooks.first { $0.check != nil }
         (isOn, self.random) = (hook != nil, random)
@@ -112,7 +116,7 @@ struct MessageChecks: Sendable {
             posts[ticket]?.stage = .findingExternalIDs
             return [.ask(EventSubjects.lookUp(for: [pending.post.subjects]), ticket)]
         case .findingExternalIDs:
-            // This is no failure of the app, so `onFailure` does not let the post pass.
+            // The app has not failed, so refuse the post even with `onFailure: accept`.
             guard let ids = ExternalIDs(response) else {
                 return refuse(ticket, .overloaded("the app's ids for its check cannot be read now"))
             }
@@ -164,7 +168,8 @@ struct MessageChecks: Sendable {
         return pending
     }
 
-    /// `onFailure` does not apply to the limits, or a flood would get its messages past the check.
+    /// Sends the post to the app, or refuses it if too many checks are running. `onFailure` does
+    /// not apply to that refusal, or a sender could get messages past the check by flooding it.
     private mutating func askApp(about event: Bytes, _ ticket: Ticket, at now: Instant)
         -> [Directive]
     {
@@ -193,7 +198,8 @@ struct MessageChecks: Sendable {
         return take(step, of: operation, ticket)
     }
 
-    /// The gateway would run these operations behind a barrier, which also stops other chats.
+    /// Carries out a step of `Post.preparation`. The gateway's own way to do this holds back all
+    /// later requests of the connection, also those for other chats.
     private mutating func take(_ step: Step, of operation: any RunningOperation, _ ticket: Ticket)
         -> [Directive]
     {
@@ -217,8 +223,8 @@ struct MessageChecks: Sendable {
         return end(ticket, with: .refuse(report, pending.holds, pending.context))
     }
 
-    /// The answer comes last. It may start a request that has waited, and that one must not
-    /// overtake the posts that are released here.
+    /// Removes a post from its queue. `answer` is the last directive, because answering may start a
+    /// waiting request of the connection, which must not overtake the posts that are released here.
     private mutating func end(_ ticket: Ticket, with answer: Directive) -> [Directive] {
         let queue = self[ticket].queue
         posts[ticket] = nil

@@ -6,8 +6,8 @@ import MessageWire
 import Settings
 
 extension Post {
-    /// Whether it is a message or an edit. Devices could not read on without a commit or a
-    /// proposal, so the app has no say in those.
+    /// Whether the app checks this post: only messages and edits. MLS commits and proposals are
+    /// exempt, because devices could not decrypt later messages without them.
     var needsCheck: Bool {
         guard let action = extras?.amendment?.action else { return !isHandshake }
         return action == .edit

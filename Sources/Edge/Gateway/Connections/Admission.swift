@@ -7,7 +7,8 @@ struct Admission: Sendable {
     private var limit: RateLimit
     private var retries: Pace
 
-    /// Clients that would have to wait longer than this try again in the second half of this time.
+    /// The longest wait that a client is told. If the next free slot is later, the client gets a
+    /// random wait between half of this and all of it.
     private static let waitMaximum: Duration = .seconds(60)
 
     init(_ settings: GatewaySettings) {

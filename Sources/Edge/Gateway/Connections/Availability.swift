@@ -8,7 +8,8 @@ import Settings
 /// Whether the node takes new clients, and what it tells them and load balancers about that.
 struct Availability: Sendable {
     var isNodeReady = false
-    /// Whether the node cannot confirm its registration.
+    /// Whether the node is fenced: it cannot confirm its registration with the coordination group,
+    /// and may be cut off from the cluster.
     var isFenced = false
     private(set) var isDraining = false
     private(set) var drainDuration = Duration.zero
@@ -23,7 +24,8 @@ struct Availability: Sendable {
         return report
     }
 
-    /// Comes before `scheduleDrain`, so that answers in between already close their connections.
+    /// Call this before `scheduleDrain`, so that responses sent between the two calls already close
+    /// their connections.
     mutating func beginDrain() { isDraining = true }
 
     mutating func scheduleDrain(sessionsCount: Int, _ settings: GatewaySettings) -> DrainSchedule {
@@ -37,7 +39,8 @@ struct Availability: Sendable {
         guard request.method == .get || request.method == .head else { return nil }
         return switch request.path {
         case "/healthz": .body(status: 200, #"{"status":"alive"}"#)
-        // To ignore the parameter would let a tool replace the next machine too early.
+        // Only the admin port can check the replicas. Ignoring the parameter would report "ready",
+        // and a tool could replace the next machine too early.
         case "/readyz" where request.target.queryItems.contains { $0.name == "replicas" }:
             .refused(.invalidField("replicas", "is for the admin port"))
         case "/readyz" where isNodeReady && !refusesAll: .body(status: 200, #"{"status":"ready"}"#)

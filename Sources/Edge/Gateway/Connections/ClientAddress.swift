@@ -9,9 +9,10 @@ public struct ClientAddress: Hashable, Sendable {
     public init(host: String) { self.host = host }
 
     /// The client of a request that came through proxies, each of which has added the address of
-    /// its own client to `X-Forwarded-For`. Nil if there is no valid one.
+    /// its own client to `X-Forwarded-For`. Nil if there is no valid address.
     ///
-    /// What stands before those addresses was sent by the client and may be wrong.
+    /// Only the last `proxiesCount` addresses are trusted. Earlier ones come from the client, and
+    /// may be forged.
     init?(_ request: HTTPRequest, behindProxies proxiesCount: Int) {
         guard proxiesCount > 0 else { return nil }
         let added = request.headers.values(of: "X-Forwarded-For")
@@ -24,7 +25,7 @@ public struct ClientAddress: Hashable, Sendable {
         self.init(host: String(text.split(separator: ":").first { $0.contains(".") } ?? text))
     }
 
-    /// Of a numeric IPv6 address.
+    /// The longest text of a numeric IPv6 address.
     private static let textMaximum = 45
 
     /// What one subscriber usually has: an IPv4 address, or the first half of an IPv6 address.

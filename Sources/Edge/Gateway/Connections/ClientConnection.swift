@@ -9,33 +9,33 @@ struct ClientConnection: Sendable {
     enum OutputKind: Sendable { case entry, other }
 
     private enum OutputState: Sendable {
-        /// The output is empty, or has only entries of this turn.
+        /// The output is empty, or has only chat entries that were written since the last flush.
         case deferrable
         /// The output has only entries, and waits in `DeferredOutput`.
         case deferred
-        /// The output leaves at the end of this turn.
+        /// The output is sent at the end of this iteration of the event loop.
         case urgent
     }
 
     var backlog = SocketBacklog()
     var rate: RateLimit
-    /// What is sent at the end of the turn.
+    /// The bytes that are collected for one write at the end of the event loop's iteration.
     private var output = ByteWriter()
-    /// The capacity to reserve for the next turn's output.
+    /// The capacity to reserve for the next output.
     private var usualOutput = 0
     /// Entries that come before this time may wait, because the socket was just written.
     private var deferralEnd = Instant(nanoseconds: .min)
     private var outputState = OutputState.deferrable
     /// Whether `welcome` was sent over this WebSocket.
     var isOpen = false
-    /// Of a WebSocket after `hello`.
+    /// The user and device of a WebSocket after its `hello`.
     var identity = Identity(user: UserID(0), device: DeviceID(0))
-    /// When the session last had a sign of its person, see `Attention`.
+    /// When the session last showed that a person is using it: see `Attention`.
     var lastSignAt: Instant?
     /// When to check again whether waiting pushes and requests can continue, or when a stopping
     /// node refuses a new connection that has sent nothing.
     var wakeAt: Instant?
-    /// The deadline that is set for this connection. The real one may be later.
+    /// When this connection's timer fires. That may be earlier than its real deadline.
     var scheduled: Instant?
 
     init(_ settings: GatewaySettings) {
@@ -44,8 +44,8 @@ struct ClientConnection: Sendable {
 
     // MARK: Output
 
-    /// Adds what `body` writes to the output. Returns whether the end of the turn has to look at
-    /// this connection, and did not have to before.
+    /// Adds what `body` writes to the output. Returns true if the connection must now join the list
+    /// of those that are flushed at the end of this iteration of the event loop.
     mutating func write(
         _ kind: OutputKind, at now: Instant, _ body: (inout ByteWriter) -> Void
     ) -> Bool {
@@ -73,7 +73,7 @@ struct ClientConnection: Sendable {
         outputState = .deferrable
         guard !output.isEmpty else { return nil }
         deferralEnd = now + DeferredOutput.delayMaximum
-        // Small receipts and large pushes often take turns, so the size falls slowly.
+        // Small acknowledgements and large pushes often alternate, so the reserve shrinks slowly.
         let wanted = max(output.count * 3 / 2 + Self.spareBytes, usualOutput * 3 / 4)
         usualOutput = min(wanted, Self.usualMaximum)
         return output.take()

@@ -8,7 +8,8 @@ struct ConnectionTable: Sendable {
 
     private var connections = SlotTable<ConnectionID, ClientConnection>()
     private var timers = DeadlineQueue<ConnectionID>()
-    /// Connections to which something was written in this turn. Some may have no output left.
+    /// Connections that got output in this iteration of the event loop. Some may be flushed
+    /// already.
     private var written: [ConnectionID] = []
     private var deferred = DeferredOutput()
 
@@ -24,7 +25,8 @@ struct ConnectionTable: Sendable {
         connections.contains(connection)
     }
 
-    /// A copy. Code that runs for each frame reads with `update`.
+    /// Returns a copy of the connection's state. Code that runs for each frame uses `update`
+    /// instead.
     subscript(connection: ConnectionID) -> ClientConnection? { connections[connection] }
 
     /// Reads or changes a connection in place. Returns nil if it is closed.
@@ -65,7 +67,8 @@ struct ConnectionTable: Sendable {
         if sent != nil { Self.emit(bytes, to: connection, &polls, into: &directives) }
     }
 
-    /// Sends the output of this turn, except for entries that can share a later write.
+    /// Sends the output of this iteration of the event loop, except for entries that can share a
+    /// later write.
     mutating func flushWritten(
         at now: Instant, _ polls: inout PollTable, into directives: inout [GatewayDirective]
     ) {
@@ -115,7 +118,8 @@ struct ConnectionTable: Sendable {
         guard let scheduled = connections.update(connection, { $0.scheduled }) else { return }
         if let scheduled, scheduled <= deadline { return }
         var due = deadline.nanoseconds
-        // A far deadline has nearly always moved by then, so many are checked in one turn.
+        // A distant deadline has nearly always moved before its timer fires. Round it down, so that
+        // one wake-up checks many such connections.
         if due - now.nanoseconds > Self.farNanoseconds { due -= due % Self.tickNanoseconds }
         connections.update(connection) { $0.scheduled = Instant(nanoseconds: due) }
         timers.set(connection, atNanoseconds: due)

@@ -1,19 +1,19 @@
 import Base
 
-/// The sockets whose entries wait, so that several of them share one write.
+/// The sockets whose chat entries wait briefly, so that several entries share one write.
 ///
-/// A write costs the same for one frame as for eight. When a turn has entries for many sockets,
-/// those that were written a moment ago collect them. All other output leaves at once, and takes
-/// the waiting entries along.
+/// A write to a socket costs about the same for one frame as for eight. So when an iteration of the
+/// event loop writes to many sockets, a socket that was written a moment ago collects its entries.
+/// All other output is sent at once, together with the entries that wait.
 struct DeferredOutput: Sendable {
     /// How long entries wait at most, and how recent the last write to their socket must be.
     static let delayMaximum: Duration = .milliseconds(25)
-    /// A turn that writes to fewer sockets defers nothing.
+    /// An iteration that writes to fewer sockets defers nothing.
     static let socketsMinimum = 32
-    /// More than this does not wait.
+    /// A socket's output is sent without delay once it exceeds this size.
     static let bytesMaximum = 8 << 10
 
-    /// Some may have been written or closed since.
+    /// The connections with deferred output. Some may have been flushed or closed since.
     private var connections: [ConnectionID] = []
     private(set) var nextDeadline: Instant?
 

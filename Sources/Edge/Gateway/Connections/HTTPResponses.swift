@@ -12,7 +12,8 @@ struct HTTPResponses: Sendable {
 
     private var date = HTTPDate()
 
-    /// Nil unless the result is a new message, or a document with the status 200.
+    /// The precomputed start of the response's head. There is one only for a new message (201) and
+    /// for a document with the status 200.
     static func usualHead(of result: OperationResult, status: Int) -> Bytes? {
         switch result {
         case .sent: status == 201 ? createdHead : nil

@@ -25,11 +25,12 @@ struct HTTPSession: Sendable {
         case failed(HTTPFailure)
     }
 
-    /// An authenticated call without its body. It follows from the head of a request alone, so it
-    /// is kept for requests that repeat the head.
+    /// An authenticated call without its body. It depends only on the request's head, so a
+    /// following request with the same head reuses it, and needs no routing and no check of its
+    /// token.
     struct Call: Sendable {
         enum Target: Sendable {
-            /// The busy path: messages to one chat need no operation.
+            /// The hot path: a message to this chat, which the gateway posts without an operation.
             case messages(ChatID, from: DeviceID, idempotencyKey: Bytes)
             case operation(any Operation.Type, OperationRequest)
         }
@@ -38,7 +39,8 @@ struct HTTPSession: Sendable {
         let user: UserID
         /// When the token expires.
         let expires: WallTime
-        /// How many revocations the node knew when it checked the token.
+        /// How many revocations the node knew when it checked the token. A further one voids the
+        /// call.
         let revocations: UInt64
     }
 
@@ -46,20 +48,20 @@ struct HTTPSession: Sendable {
     /// The call of the last request, if it was authenticated.
     private var call: Call?
     var token: VerifiedToken?
-    /// The page of another site that may read the answers.
+    /// The request's `Origin`, if CORS headers must allow that origin to read the response.
     var origin: String?
-    /// Whether the request comes from a page that must not get the cookie.
+    /// Whether the request comes from another site's page, which must not get the refresh cookie.
     var isForeignPage = false
-    /// Of the last request for an attachment.
+    /// The conditional headers of the last request for an attachment.
     var conditions = HTTPConditions()
-    /// Only used behind a proxy.
+    /// The rate limits of the clients that share this connection, if it comes from a proxy.
     var rates = ProxiedRates()
     var route = GatewayTraffic.otherRoute
-    /// The client has ended its direction.
+    /// Whether the client has shut down its sending side of the connection.
     var isHalfClosed = false
     private var phase: Phase
     private(set) var isVersion10 = false
-    /// What has arrived beyond the last whole request.
+    /// The number of bytes that have arrived after the last complete request.
     private(set) var unfinishedBytes = 0
     /// The number of the latest request.
     private(set) var exchange: UInt64 = 0
@@ -81,7 +83,8 @@ struct HTTPSession: Sendable {
         if case .answering = phase { true } else { false }
     }
 
-    /// Whether a request is being answered, with a body, after which another one may come.
+    /// Whether the request being answered gets a response with a body, and the HTTP/1.1 connection
+    /// stays open afterwards.
     var keepsAlive: Bool {
         if case .answering(let method, true) = phase {
             method != .head && !isVersion10
@@ -175,14 +178,15 @@ struct HTTPSession: Sendable {
         }
     }
 
-    /// What the bytes so far may have taken. The framing of chunks earns no time beyond the limit.
+    /// How long the bytes received so far would take at the lowest rate. They count only up to the
+    /// largest body, so a client cannot gain time by padding the framing of its chunks.
     private var timeAtLowestRate: Duration {
         .seconds(1) * min(unfinishedBytes, Limits.clientMessageBytesMaximum)
             / Self.bodyBytesPerSecondMinimum
     }
 
     /// The error at the deadline; nil if no request has begun. Nothing was done for the request, so
-    /// the client may repeat it.
+    /// the client may retry it.
     func lateness(_ settings: GatewaySettings) -> ErrorReport? {
         let message: String
         switch phase {

@@ -3,8 +3,8 @@ import ChatWire
 import HTTPWire
 import Settings
 
-/// The rules for pages in browsers: which sites may use the API, where the cluster's own pages may
-/// connect, and a refresh token that scripts cannot read.
+/// The security rules for pages in browsers: which sites may call the API (CORS), where the
+/// cluster's own pages may connect (CSP), and the `HttpOnly` cookie with the refresh token.
 struct PageOrigins {
     enum Verdict {
         case passes
@@ -18,15 +18,16 @@ struct PageOrigins {
     /// The address of each node for clients.
     let urls: SortedMap<NodeID, String>
 
-    /// Until `originsAllowed` is set, every origin is served: browsers never send tokens on their
-    /// own.
+    /// Until `originsAllowed` is set, no origin is refused. That is safe because browsers never add
+    /// a bearer token to a request by themselves.
     func verdict(on request: HTTPRequest, allowing originsAllowed: [String]) -> Verdict {
         guard let origin = request.headers["Origin"] else { return .passes }
         if !originsAllowed.contains(origin) {
             guard isOwn(origin, host: request.headers["Host"]) else {
                 return originsAllowed.isEmpty ? .passes : .refused
             }
-            // A page whose node is down takes its files from another one.
+            // If a page's own node is down, it downloads attachments from another node. That is a
+            // cross-origin request, and needs the CORS headers.
             guard request.path.hasPrefix("/v1/attachments/") else { return .passes }
         }
         return .shared(origin: origin)
@@ -68,8 +69,8 @@ struct PageOrigins {
 
     // MARK: - Where pages may connect
 
-    /// Source: CSP Level 3 §2.3.1 — no source can name an IPv6 address. Only a
-    /// wildcard would match it, and let injected code send data to any host.
+    /// Such a URL cannot be listed in a content security policy (CSP Level 3 §2.3.1). Only a
+    /// wildcard would match it, and that would let injected code send data to any host.
     static func hasIPv6Address(_ url: String) -> Bool {
         url.hasPrefix("http://[") || url.hasPrefix("https://[")
     }
@@ -114,13 +115,14 @@ struct PageOrigins {
             && request.headers["Content-Type"]?.lowercased().hasPrefix("application/json") == true
     }
 
-    /// A form of any site can post a log-in, whose cookie would replace the user's. Browsers name
-    /// the origin of each POST, so a request without one comes from another kind of program.
+    /// Whether a browser sends the request for another site. Any site's form can post a log-in,
+    /// whose cookie would replace the user's. Browsers send `Origin` with each POST, so a request
+    /// without that header does not come from a page.
     func isFromForeignPage(_ request: HTTPRequest) -> Bool {
         request.headers["Origin"] != nil && !isFromOwnPage(request)
     }
 
-    /// The refresh token of a page of this cluster.
+    /// The refresh token in the request's cookie; nil unless a page of this cluster has sent it.
     func refreshCookie(of request: HTTPRequest) -> Bytes? {
         guard isFromOwnPage(request) else { return nil }
         for header in request.headers.values(of: "Cookie") {

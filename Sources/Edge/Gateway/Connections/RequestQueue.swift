@@ -8,8 +8,9 @@ struct RequestWeight: Hashable, Sendable {
         case command
         /// The answer can be a whole page.
         case query
-        /// The call sets marks, and can wait long for a shared log entry. So such calls do not wait
-        /// for each other. A later query waits for them, and so sees the new positions.
+        /// The call sets read or delivered positions. It can wait long, because many marks share
+        /// one log entry, so such calls do not wait for each other. A later query waits for them,
+        /// and so sees the new positions.
         case marks
     }
 
@@ -33,7 +34,8 @@ struct RequestQueue: Sendable {
     private var outstandingBytes = 0
     private var outstandingQueries = 0
     private var outstandingMarks = 0
-    /// A message that takes several steps. Later requests wait for its answer.
+    /// A message in progress that needs look-ups before it is proposed. Later requests wait for its
+    /// answer, so that they cannot overtake it.
     var barrier: FrameID?
 
     /// The most bytes of waiting requests. The same limit applies to those in progress.
@@ -50,7 +52,7 @@ struct RequestQueue: Sendable {
     /// The same as `hasWaiting`, without a copy.
     mutating func checkWaiting() -> Bool { hasWaiting }
 
-    /// Whether a frame that is no query can start without waiting.
+    /// Whether a command, as opposed to a query, can start without waiting.
     @inline(__always) func hasRoom(bytes: Int, maximum: Int) -> Bool {
         !hasWaiting && barrier == nil && outstanding < maximum
             && (outstanding == 0 || outstandingBytes + bytes <= Self.bytesMaximum)

@@ -10,7 +10,8 @@ protocol SlotKey: Comparable, Sendable {
 protocol SlotValue: Sendable {}
 
 extension SlotValue {
-    /// Optional chaining can change a value in its slot only by calling a method.
+    /// Calls `body` with this value in place. It is a method, because only a method call through
+    /// optional chaining changes a value in its slot without a copy.
     @inline(__always)
     fileprivate mutating func hand<Result, Failure: Error>(
         to body: (inout Self) throws(Failure) -> Result
@@ -21,10 +22,12 @@ extension SlotValue {
 
 /// A dictionary for large values that are changed many times per event.
 ///
-/// Values are changed in their slots, while a standard dictionary moves the whole value out and
-/// back. It also protects against keys that an attacker chooses, and clients choose no keys here.
-/// The index uses open addressing with linear probing, like `HashTable`, whose values move when it
-/// grows.
+/// This table changes a value in its slot, while a standard dictionary moves the whole value out
+/// and back. A standard dictionary also pays for a hash that resists chosen keys, which is not
+/// needed here, because clients choose no keys.
+///
+/// The index uses open addressing with linear probing, like `HashTable`. Unlike there, a value
+/// keeps its slot when the index grows.
 struct SlotTable<Key: SlotKey, Value: SlotValue>: Sendable {
     /// The slot for each place of the index; -1 if the place is free.
     private var index: [Int32] = []
@@ -123,7 +126,7 @@ struct SlotTable<Key: SlotKey, Value: SlotValue>: Sendable {
         return found
     }
 
-    /// Negative if there is none.
+    /// The slot of `key`; negative if the table does not have it.
     private func slot(of key: Key) -> Int { index.isEmpty ? -1 : Int(index[place(of: key)]) }
 
     /// The place of `key`, or the free one for it.

@@ -2,13 +2,13 @@ import Base
 
 /// The bytes that a socket has not sent yet, as far as the gateway knows.
 ///
-/// The shell reports the number after each attempt to write. Bytes of the present turn have not
-/// been attempted yet and are added.
+/// The shell reports the number after each attempt to write. The gateway adds the bytes that it has
+/// produced in the present iteration of the event loop, which the shell has not tried to write yet.
 struct SocketBacklog: Sendable {
     private(set) var reported = 0
     private var sentAt: Instant?
     private var sentNow = 0
-    /// All bytes given to the shell, and those that it has written.
+    /// The total of bytes given to the shell. `taken` is how many of them it has written.
     private var handed: UInt64 = 0
     private var taken: UInt64 = 0
     /// Since when the socket accepts nothing although bytes wait.

@@ -3,9 +3,9 @@ import ChatWire
 import HTTPWire
 import Settings
 
-/// The state of a WebSocket.
-///
-/// greeting ──hello──▶ joining ──other nodes know, position known, or in any case after 1 s──▶ open
+/// The state of a WebSocket. In the stage `greeting` it waits for the client's `hello`. In
+/// `joining` it waits until the other nodes know of the user and the client's cursor is checked,
+/// but no longer than `announcementTimeout`. Then it sends `welcome`, and is `open`.
 struct SocketSession: Sendable {
     enum Stage: Sendable {
         case greeting(until: Instant)
@@ -17,14 +17,14 @@ struct SocketSession: Sendable {
     struct Joining: Sendable {
         let id: FrameID?
         let since: Instant
-        /// Of the `hello`.
+        /// The sync cursor that the client has sent with `hello`.
         let cursor: Bytes?
     }
 
     /// The progress of sending a client to its home node.
     enum Relocation: Hashable, Sendable {
         case none
-        /// The client joins the queue at this time.
+        /// The client joins the `RelocationQueue` at this time.
         case due(Instant)
         case queued
         /// The client has got a `goaway`.
@@ -44,7 +44,7 @@ struct SocketSession: Sendable {
     @OnHeap var keyName: String?
     /// Whether every message is sent back, for tests of the framing.
     private(set) var isEcho = false
-    /// The user's home node when this node last looked.
+    /// The user's home node, according to the ring when this socket was last reviewed.
     var home: NodeID
     var requests = RequestQueue()
     var attention = Attention()
@@ -90,7 +90,8 @@ struct SocketSession: Sendable {
         return lastReceivedAt + (isPolled ? PollSession.timeout : silence)
     }
 
-    /// A socket outlives its token, unless log-ins have an age limit. No token outlives its log-in.
+    /// When the socket must close because its token expires. That happens only if log-ins have an
+    /// age limit (`accounts.logInSecondsMaximum`). Otherwise a socket outlives its token.
     func endsAt(_ settings: GatewaySettings) -> Instant? {
         settings.logInLifetime > .zero ? tokenExpiresAt : nil
     }

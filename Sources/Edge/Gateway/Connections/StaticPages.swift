@@ -15,8 +15,9 @@ struct StaticPages: Sendable {
         for file in files { pages[file.path] = file }
     }
 
-    /// A fenced node serves the manual, because its operator needs it then. It refuses the web
-    /// client, which could not connect.
+    /// Whether the request is for the manual. A fenced node, which refuses clients, still serves
+    /// the manual, because its operator needs it then. It refuses the web client, which could not
+    /// connect.
     func isForManual(_ request: HTTPRequest) -> Bool {
         (request.method == .get || request.method == .head) && pages[request.path] != nil
             && (request.path.hasPrefix("/docs") || request.path == "/icon.svg")
@@ -54,7 +55,8 @@ struct StaticPages: Sendable {
         return HTTPResponse(status: 200, headers: headers, body: compressed)
     }
 
-    /// Tells the operator, with the first page that is served, which nodes pages cannot move to.
+    /// Warns once, when the first page is served, of nodes whose URL has an IPv6 address. A content
+    /// security policy cannot list such a URL, so the web client cannot connect there.
     private mutating func askForNames(
         of urls: SortedMap<NodeID, String>, into directives: inout [GatewayDirective]
     ) {

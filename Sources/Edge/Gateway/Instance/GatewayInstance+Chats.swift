@@ -5,7 +5,7 @@ import ClientOperations
 import ClusterRequests
 import MessageWire
 
-// The busy path: a message is added to a chat, and the sender gets a receipt.
+// The hot path: a message is added to a chat, and the sender gets an acknowledgement.
 extension GatewayInstance {
     @inline(__always) mutating func post(_ post: Post, for context: RequestContext) {
         if refusesMessages { return shedMessage(for: context) }
@@ -14,16 +14,16 @@ extension GatewayInstance {
 
     mutating func postUnchecked(_ post: Post, for context: RequestContext) {
         guard let preparation = post.preparation() else { return submit(post, for: context) }
-        // Later requests of its socket wait, to keep their order.
+        // The post needs look-ups first. Later requests of its socket wait, to keep their order.
         switch context.form {
         case .frame(let id, _), .call(let id, _): sockets[context.connection]?.requests.barrier = id
         case .exchange: break
         }
-        // Its first step is a question, so there is no result yet.
+        // A preparation always begins with a query, so there is no result yet.
         _ = start(preparation, for: context)
     }
 
-    /// The caller goes on with the requests that wait.
+    /// Sends a refusal without starting the connection's waiting requests. The caller does that.
     mutating func refuseAtOnce(_ report: ErrorReport, for context: RequestContext) {
         guard case .exchange(let exchange) = context.form else {
             return answerFrame(context, .refused(report))

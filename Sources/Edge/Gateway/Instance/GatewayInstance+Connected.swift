@@ -4,10 +4,12 @@ import ClientOperations
 import ClusterRequests
 import Settings
 
-// Who is connected where. Each node tells all others of its users, because the leaders of message
-// groups stream by this. A session begins when all of them know.
+// Who is connected where. The leader of a message group streams an entry only to the nodes that
+// have one of its readers, so each node announces its users to all others. A new session receives
+// entries once all nodes have acknowledged its user.
 extension GatewayInstance {
-    /// A link to another node has opened: tell it of everybody here, before any subscription.
+    /// A link to another node has opened. Sends it the list of all users here, which must arrive
+    /// before any subscription to a stream.
     public mutating func peerLinked(
         _ peer: NodeID, at now: Moment, into directives: inout [GatewayDirective]
     ) {
@@ -147,7 +149,8 @@ extension GatewayInstance {
         announce(SessionChange(isOpen ? .resumed : .suspended, of: user))
     }
 
-    /// Returns the number of the change.
+    /// Tells the other nodes that the user's first session here has begun, or the last one has
+    /// ended. Returns the sequence number of this change, which they acknowledge.
     private mutating func announce(_ user: UserID, isHere: Bool) -> UInt64 {
         recordSocket(of: user, on: node, isOpen: isHere)
         let change = connected.changeOwn(user, on: node, isHere: isHere)
@@ -157,7 +160,8 @@ extension GatewayInstance {
 
     private mutating func announce(_ change: SessionChange) {
         let hasManyPeers = connected.linkedNodes.count + 1 >= Limits.batchingNodesMinimum
-        // After the loss of a link, a change must not overtake those that were collected.
+        // Also batch if a batch is waiting. A lost link can take the number of peers below the
+        // threshold, and a change sent alone would then overtake the batched ones.
         if connected.isLarge || hasManyPeers || !unannounced.changes.isEmpty {
             unannounced.add(change, peersCount: connected.linkedNodes.count, at: now.monotonic)
             if unannounced.isFull { announceBatch() }
@@ -182,7 +186,8 @@ extension GatewayInstance {
         askForMissed()
         guard gaps.hasMessageStreams, !sessions.waiting.isEmpty else { return }
         let due = Array(sessions.waiting.prefix { (sessions[$0]?.change ?? 0) <= known })
-        // Only its own users wait for the stream of a membership group.
+        // A session also waits for the stream of its own user's membership group, but not for those
+        // of the other membership groups.
         let held = due.filter { connection in
             sessions[connection].map { !$0.isReceiving && !gaps.hasStreams(for: $0.user) } ?? false
         }

@@ -47,7 +47,8 @@ extension GatewayInstance {
         }
     }
 
-    /// Tells users who may have missed entries of the chat, before they get this one.
+    /// Sends a `gap` to the readers who may have missed earlier entries of the chat, before they
+    /// get this entry.
     private mutating func pushGaps(
         before entry: ChatEntry, of chat: ChatID, in group: ReplicaGroupID, to readers: [UserID],
         _ removed: UserID?

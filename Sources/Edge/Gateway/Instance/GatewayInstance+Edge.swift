@@ -11,7 +11,7 @@ extension GatewayInstance {
         connections.insert(ClientConnection(settings), as: connection)
         exchanges.insert(HTTPSession(at: now.monotonic), as: connection)
         counters.connections = connections.count
-        // A fenced node waits for the request, which may only ask whether it is alive.
+        // A fenced node does not refuse yet, because the request may be a health check.
         if availability.isDraining, isFull {
             refuseBecauseStopping(connection)
         } else if availability.isDraining {
@@ -33,7 +33,8 @@ extension GatewayInstance {
     /// client that node's body with the status 503, even if the call has succeeded.
     private static let requestWaitWhileStopping: Duration = .milliseconds(500)
 
-    /// The start of a stop closes all earlier connections that have not sent a request.
+    /// A connection without a request must have arrived during the shutdown, because the start of
+    /// the shutdown has closed all earlier ones.
     private func wasAcceptedWhileStopping(_ connection: ConnectionID) -> Bool {
         availability.isDraining && exchanges[connection]?.exchange == 0
     }
@@ -84,7 +85,8 @@ extension GatewayInstance {
         connections.send(bytes, to: connection, at: now.monotonic, &polls, into: &directives)
     }
 
-    /// Adds what `body` writes to the output, which leaves at the end of the turn.
+    /// Adds what `body` writes to the output, which is sent at the end of the event loop's
+    /// iteration.
     mutating func write(
         _ kind: ClientConnection.OutputKind = .other, to connection: ConnectionID,
         _ body: (inout ByteWriter) -> Void
@@ -125,8 +127,8 @@ extension GatewayInstance {
         pumpFrames(connection)
     }
 
-    /// Sets a timer to continue soon. If the socket takes everything at once, no report follows
-    /// that would do this.
+    /// Sets a timer that calls `continueSending`. It is needed because the shell reports no backlog
+    /// if the socket takes all bytes at once.
     mutating func wakeSoon(_ connection: ConnectionID) {
         // If bytes are waiting, a report will follow.
         guard let state = connections[connection], state.isOpen, state.backlog.reported == 0 else {
@@ -141,8 +143,8 @@ extension GatewayInstance {
 
     // MARK: - Deadlines
 
-    /// Must be called where a deadline may have become earlier. A later one needs no call: the
-    /// timer fires too early and is set again. So the busy path never has to call this.
+    /// Call this wherever the connection's deadline may have become earlier. A later deadline needs
+    /// no call: the timer fires too early and is set again. So the hot path never has to call this.
     mutating func reschedule(_ connection: ConnectionID) {
         guard let due = deadline(of: connection) else { return }
         connections.schedule(connection, by: due, at: now.monotonic)

@@ -136,7 +136,7 @@ extension GatewayInstance {
             start(next.frame, next.weight, on: connection)
         }
         guard sockets.update(connection, { $0.requests.checkHeldBack() }) == true else { return }
-        // No answer will call this function, so a timer does, when the socket may have room.
+        // No request is in progress whose answer would start the next one, so use a timer.
         wakeSoon(connection)
     }
 
@@ -232,7 +232,7 @@ extension ClientFrame {
 }
 
 extension OperationResult {
-    /// Writes the answer to a frame.
+    /// Writes this result as the answer to a frame.
     fileprivate func writeFrame(id: FrameID, isCall: Bool, into writer: inout ByteWriter) {
         switch self {
         case .refused(let report): ServerFrame.error(id: id, report).encode(into: &writer)

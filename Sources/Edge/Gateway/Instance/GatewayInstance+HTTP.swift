@@ -70,8 +70,9 @@ extension GatewayInstance {
         if let result = start(request, for: context) { answer(exchange, result, on: connection) }
     }
 
-    /// Notes which page may read the answer. Without that, a browser hides even a refusal.
-    /// Returns false if the request is answered: it was a preflight, or its origin is not allowed.
+    /// Applies the CORS rules, and records which origin may read the response. Without that, a
+    /// browser hides even a refusal from the page. Returns false if the request has been answered
+    /// here: it was a preflight, or its origin is not allowed.
     private mutating func admitOrigin(of request: HTTPRequest, on connection: ConnectionID) -> Bool
     {
         let verdict = origins.verdict(on: request, allowing: settings.originsAllowed)
@@ -310,7 +311,7 @@ extension GatewayInstance {
 
     /// Sends a response that belongs to no request, and closes the connection.
     mutating func sendLast(status: Int, _ report: ErrorReport, to connection: ConnectionID) {
-        // The origin is unknown, and the error tells nothing about any user.
+        // The request's origin is unknown here. Any may read the error, which has no user's data.
         let origin = settings.originsAllowed.isEmpty ? nil : "*"
         sendLast(status: status, report, to: connection, readableBy: origin)
     }

@@ -4,7 +4,7 @@ import Credentials
 import HTTPWire
 import Settings
 
-// What one connection, one address and one user may take of this node.
+// The limits on the share of this node that one connection, one IP address or one user may use.
 extension GatewayInstance {
     func hasRoomForSession(of user: UserID) -> Bool {
         let maximum = settings.sessionsPerUserMaximum
@@ -19,7 +19,8 @@ extension GatewayInstance {
         return countShared(of: connection, after: verdict)
     }
 
-    /// The same for HTTP, where a proxy sends the requests of many clients over one connection.
+    /// Counts an HTTP request like `countRequest(of:)`. A proxy sends the requests of many clients
+    /// over one connection, so there each client has its own rate.
     mutating func count(_ request: HTTPRequest, on connection: ConnectionID) -> RateLimit.Verdict {
         guard settings.proxiesCount > 0, settings.messagesPerSecond > 0 else {
             return countRequest(of: connection)
@@ -65,7 +66,7 @@ extension GatewayInstance {
         let bytesMaximum = ClientTable.anonymousBytesMaximum
         guard exchanges.update(connection, { $0.unfinishedBytes }) ?? 0 > bytesMaximum,
             let exchange = exchanges[connection],
-            // Behind a proxy, the request before may have been another client's.
+            // Behind a proxy, the previous request's token may have been another client's.
             !exchange.isAuthenticated || settings.proxiesCount > 0
         else { return }
         if let request = exchange.partialRequest {
@@ -84,7 +85,8 @@ extension GatewayInstance {
         receipts.isDelaying = isOverloaded
     }
 
-    /// Receipts that arrive within this time after a question share the next one.
+    /// Sets the least time between two privacy queries for delivery and read receipts. Receipts
+    /// that arrive in between share the next query.
     public mutating func setReceiptDeferral(_ deferral: Duration) {
         receipts.questionInterval = deferral
     }
@@ -92,11 +94,12 @@ extension GatewayInstance {
     /// The node has refused a message because the leader of its group had no room.
     public mutating func countShedMessage() { traffic.messagesShedByRouter += 1 }
 
-    /// The same for any other request.
+    /// Like `countShedMessage`, for any other request.
     public mutating func countShedRequest() { traffic.requestsShedByRouter += 1 }
 
-    /// Refuses a message before any group or check has worked on it. The pause depends only on the
-    /// connection: clients do not return together, and each repeats its messages in their order.
+    /// Refuses a message because the node is overloaded, before any work is done for it. The pause
+    /// of 1 to 2 s is derived from the connection's id. So clients return at different times, and
+    /// each client retries its own messages in their order.
     mutating func shedMessage(for context: RequestContext) {
         traffic.messagesShed += 1
         let pause = 1_000 + XXH64.hash(context.connection.rawValue) % 1_000

@@ -7,7 +7,8 @@ import MessageWire
 
 // The audit log's entries for server keys and moderators.
 extension GatewayInstance {
-    /// Makes every entry for a client, so that its actor is always the authenticated caller.
+    /// Adds a client's act to the audit log. All such entries are made here, so the actor is always
+    /// the authenticated caller.
     mutating func audit(_ act: AuditedAct, for context: RequestContext) {
         var entry = AuditEntry(
             context.keyName == nil ? .moderator : .key, action: act.action, result: act.result,
@@ -16,7 +17,8 @@ extension GatewayInstance {
         directives.append(.audit(entry))
     }
 
-    /// Gives a frame's request the key of its session. Ordinary messages skip this look-up.
+    /// Adds the name of the session's server key, if it has one, to the context of a frame.
+    /// Ordinary messages skip this look-up.
     @inline(never) mutating func namingKey(in context: RequestContext) -> RequestContext {
         if case .exchange = context.form { return context }
         var context = context
@@ -36,7 +38,7 @@ extension GatewayInstance {
             let action = "remove a reaction of \(reactor) to \(removal.chat):\(target.digits)"
             return audit(AuditedAct(action, as: removal.sender, result: "done"), for: context)
         }
-        // A key is no member, so it gets no page.
+        // A server key is no member, and would be refused a page. It asks for the bare entry.
         let span = ChatSpan(
             chat: removal.chat, after: SequenceNumber(target.rawValue - 1), through: target)
         let query: MessageQuery =
@@ -53,7 +55,8 @@ extension GatewayInstance {
         var author: UserID?
         if case .page(.page(let entries, _)) = answer { author = entries.first?.from }
         if case .page(.entries(let found)) = answer { author = found.first?.entry.from }
-        // Most deletions by users are of their own messages, and most by keys are not.
+        // Deleting one's own message is not audited. If the author is unknown, assume that a user
+        // has deleted their own message, and a key somebody else's.
         guard author != deletion.sender, author != nil || context.keyName != nil else {
             return
         }

@@ -5,7 +5,7 @@ import ClusterRequests
 import MembershipWire
 import Settings
 
-// Runs operations. Their types are only known to `OperationTable`.
+// Runs the operations of `ClientOperations`: carries out their steps, and gives them the answers.
 extension GatewayInstance {
     /// Starts an operation. Returns its result, or nil if an answer must arrive first.
     mutating func start(
@@ -136,7 +136,7 @@ extension GatewayInstance {
     private mutating func rejectLogIn(to name: String, for context: RequestContext)
         -> OperationResult
     {
-        // Without a connection there is no answer, so nobody has learned anything.
+        // A client that has disconnected never learns the result, so its guess does not count.
         if let client = clients[context.connection] {
             let observation = logIns.guessedWrong(for: name, from: client, at: now.monotonic)
             directives.append(.observe(observation))

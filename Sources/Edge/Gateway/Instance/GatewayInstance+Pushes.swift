@@ -2,7 +2,8 @@ import Base
 import ChatWire
 import Settings
 
-// Pushes to the sessions of this node: sent at once, queued, or replaced by a gap.
+// Pushes are the numbered frames of a session: entries, gaps and changes of chats. A push is sent
+// at once, queued, or replaced by a `gap`, which tells the client to fetch the entries itself.
 extension GatewayInstance {
     /// Returns the number of a push that can be sent at once, which is the usual case; otherwise
     /// nil.
@@ -12,7 +13,8 @@ extension GatewayInstance {
         canSendNow(connection) ? sessions.takeNumber(connection, for: push) : nil
     }
 
-    /// Sends a push at once if the socket keeps up. Otherwise the push waits, and may collapse.
+    /// Sends a push at once if the socket keeps up. Otherwise the push is queued, where a `gap` may
+    /// replace it.
     mutating func offer(_ push: ClientSession.Push, to connection: ConnectionID) {
         if let number = takeNumberIfWritable(connection, for: push) {
             return sendNow(push, number, to: connection)
@@ -33,7 +35,8 @@ extension GatewayInstance {
         }
     }
 
-    /// Takes texts out of all pushes that the user's clients may not have yet.
+    /// Replaces edited or deleted texts by gaps in all pushes that the user's clients may not have
+    /// received yet.
     mutating func withdraw(_ texts: OutdatedTexts, from user: UserID) {
         for connection in sessions.connections(of: user) {
             counters.collapsed += UInt64(sessions[connection]?.withdraw(texts) ?? 0)
@@ -59,8 +62,8 @@ extension GatewayInstance {
         }
     }
 
-    /// Whether the socket has less than half of what may wait for a session. The other half stays
-    /// in the session, where it can collapse.
+    /// Whether the socket's backlog is below half of `sessionQueueBytesMaximum`. Further pushes
+    /// wait in the session's queue, where gaps can still replace them.
     @inline(__always) mutating func canSendNow(_ connection: ConnectionID) -> Bool {
         let (limit, now) = (settings.sessionQueueBytesMaximum / 2, now.monotonic)
         return connections.update(connection) { $0.keepsUp(below: limit, at: now) } == true

@@ -3,7 +3,9 @@ import ChatWire
 import ClusterRequests
 import Settings
 
-// Clients whose home is another node are served here, and sent to their home at a limited rate.
+// The ring gives each user a home node, on which the user's devices should meet. A client that
+// connects to another node is served there, and later gets a `goaway` with the URL of its home.
+// Clients are moved at a limited rate.
 extension GatewayInstance {
     /// Plans when to send a client home that connected to another node by itself.
     mutating func planRelocation(of connection: ConnectionID) {
@@ -19,8 +21,8 @@ extension GatewayInstance {
         connections[connection]?.isOpen == true && sockets[connection]?.home != node
     }
 
-    /// Finds clients whose home node has changed with the ring: some at once, the others in later
-    /// turns.
+    /// Finds the clients whose home node has changed with the ring. It checks `reviewedMaximum`
+    /// sockets at a time, and leaves the rest for later iterations of the event loop.
     mutating func reviewHomes(from start: Int) {
         let end = min(start + Self.reviewedMaximum, sockets.slotsCount)
         for slot in min(start, end)..<end {
@@ -63,7 +65,7 @@ extension GatewayInstance {
     private func canRelocate(_ connection: ConnectionID, _ socket: SocketSession) -> Bool {
         guard settings.goawayPerSecondMaximum > 0, !availability.isDraining else { return false }
         guard connections[connection]?.isOpen == true else { return false }
-        // A node that cannot be reached from here may be down.
+        // Do not send a client to a node without a link from here, since that node may be down.
         return connected.isLinked(socket.home) && !homes.urls[socket.home, default: ""].isEmpty
     }
 

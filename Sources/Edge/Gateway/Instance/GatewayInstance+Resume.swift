@@ -6,7 +6,7 @@ import Settings
 // A session outlives its connection for a while, and collects its pushes for the next one.
 extension GatewayInstance {
     private static let suspensionTimeout: Duration = .seconds(120)
-    /// Of one user. One more ends the oldest.
+    /// The most suspended sessions of one user. A further one ends the oldest.
     private static let suspendedMaximum = 8
 
     /// The client has closed the connection, or lost it. Call this before the connection is
@@ -30,8 +30,9 @@ extension GatewayInstance {
         }
     }
 
-    /// Moves a session of the same device to this connection, and repeats its pushes after `push`.
-    /// Returns false if there is no such session, or some of these pushes are forgotten.
+    /// Moves a session of the same device to this connection, and sends its pushes after `push`
+    /// again. Returns false if there is no such session, or if some of these pushes are no longer
+    /// kept.
     mutating func resume(
         _ id: ClientSessionID, after push: UInt64, on connection: ConnectionID, cursor: Bytes?
     ) -> Bool {

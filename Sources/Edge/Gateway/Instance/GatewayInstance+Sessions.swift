@@ -59,8 +59,8 @@ extension GatewayInstance {
         if let client = hello.client { record(client, on: identity.device, with: token) }
     }
 
-    /// Keeps the description of a device's app. Devices get a new token every day, so the first
-    /// session with each one is enough.
+    /// Stores the name and version of a device's app, but only if the token is new. That saves a
+    /// command for most sessions, and devices get a new token every day.
     private mutating func record(
         _ client: ClientApp, on device: DeviceID, with token: AccessToken
     ) {
@@ -73,8 +73,8 @@ extension GatewayInstance {
 
     private static let newTokenMilliseconds: Int64 = 10 * 60_000
 
-    /// From here on the session gets everything that is committed, so the client's cursor can be
-    /// compared with the present state.
+    /// Starts pushes to the session, and then checks whether anything has changed since the
+    /// client's cursor. In this order, no entry falls between the check and the first push.
     mutating func beginReceiving(_ connection: ConnectionID) {
         guard case .joining(let joining)? = sockets[connection]?.stage else { return }
         sessions[connection]?.beginReceiving()
@@ -89,8 +89,8 @@ extension GatewayInstance {
         ask(.list(request), .join(connection))
     }
 
-    /// Some node or group takes too long: the session begins without it, and gets a `gap` for what
-    /// it misses.
+    /// Welcomes a session although a node or a replica group has not answered in time. The session
+    /// later gets a `gap` for what it has missed.
     mutating func welcomeAnyway(_ connection: ConnectionID) {
         guard case .joining(let joining)? = sockets[connection]?.stage else { return }
         if let session = sessions[connection], !session.isReceiving {
@@ -116,7 +116,7 @@ extension GatewayInstance {
             found.updates.isEmpty, !found.isOutdated,
             found.stream == cursor.stream, cursor.unfinished == nil
         else {
-            // Also if it is unknown: to sync once too often is harmless.
+            // Also say "behind" if the query has failed: a needless sync is harmless.
             return welcome(connection, cursor: text, isBehind: true, keyPackages: left)
         }
         let next = SyncCursor(groups: cursor.raised(by: found), stream: found.stream)
@@ -182,7 +182,7 @@ extension GatewayInstance {
 }
 
 extension ClientSessionID {
-    /// The id names its node, so that others can say where a session is.
+    /// The id contains the session's node, so any node can pass a long poll on to it.
     fileprivate init(on node: NodeID, random: UInt64) {
         self.init(rawValue: random << 16 | UInt64(node.rawValue))
     }

@@ -5,7 +5,7 @@ public import Settings
 
 // What the node configures.
 extension GatewayInstance {
-    /// Has the keys of the apps.
+    /// Verifies the tokens that apps sign for their users with a shared secret.
     public var assertions: AssertionVerifier {
         get { operations.assertions }
         set { operations.assertions = newValue }
@@ -23,10 +23,10 @@ extension GatewayInstance {
 
     public mutating func serve(_ files: [StaticPage]) { pages.add(files) }
 
-    /// The limits count from the next request on; open connections stay.
+    /// Applies new settings. The limits count from the next request on, and open connections stay.
     public mutating func change(_ settings: GatewaySettings) {
         var settings = settings
-        // The program sets these, files do not.
+        // These two come from the program and not from the configuration file, so keep them.
         settings.servesEcho = self.settings.servesEcho
         settings.passwordWorkersCount = self.settings.passwordWorkersCount
         self.settings = settings

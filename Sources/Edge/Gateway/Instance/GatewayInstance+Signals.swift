@@ -11,7 +11,7 @@ struct PendingSignal: Sendable {
     let connection: ConnectionID
     let chat: ChatID
     let sender: UserID
-    /// The sender's other devices are not told of typing.
+    /// Unlike a signal, typing is not sent to the sender's other devices.
     let isTyping: Bool
     /// The call that waits for the outcome. A frame is answered only if it is refused.
     var call: RequestContext?
@@ -22,7 +22,7 @@ extension GatewayInstance {
     mutating func passOnTyping(
         _ isOn: Bool, in chat: ChatID, by user: UserID, from connection: ConnectionID
     ) {
-        // Clients hide an indicator after some seconds, so its end can be dropped too.
+        // Drop "stopped typing" too: clients hide the indicator after some seconds anyway.
         if traffic.isOverloaded {
             traffic.typingShed += 1
             return
@@ -66,8 +66,8 @@ extension GatewayInstance {
         return nil
     }
 
-    /// An overloaded gateway drops the growing text of a streamed answer like typing, because the
-    /// message follows anyway. Returns whether it has dropped this signal.
+    /// An overloaded gateway drops the signal `rookery/partial`, which has the growing text of a
+    /// bot's streamed answer. The complete message follows anyway. Returns whether it was dropped.
     private mutating func shed(_ signal: Signal) -> Bool {
         guard traffic.isOverloaded, signal.name == "rookery/partial" else { return false }
         traffic.typingShed += 1
@@ -101,7 +101,8 @@ extension GatewayInstance {
         return nil
     }
 
-    /// Without an answer anybody may have blocked the sender, so nobody gets the frame.
+    /// Sends the signal to all recipients except those whom a block excludes. If the look-up has
+    /// failed, nobody gets the signal.
     mutating func excludedFound(
         _ answer: ClusterResponse, for signal: PendingSignal, to users: [UserID]
     ) {

@@ -5,12 +5,12 @@ public import Credentials
 public import Placement
 public import Settings
 
-/// The client port of a node: connections, their requests, and pushes.
+/// The client port of a node: connections, their requests, and the frames that are pushed to them.
 ///
 /// A connection starts with HTTP and can become a WebSocket. The node with the socket does
-/// everything for it: it reads requests, checks tokens, asks the replica groups and answers,
-/// numbers the pushes and keeps those that a slow socket cannot take yet. It tells the other nodes
-/// which users are here, and they stream entries by that.
+/// everything for it. It reads the requests, checks their tokens, asks the replica groups and
+/// answers. It numbers the pushed frames, and queues those that a slow socket cannot take yet. It
+/// also tells the other nodes which users are here, so that they send it those users' entries.
 ///
 /// Like every instance, it is told what happens and returns directives. It does no I/O.
 public struct GatewayInstance: Sendable {
@@ -40,12 +40,13 @@ public struct GatewayInstance: Sendable {
     var checks = MessageChecks()
     var notices: NoticeSender
     var uploads = UploadPace<PendingPart>()
-    /// Those whose client does not keep up.
+    /// The downloads that wait until their client has read the previous bytes.
     var waitingDownloads = HashTable<ConnectionID, (Download, RequestContext)>()
 
     // Sessions.
     var sessions = SessionTable()
-    /// The leaders of message groups on this node stream by it.
+    /// Which users have a session on which node. The leaders of message groups on this node use it
+    /// to choose the nodes that get an entry.
     public internal(set) var connected: ConnectedUsers
     var unannounced = SessionChangeBatch()
     var gaps: StreamGaps
@@ -58,13 +59,13 @@ public struct GatewayInstance: Sendable {
     public internal(set) var counters = GatewayCounters()
     public internal(set) var traffic = GatewayTraffic()
     public var checkStatistics: CheckStatistics { checks.statistics }
-    /// The requests that it has made to groups and workers, or has shed instead.
+    /// How many requests the gateway has made to groups and workers, or has dropped under overload.
     public var requestsCount: UInt64 { pending.addedCount + traffic.shedByGatewayCount }
 
     /// How many milliseconds the time that the nodes agree on is ahead of this node's clock.
     /// Clients are told the agreed time, and tokens are checked by it.
     public var clockOffsetMilliseconds: Int64 = 0
-    /// The time of the present event, as the nodes agree on it.
+    /// The time of the present event. Its wall time is the one that the nodes agree on.
     private(set) var now = Moment(
         monotonic: Instant(nanoseconds: 0), wall: WallTime(milliseconds: 0))
     /// The directives for the present event. Empty between events.
@@ -91,7 +92,8 @@ public struct GatewayInstance: Sendable {
         notices = NoticeSender(node: node, seed: secrets.next())
     }
 
-    /// The random numbers that clients must not know.
+    /// A separate stream of random numbers for secret seeds. Clients see numbers of `random`
+    /// itself.
     private static let secretsStream: UInt64 = 1
     static let checksStream: UInt64 = 2
 
@@ -129,8 +131,8 @@ public struct GatewayInstance: Sendable {
         end(&directives)
     }
 
-    /// The client has ended its direction. It still gets the answers to its HTTP requests (RFC 9112
-    /// §9.6).
+    /// The client has shut down its sending side. It still gets the answers to its HTTP requests
+    /// (RFC 9112 §9.6).
     public mutating func clientHalfClosed(
         _ connection: ConnectionID, at now: Moment, into directives: inout [GatewayDirective]
     ) {
@@ -157,8 +159,8 @@ public struct GatewayInstance: Sendable {
 
     // MARK: - Answers
 
-    /// Whether `request` is about typing or receipts, which may be a little late. Signals may not,
-    /// because they set up calls.
+    /// Whether `request` may wait briefly to be batched with others. Queries for typing and for
+    /// receipts may. Those for signals may not, because signals set up voice and video calls.
     public func isDeferrable(_ request: RequestID) -> Bool {
         let operation = pending[request]
         if case .signal(let signal)? = operation { return signal.isTyping }
@@ -197,7 +199,7 @@ public struct GatewayInstance: Sendable {
 
     // MARK: - Delivery
 
-    /// A committed effect reached this node's subscription.
+    /// A message group's stream has brought a committed entry or position for users of this node.
     public mutating func delivered(
         _ delivery: Delivery, at now: Moment, into directives: inout [GatewayDirective]
     ) {
@@ -243,7 +245,8 @@ public struct GatewayInstance: Sendable {
         end(&directives)
     }
 
-    /// Ends the turn. The output of each connection is sent in one write, or deferred.
+    /// Ends an iteration of the event loop. Each connection's output is sent in one write, or
+    /// deferred.
     public mutating func endTurn(into directives: inout [GatewayDirective]) {
         swap(&self.directives, &directives)
         refuseDroppedJobs()
@@ -274,13 +277,15 @@ public struct GatewayInstance: Sendable {
         return earliest
     }
 
-    /// What clients are told at this moment of this node's clocks.
+    /// This node's clock, corrected to the time that the nodes agree on. Clients are told this
+    /// time.
     public func agreedTime(at now: Moment) -> WallTime {
         WallTime(milliseconds: now.wall.milliseconds &+ clockOffsetMilliseconds)
     }
 
-    /// The time by which pushes expire: the agreed one or this node's own, whichever is later. A
-    /// push that expires early only makes its client read the entry.
+    /// The time against which a queued entry's expiry is checked: the agreed time or this node's
+    /// own, whichever is later. Expiring too early is harmless, since the client then fetches the
+    /// entry.
     var pushTime: WallTime {
         WallTime(milliseconds: now.wall.milliseconds &- min(0, clockOffsetMilliseconds))
     }

@@ -6,30 +6,32 @@ import Settings
 /// Where the clients are, and the limits that their connections share: those of a network, of a
 /// user and of the whole node.
 struct ClientTable: Sendable {
-    /// No call without a token needs more.
+    /// The largest request that a client without a token needs.
     static let anonymousBytesMaximum = 32 << 10
-    /// So many connections without a token may still exceed that at once, to get an exact error.
+    /// This many connections without a token may exceed `anonymousBytesMaximum` at the same time.
+    /// Their requests are read to the end, so that they get the exact error.
     private static let largeAnonymousMaximum = 8
-    /// More than can wait for the keys and the token endpoints of all issuers, so providers that
-    /// hang do not displace the checks with known keys.
+    /// The most tasks for identity providers at a time. It exceeds the number that can wait for the
+    /// providers' servers, so a provider that hangs leaves room for checks with cached keys.
     private static let signatureChecksMaximum = 2_048
-    /// For one network. Each code costs a request to the provider, in this cluster's name.
+    /// The rate of authorization codes from one network. Each code makes the node send a request to
+    /// the provider, under this cluster's client id.
     private static let codesPerSecond = 5
     private static let burstSeconds = 3
 
     private let seed: UInt64
     private var addresses = HashTable<ConnectionID, ClientAddress>()
     private var rates = ForgettingTable<RateLimit>(countMaximum: 100_000)
-    /// Only for lookups.
+    /// The number of connections of each network, by its hash. Never iterated.
     private var connectionCounts: [UInt64: Int] = [:]
-    /// Of the connections that are counted.
+    /// The network's hash of each connection in `connectionCounts`.
     private var networks = HashTable<ConnectionID, UInt64>()
     private var admission: Admission
     /// Connections without a token that had a large unfinished request.
     private var largeAnonymous: [ConnectionID] = []
     private var issuerTasksCount = 0
 
-    /// - Parameter seed: a secret, so that clients cannot choose their keys.
+    /// - Parameter seed: a secret for the hashes, so that clients cannot cause collisions.
     init(_ settings: GatewaySettings, seed: UInt64) {
         (self.seed, admission) = (seed, Admission(settings))
     }
@@ -114,7 +116,8 @@ struct ClientTable: Sendable {
 
     // MARK: - Rates
 
-    /// Counts a request. The verdict is never `exhausted`, since others may have caused it.
+    /// Counts a request against its network's rate. The verdict is never `exhausted`, which would
+    /// close a connection for the requests of other clients.
     mutating func pass(_ network: String, perSecond: Int, at now: Instant) -> RateLimit.Verdict {
         pass(network, as: .address, perSecond: perSecond, at: now)
     }
@@ -131,7 +134,7 @@ struct ClientTable: Sendable {
     private mutating func pass(
         _ name: String, as subject: RateLimit.Subject, perSecond: Int, at now: Instant
     ) -> RateLimit.Verdict {
-        // A changed limit starts a new count.
+        // The rate is part of the key, so a changed setting starts a new count.
         let key = key(name) &+ UInt64(perSecond)
         let limit = RateLimit(
             of: subject, perSecond: perSecond, burst: perSecond * Self.burstSeconds)

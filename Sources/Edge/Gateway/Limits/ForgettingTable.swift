@@ -4,13 +4,13 @@ import Base
 /// that would have been forgotten next goes first.
 struct ForgettingTable<Value: Sendable>: Sendable {
     private let countMaximum: Int
-    /// Only for lookups. Clients cannot choose the keys, which are hashes with a secret seed.
+    /// Never iterated. Clients cannot choose the keys, which are hashes with a secret seed.
     private var values: [UInt64: Value] = [:]
     private var ends = DeadlineQueue<UInt64>()
 
     init(countMaximum: Int) { self.countMaximum = countMaximum }
 
-    /// A value may be returned for some time after its end.
+    /// Expired values are only removed by `keep`, so this may still return one.
     subscript(key: UInt64) -> Value? { values[key] }
 
     mutating func keep(_ value: Value, for key: UInt64, until end: Instant, at now: Instant) {

@@ -12,8 +12,8 @@ struct ProxiedRates: Sendable {
         case network(String)
     }
 
-    /// Beyond it, the client that has been quiet the longest is forgotten. So one that floods the
-    /// connection stays.
+    /// Beyond this number, the client that has been quiet the longest is forgotten. A client that
+    /// floods the connection therefore keeps its count.
     private static let clientsMaximum = 64
 
     /// The latest client is the last.

@@ -3,16 +3,16 @@ import ChatTypes
 import ChatWire
 import ClientOperations
 
-/// A limit of requests in a second, with bursts.
+/// A limit of requests in a second, with bursts: a token bucket.
 ///
-/// Its state is one instant: when the bucket is full again (the generic cell rate algorithm).
+/// Its state is one instant, at which the bucket is full again (the generic cell rate algorithm).
 struct RateLimit: Sendable {
     /// What is counted.
     enum Subject: Hashable, Sendable {
         case connection, address, user, signals, signalCalls, admissions
     }
 
-    /// The limit as a refusal names it.
+    /// The numbers of the limit, for the text of an error.
     struct Terms: Hashable, Sendable {
         fileprivate let perSecond: Int32
         fileprivate let burst: Int32
@@ -41,7 +41,8 @@ struct RateLimit: Sendable {
         case passed
         /// The client can try again after this time.
         case refused(Terms, after: Duration)
-        /// As many requests as a burst were refused in a row, so the client ignores the errors.
+        /// More requests than a burst were refused in a row. The client evidently ignores the
+        /// errors.
         case exhausted(Terms)
 
         /// The error for the client. A request that passed has none.

@@ -12,9 +12,9 @@ struct KeyCheck: Sendable {
         let type: any Operation.Type
         let request: OperationRequest
         let body: Bytes
-        /// Of the header `On-Behalf-Of`.
+        /// The user whom the header `On-Behalf-Of` names.
         var user: UserID?
-        /// The same header, if it has an `ext:ID`. Then `user` is nil until that is looked up.
+        /// `On-Behalf-Of`, if it has an `ext:ID`. Then `user` is nil until that id is looked up.
         var reference: ExternalReference?
         let context: RequestContext
         /// How many revocations the node knew before it asked.
@@ -32,10 +32,12 @@ struct KeyCheck: Sendable {
     let purpose: Purpose
 }
 
-// Server keys. They carry no claims, so the membership group says what each one is.
+// Server keys, the tokens of apps' servers. A key is only a random secret, so the gateway asks the
+// membership group for its bot and its rights.
 extension GatewayInstance {
     static let onBehalfOf = "On-Behalf-Of"
-    /// How long requests with the same head need no new look-up, unless tokens are revoked.
+    /// How long a connection reuses a key's look-up for requests with the same head. Any revocation
+    /// of tokens ends that earlier.
     private static let keyCheckLifetime: Duration = .seconds(60)
 
     func serverKey(of request: HTTPRequest) -> ServerKeyToken? {
@@ -75,7 +77,8 @@ extension GatewayInstance {
         request.serverKey = key
         if let user = call.user {
             try call.type.endpoint.checkRights(of: key, for: subject)
-            // Only the user's list would end a remembered call when the account is disabled.
+            // The connection caches this call. Only a revocation tells the node that the user was
+            // disabled since, so the node must have the revocations of the user's group.
             guard logIns.revoked.hasList(of: user) else { throw .listUnread }
             request.identity = Identity(user: user, device: Identity.nobody.device)
         } else {
@@ -93,7 +96,7 @@ extension GatewayInstance {
 
     // MARK: - WebSockets
 
-    /// Frames that follow `hello` wait as they do until `welcome`.
+    /// Handles a `hello` with a server key. Later frames are queued until `welcome`, as usual.
     mutating func greet(_ connection: ConnectionID, _ hello: Hello, withKey key: ServerKeyToken) {
         sockets[connection]?.isCheckingKey = true
         check(key.hash, for: nil, .hello(hello, connection))
@@ -157,8 +160,8 @@ extension KeyCheck.Call {
         }
     }
 
-    /// Nil unless the user's number is still unknown. The key is checked first, so that nobody else
-    /// learns which ids exist.
+    /// The look-up of the `ext:ID` in `On-Behalf-Of`; nil if there is none to do. It follows the
+    /// check of the key, so that a caller without a valid key cannot learn which ids exist.
     fileprivate func lookupOfSubject(
         for key: ServerKey
     ) throws(ErrorReport) -> (ClusterRequest, KeyCheck.Purpose)? {

@@ -7,8 +7,8 @@ import Settings
 
 // Carries out what `LogIns` decides: runs password jobs, and closes the sockets of revoked tokens.
 extension GatewayInstance {
-    /// From now on no token that these revoke gives access, and the sockets opened with one are
-    /// closed. The node may tell the membership group so.
+    /// Refuses the revoked tokens from now on, and closes the sockets that were opened with them.
+    /// After this call, the node may confirm the revocations to the membership group.
     public mutating func revoke(
         _ revocations: [Revocation], at now: Moment, into directives: inout [GatewayDirective]
     ) {
@@ -27,11 +27,12 @@ extension GatewayInstance {
         end(&directives)
     }
 
-    /// Holds back the final refusal of a call that revokes tokens, and returns whether it does.
+    /// Delays the final refusal of a call that revokes tokens, until all nodes know of the earlier
+    /// revocations. Returns whether it has delayed the refusal.
     ///
-    /// The call may be the repeat of one that has ended with `timeout`, and is refused because that
-    /// one has taken effect: the device is gone, the password is another, the caller's own token is
-    /// revoked. The client concludes that the tokens work no more, so all nodes must know that.
+    /// Suppose that a client removes a device, gets `timeout`, and retries. The first attempt has
+    /// taken effect, so the retry is refused with `not_found`. The client concludes that the
+    /// device's tokens no longer work, and that must then be true on every node.
     mutating func holdBack(_ report: ErrorReport, for context: RequestContext) -> Bool {
         guard let scope = context.revokes, report.code.retry == .no else { return false }
         var context = context
@@ -87,7 +88,8 @@ extension GatewayInstance {
         for request in skipped { pending.take(request) }
     }
 
-    /// Answers those whose jobs had to make room. Their next requests may do the same to others.
+    /// Refuses the requests whose password jobs were dropped from the full queue. Answering one can
+    /// start its connection's next request, which can drop another job.
     mutating func refuseDroppedJobs() {
         while let request = logIns.takeDroppedJob() {
             if case .operation(_, let context)? = pending.take(request) {

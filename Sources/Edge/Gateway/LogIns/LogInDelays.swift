@@ -2,21 +2,22 @@ import Base
 import ChatTypes
 import MembershipWire
 
-/// Makes clients wait who guess passwords, and nobody else.
+/// Slows down clients that guess passwords, without letting them lock out an account's owner.
 ///
-/// Wrong guesses are counted for each account, for each network, and for each account and network
-/// together. The first ones cost nothing. Each further one doubles the time until the same network
-/// may try again, up to a minute, and time forgives them one by one. Other networks never close
-/// the way of an owner:
+/// Wrong guesses are counted for each account, for each network (see `ClientAddress.network`), and
+/// for each pair of the two. The first ones cost nothing. Each further one doubles the time until
+/// the same network may try again, and the counts decay over time. For example, the 11th wrong
+/// password in quick succession for an account costs 1 s, the 12th 2 s, and so on up to 64 s.
+///
+/// Guesses from other networks never lock an owner out:
 /// - A network without wrong guesses does not wait.
-/// - A network that has logged in to an account waits for its own wrong guesses there, and for no
-///   others.
+/// - A network that has logged in to an account waits only for its own wrong guesses there.
 struct LogInDelays: Sendable {
     /// How the delay grows.
     private struct Curve {
-        /// So many wrong guesses cost nothing.
+        /// The number of wrong guesses that cause no delay.
         let freeCount: Int
-        /// The time that makes up for one wrong guess.
+        /// The time in which the count decays by one wrong guess.
         let forgiveness: Duration
         /// The first delay is a second, and this is how often it doubles.
         let doublingsMaximum: Int
@@ -28,11 +29,11 @@ struct LogInDelays: Sendable {
 
         var delayMaximum: Duration { .seconds(1 << doublingsMaximum) }
 
-        /// More are not counted, so that a burst is forgiven in time.
+        /// The count stops here, where the delay is longest, so that it decays soon after a burst.
         var countMaximum: Int { freeCount + doublingsMaximum + 1 }
     }
 
-    /// Wrong guesses of one subject.
+    /// The wrong guesses of one account, network or pair.
     private struct Guesses {
         /// When all are forgiven: the state of a leaky bucket.
         var forgivenAt = Instant(nanoseconds: .min / 4)
@@ -56,7 +57,7 @@ struct LogInDelays: Sendable {
     struct Attempt: Hashable, Sendable {
         fileprivate let account: UInt64
         fileprivate let network: UInt64
-        /// Both together.
+        /// The account and the network together.
         fileprivate let pair: UInt64
     }
 
@@ -67,7 +68,8 @@ struct LogInDelays: Sendable {
     private static let networkCurve = Curve(
         freeCount: 30, forgiveness: .seconds(10), doublingsMaximum: 3)
 
-    /// It names both counts, so that it does not tell what others have guessed at an account.
+    /// The limit that the error names. It always names both counts, so that it does not reveal what
+    /// others have guessed at an account.
     static let limit = ReachedLimit(
         of: .address, accountCurve.freeCount,
         "wrong passwords for an account, or \(networkCurve.freeCount) for all accounts")
@@ -79,13 +81,14 @@ struct LogInDelays: Sendable {
 
     private let seed: UInt64
     private var guesses = ForgettingTable<Guesses>(countMaximum: guessesMaximum)
-    /// Accounts and networks that belong together: somebody logged in.
+    /// The pairs of an account and a network from which somebody has logged in to it.
     private var owners = ForgettingTable<Void>(countMaximum: ownersMaximum)
 
     init(seed: UInt64) { self.seed = seed }
 
-    /// An address has a count of its own. If it shared that of its account, a delay would tell a
-    /// guesser whose address it is. An account has one address, so that only doubles the guesses.
+    /// Guesses with an e-mail address are counted apart from those with its account's name. With a
+    /// shared count, a delay would tell a guesser whose address it is. An account has one address,
+    /// so this only doubles the guesses.
     func attempt(at name: String, from client: ClientAddress) -> Attempt {
         let compared = AccountName(name)?.bytes ?? EmailAddress(name)?.comparedBytes ?? []
         let account = XXH64.hash(Bytes(compared), seed: seed)
@@ -96,8 +99,8 @@ struct LogInDelays: Sendable {
 
     /// Returns nil if the log-in may go on, otherwise how long it has to wait.
     ///
-    /// Where a wrong guess would cause a delay, the next attempt waits for the answer to this one,
-    /// or for `answerMaximum`: many attempts at once are no way around the delay.
+    /// A guesser could avoid the delay by sending many attempts at once. So if this attempt would
+    /// cause a delay when wrong, the next one waits for its result, or for `answerMaximum`.
     mutating func begin(_ attempt: Attempt, at now: Instant) -> Duration? {
         let opensAt = [guesses[attempt.pair], isOwner(attempt) ? nil : guesses[attempt.network]]
             .compactMap { $0?.opensAt }.max()
@@ -128,8 +131,8 @@ struct LogInDelays: Sendable {
 
     private func isOwner(_ attempt: Attempt) -> Bool { owners[attempt.pair] != nil }
 
-    /// Sets when the next attempt may be made if `extra` more guesses were wrong, but not later
-    /// than after `longest`.
+    /// Sets when the next attempt may be made, as if `extra` more guesses had been wrong. The delay
+    /// is at most `longest`.
     private mutating func close(
         _ attempt: Attempt, after extra: Int, for longest: Duration, at now: Instant
     ) {

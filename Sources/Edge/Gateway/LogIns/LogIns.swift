@@ -15,7 +15,8 @@ struct LogIns: Sendable {
     let tokens: TokenSigner
     private var delays: LogInDelays
     private var passwords: PasswordQueue
-    /// Password jobs that made room for others and are refused at the end of the turn.
+    /// Password jobs that were dropped from the full queue. Their requests are refused at the end
+    /// of the event loop's iteration.
     private var droppedJobs: [RequestID] = []
     var revoked = RevokedTokens()
     /// Server keys that were valid at their last use, by their hashes.
@@ -58,8 +59,9 @@ struct LogIns: Sendable {
 
     // MARK: - Hashing
 
-    /// Queues a job. If that makes more than `maximum`, returns the one that is dropped. The caller
-    /// refuses its own at once, and gets any other from `takeDroppedJob`.
+    /// Queues a job. If there are then more than `maximum`, it drops one and returns its request.
+    /// If that is the new job, the caller refuses it at once. Any other also comes from
+    /// `takeDroppedJob`.
     mutating func queue(_ job: PasswordQueue.Job, maximum: Int) -> RequestID? {
         passwords.add(job)
         guard passwords.count > maximum, let last = passwords.dropLast() else { return nil }
@@ -109,7 +111,8 @@ struct LogIns: Sendable {
         _ used: RefreshToken, _ logIn: OpenedLogIn, asCookie: Bool, _ settings: GatewaySettings,
         at now: WallTime, random: inout SeededRandom
     ) -> OperationResult {
-        // If all tokens were voided since this one was verified, the next pair is void too.
+        // Keep the used token's epoch. If all tokens were voided since it was verified, the new
+        // pair must be void too.
         let (access, refresh) = issueTokens(
             to: logIn, chain: used.logIn, in: used.epoch, settings, at: now, random: &random)
         let answer = RefreshAnswer(
@@ -133,8 +136,9 @@ struct LogIns: Sendable {
         return ((Bytes(tokens.issue(access)), access.expires), Bytes(tokens.issue(refresh)))
     }
 
-    /// Clients see numbers of `random` in their tokens and could calculate the next ones. So the
-    /// numbers only make the secret unique, and the key of the tokens makes it unguessable.
+    /// 128 bits that nobody can guess. Clients see numbers of `random` in their tokens, and could
+    /// calculate the next ones. So the numbers only make the secret unique, and an HMAC with the
+    /// key that signs tokens makes it unguessable.
     func newInviteSecret(random: inout SeededRandom) -> InviteSecret {
         let secret = tokens.secret(from: TokenNonce(high: random.next(), low: random.next()))
         return InviteSecret(high: secret.high, low: secret.low)
@@ -178,7 +182,8 @@ struct LogIns: Sendable {
         }
     }
 
-    /// The epoch in which to check a token; nil until the list of its user's group is read.
+    /// The token epoch in which to verify a token. Nil until this node has read the revocations of
+    /// the user's membership group.
     private func epoch(for token: String) -> TokenEpoch? {
         if let epoch = revoked.commonEpoch { return epoch }
         // A token that names no user is malformed in every epoch.
@@ -187,7 +192,7 @@ struct LogIns: Sendable {
 
     // MARK: - Revocations
 
-    /// A check of a token or a key holds only until this number changes.
+    /// A cached check of a token or a key is valid only until this number changes.
     var revocationsCount: UInt64 { revoked.count }
 
     /// Returns false if a later revocation of the user is known.
@@ -216,7 +221,8 @@ struct LogIns: Sendable {
             throw ErrorReport(answer)
         }
         guard revoked.hasList(of: key.bot) else { throw .listUnread }
-        // A revocation that has overtaken the answer would not close a session that begins now.
+        // A revocation may have arrived before this answer. It has closed its sessions already, and
+        // would not close one that begins now.
         guard accepts(Identity(key)) else { throw .tokenRevoked }
         if knownKeys.count >= Self.knownKeysMaximum { knownKeys = SortedMap() }
         knownKeys[hash] = Identity(key)

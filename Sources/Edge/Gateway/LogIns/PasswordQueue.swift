@@ -1,7 +1,7 @@
 import Base
 
-/// Passwords that wait for a hashing worker. Networks take turns, so who sends many log-ins only
-/// keeps himself waiting.
+/// Passwords that wait for a hashing worker. Networks are served round-robin, so a network that
+/// sends many log-ins delays only itself.
 ///
 /// Each job gets a round: the present one, or the one after its network's latest waiting job. Lower
 /// rounds are served first. So the last job in order belongs to a network with the most jobs, and
@@ -31,7 +31,7 @@ struct PasswordQueue: Sendable {
 
     private let workersCount: Int
     private var waiting: SortedMap<Turn, Job> = SortedMap()
-    /// Only for lookups. Networks without a waiting job are missing.
+    /// By network. Networks without a waiting job are missing. Never iterated.
     private var lines: [String: Line] = [:]
     private var round: UInt64 = 0
     private var arrivals: UInt64 = 0

@@ -2,25 +2,31 @@ import Base
 import ClientOperations
 import MembershipWire
 
-/// The revocations that the membership groups have told this node of, one for each user at most.
+/// The revocations of tokens that this node knows: the latest one of each user.
+///
+/// Nodes verify a token by its signature alone, so every node must remember which log-ins have
+/// ended, until their tokens have expired. Each membership group has a **list** of its users'
+/// revocations, and the node admits none of these users before it has read that list.
 struct RevokedTokens: Sendable {
     private var byUser = HashTable<UserID, Revocation>()
-    /// When each one arrived, in that order.
+    /// When each revocation arrived, oldest first.
     private var arrivals: [(user: UserID, index: LogIndex, at: Instant)] = []
     private var front = 0
-    /// How many have arrived. Whoever remembers that a token was valid also remembers this.
+    /// Rises with each change that can invalidate a token. A cached check of a token stores this
+    /// number, and is void once it differs.
     private(set) var count: UInt64 = 0
-    /// Of each partition of accounts. Tokens of all other epochs are void.
+    /// The token epoch of each partition of accounts. A token's signature covers its epoch, so a
+    /// new epoch voids all earlier tokens.
     private var epochs = [TokenEpoch](repeating: .first, count: PartitionRange.allPartitions.count)
     /// The partitions whose list this node has still to read. Their users get no access.
     private var unread: [PartitionRange] = []
     /// The epoch of all users, if they have the same one and all lists are read.
     private(set) var commonEpoch: TokenEpoch? = .first
 
-    /// Longer than any token is valid.
+    /// How long a revocation is kept: longer than any access token is valid.
     private static let lifetime: Duration = .seconds(26 * 3_600)
 
-    /// Returns false if a later one of the user is known.
+    /// Returns false if a later revocation of the user is known.
     mutating func add(_ revocation: Revocation, at now: Moment) -> Bool {
         if let known = byUser[revocation.user], known.index >= revocation.index { return false }
         byUser[revocation.user] = revocation
@@ -30,15 +36,16 @@ struct RevokedTokens: Sendable {
         return true
     }
 
-    /// The group with these partitions was recovered, so its indexes begin again further down. The
-    /// revocations hold until `confirm`, unless the group tells others.
+    /// The membership group with these partitions was recovered, so its log indexes may have gone
+    /// back. Its known revocations stay in force until `confirm`, but any new one replaces them.
     mutating func doubt(_ partitions: PartitionRange) {
         for user in byUser.sortedKeys() where partitions.contains(.inAccounts(user)) {
             byUser[user]?.index = .zero
         }
     }
 
-    /// The whole list of these partitions was read: drops what their group has lost.
+    /// The whole list of these partitions was read. Drops the revocations that their group has lost
+    /// in a recovery.
     mutating func confirm(_ partitions: PartitionRange, in epoch: TokenEpoch) {
         for partition in partitions { epochs[Int(partition)] = epoch }
         count += 1
@@ -49,7 +56,7 @@ struct RevokedTokens: Sendable {
         findCommonEpoch()
     }
 
-    /// Returns whether some users lose their access by this.
+    /// Sets the partitions whose lists are unread. Returns whether some users lose access by this.
     mutating func setUnread(_ ranges: [PartitionRange]) -> Bool {
         let isMore = !ranges.allSatisfy { range in unread.contains { $0.covers(range) } }
         if isMore { count += 1 }
@@ -82,7 +89,8 @@ struct RevokedTokens: Sendable {
         while front < arrivals.count, arrivals[front].at + Self.lifetime <= now.monotonic {
             let (user, index, _) = arrivals[front]
             if let known = byUser[user], known.index == index {
-                // Its tokens are as far ahead as the clocks were.
+                // Clocks may have been ahead when the tokens were issued, so check their expiry
+                // too.
                 guard known.isOver(at: now.wall) else { break }
                 byUser.removeValue(forKey: user)
             }

@@ -23,7 +23,7 @@ extension LogIns {
             return .failure(.tokenRequired)
         }
         let field = Bytes(value)
-        // Clients share the connections of a proxy, so the time must not reveal the last token.
+        // Compare in constant time. Behind a proxy, the last token may be another client's.
         if let last, ConstantTime.equal(last.field, field), last.revocations == revocationsCount,
             now < last.claims.expires
         {

@@ -2,7 +2,7 @@ import Base
 import ChatTypes
 
 extension AccountMessage {
-    /// The document of `hooks.md`.
+    /// The event for a hook, as the manual's `hooks.md` describes it.
     ///
     /// - Parameter id: unique in the cluster.
     func hookEvent(id: String) -> Bytes {
@@ -40,7 +40,7 @@ extension AccountMessage {
         switch content {
         case .passwordReset(let code): "reset-\(user.digits)-\(code.expires.milliseconds)"
         case .emailConfirmation: "confirm-\(user.digits)-\(id)"
-        // A restore takes versions back, so the version alone could repeat.
+        // After a restore from a backup, the same version can occur again.
         case .notice(_, let version, _): "account-\(user.digits)-\(version)-\(id)"
         }
     }

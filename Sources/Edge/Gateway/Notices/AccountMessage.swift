@@ -2,9 +2,10 @@ import Base
 import ChatTypes
 import MembershipWire
 
-/// What a user is told outside the app: by the operator's hooks, and by mail.
+/// A code or a security notice that a user gets outside the app: by mail, or through the operator's
+/// hooks. A notice tells of a log-in, or of a change such as a new password.
 struct AccountMessage: Sendable {
-    /// A secret, and the address at which the web client takes it.
+    /// A secret code, and the link that enters it in the web client.
     struct Code: Sendable {
         let text: String
         let link: String
@@ -20,7 +21,8 @@ struct AccountMessage: Sendable {
 
     let user: UserID
     let name: String
-    /// For hooks. It has no control character, but need not be an address. Empty for none.
+    /// The account's `email`, for hooks; empty if it has none. It has no control characters, but
+    /// need not be a valid address.
     let email: String
     /// Nil if no mail may be sent.
     let recipient: EmailAddress?
@@ -30,7 +32,7 @@ struct AccountMessage: Sendable {
 extension AccountMessage {
     init(_ content: Content, to account: (user: UserID, name: String), at address: RecoveryAddress)
     {
-        // Earlier releases stored any text.
+        // Accounts from earlier releases may have control characters in their address.
         let email = EmailAddress.hasControlCharacter(address.text) ? "" : address.text
         self.init(
             user: account.user, name: account.name, email: email, recipient: address.recipient,

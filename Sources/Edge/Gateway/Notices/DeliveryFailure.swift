@@ -1,8 +1,8 @@
 /// Why a hook or the mail server has not accepted a code or a notice.
 public struct DeliveryFailure: Hashable, Sendable {
-    /// For the log: it holds no secret.
+    /// The cause, for the log. It contains no secret.
     public let reason: String
-    /// A repeat would fail too.
+    /// Whether a retry would fail too.
     public let isFinal: Bool
     /// Set if the mail server has refused this address, so that other mails may pass.
     public let refusedRecipient: String?

@@ -7,8 +7,8 @@ import Credentials
 public import MembershipWire
 public import Settings
 
-// Tells a user of changes to her account, and sends her codes. `MailedCodes` makes and checks the
-// codes, and `NoticeSender` delivers them.
+// Tells users of changes to their accounts, and sends them codes. `MailedCodes` makes and checks
+// the codes, and `NoticeSender` delivers them.
 
 extension GatewayInstance {
     public mutating func nameService(at clientURL: String, cluster: String) {
@@ -32,7 +32,8 @@ extension GatewayInstance {
 
     // MARK: Notices
 
-    /// Tells the user's sessions here. A device that misses the frame sees `account_version` rise.
+    /// Sends the frame `account` to the user's sessions on this node. A device that misses the
+    /// frame later sees that `account_version` has risen.
     public mutating func accountChanged(
         of user: UserID, _ event: AccountEvent, except logIn: LogInID?, at now: Moment,
         into directives: inout [GatewayDirective]
@@ -76,7 +77,7 @@ extension GatewayInstance {
         case .offerReset(let address): ask(.lookUp(.account(name: address)), .code(.passwordReset))
         case .offerConfirmation(let user):
             guard notices.sendsConfirmationCodes else { return nil }
-            // Each new account could name another stranger's address.
+            // Limit the rate, or a client could mail any number of people by registering accounts.
             guard countCodeRequest(on: connection) == nil else { return nil }
             ask(.lookUp(.user(user)), .code(.emailConfirmation))
         case .requireAllLists: return logIns.revoked.hasAllLists ? nil : .listUnread
@@ -88,7 +89,8 @@ extension GatewayInstance {
         return nil
     }
 
-    /// Continues an offer. After a failure the user gets no code, and asks again.
+    /// Continues `offerReset` or `offerConfirmation`. If the look-up has failed, the user gets no
+    /// code and has to ask again.
     mutating func accountFound(_ answer: ClusterResponse, for purpose: AccountCode.Purpose) {
         guard case .found(.account(let account)) = answer else { return }
         if purpose == .passwordReset || account.awaitsConfirmation {
@@ -114,7 +116,7 @@ extension GatewayInstance {
 
     // MARK: For operators
 
-    /// A code, and the address at which the web client takes it. Nil for an account with a
+    /// A code that resets the password, and its link for the web client. Nil for an account with a
     /// `resetObstacle`, and until this node has read the revocations of the account's group.
     public func resetLink(for account: Account, until expires: WallTime) -> (
         code: String, url: String
@@ -125,7 +127,7 @@ extension GatewayInstance {
     /// Why the mail server has not taken this node's last mail.
     public func mailProblem(at now: Instant) -> String? { notices.mailHealth.problem(at: now) }
 
-    /// The last code or notice that each hook has not taken from this node.
+    /// For each hook, its last failure to accept a code or a notice from this node.
     public var noticeFailures: SortedMap<String, HookFailure> { notices.hookFailures }
 
     /// Nil if this node sends no mail.

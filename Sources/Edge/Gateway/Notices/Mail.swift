@@ -3,7 +3,8 @@ import ChatTypes
 
 /// A whole mail for one recipient (RFC 5322).
 public struct Mail: Hashable, Sendable {
-    /// Of one node. Providers allow an account only a few connections.
+    /// The most mails that a node sends at a time. Providers allow an account only a few
+    /// connections.
     public static let runningMaximum = 2
 
     /// A valid `EmailAddress`.
@@ -38,7 +39,7 @@ public struct Mail: Hashable, Sendable {
         secret = content.secret
     }
 
-    /// Whatever a name holds, it stays within its line.
+    /// Replaces all but printable ASCII, so that no name can add a line or a header.
     private static func printable(_ line: String) -> String {
         let bytes = line.utf8.map { (0x20..<0x7F).contains($0) ? $0 : UInt8(ascii: "?") }
         return String(decoding: bytes, as: UTF8.self)

@@ -2,14 +2,15 @@ import Base
 
 /// Whether the mail server takes this node's mails, for the problem `mail_failing`.
 package struct MailHealth: Sendable {
-    /// A quiet node may send no further mail that would show a repair.
+    /// How long a failure is reported. It must expire, because a quiet node may send no further
+    /// mail that would show that the server works again.
     private static let memory: Duration = .seconds(3_600)
-    /// An operator cannot repair a mistyped address. But servers also report the sender's faults as
-    /// refused recipients, so more than this many in a row are a problem.
+    /// Up to this many refused recipients in a row are no problem, since users mistype addresses.
+    /// More are reported, because servers also report the sender's faults as refused recipients.
     private static let refusedRecipientsMaximum = 2
 
     private var last: (reason: String, time: Instant)?
-    /// Since the last accepted mail.
+    /// The addresses that were refused since the last accepted mail.
     private var refusedRecipients: [String] = []
 
     package init() {}

@@ -14,7 +14,7 @@ struct MailedCodes: Sendable {
     private let signer: TokenSigner
     private let url: String
 
-    /// - Parameter url: that of the web client.
+    /// - Parameter url: the address of the web client, for the links.
     init(of account: Account, in epoch: TokenEpoch, by signer: TokenSigner, url: String) {
         (self.account, self.epoch, self.signer, self.url) = (account, epoch, signer, url)
     }
@@ -54,7 +54,9 @@ struct MailedCodes: Sendable {
         state(for: purpose).map { code.isValid(as: purpose, for: $0, by: signer, at: now) } ?? false
     }
 
-    /// A change of any of this ends the account's codes.
+    /// The facts that a code's signature covers. Codes are not stored, so a change of any of these
+    /// facts, such as a new password, is what invalidates them. Nil if the account can have no
+    /// code.
     private func state(for purpose: AccountCode.Purpose) -> Bytes? {
         let access = account.access
         var writer = ByteWriter()
@@ -74,20 +76,20 @@ struct MailedCodes: Sendable {
 }
 
 extension Account {
-    /// Whether its `email` gets a code unasked. An address without proof gets none, and one that
-    /// somebody vouches for needs none.
+    /// Whether a confirmation code is sent to the account's `email` without a request. That is so
+    /// if the address waits for its confirmation, and no app or operator has vouched for it.
     var awaitsConfirmation: Bool {
         let recovery = access.recovery
         return recovery.unconfirmed?.text == email && recovery.standing != .vouched
     }
 
-    /// An issuer has created it. It gets no password, which would still work after the issuer has
-    /// locked the user out.
+    /// Whether an identity provider (an issuer) has created the account. Such an account gets no
+    /// password, which would still work after the provider has locked the user out.
     public var belongsToIssuer: Bool {
         access.identities.contains { $0.linked == nil && $0.isIssuers }
     }
 
-    /// Why no code can set its password.
+    /// Why the password cannot be reset by a code; nil if it can.
     public var resetObstacle: String? {
         if belongsToIssuer { return "the account logs in at its issuer, and gets no password" }
         if app.isBot { return "the account is the bot of a server key" }

@@ -30,7 +30,8 @@ package enum NoticeKind: Hashable, Sendable {
         if case .account(let event) = self { "\(hookEvent) \(event.jsonName)" } else { hookEvent }
     }
 
-    /// Lower ranks leave first. Anybody who may register can cause many of the last two.
+    /// The priority: lower ranks are sent first. Confirmations and notices of log-ins come last,
+    /// because anybody who may register can cause many of them.
     var rank: Int {
         switch self {
         case .passwordReset: 0

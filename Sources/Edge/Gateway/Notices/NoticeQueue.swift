@@ -20,11 +20,12 @@ package struct NoticeQueue: Sendable {
     private struct Destination: Sendable {
         /// Nil for the mail server.
         let hook: HookSettings?
-        /// By the ranks of their kinds.
+        /// One queue for each `NoticeKind.rank`.
         var waiting = [[Notice]](repeating: [], count: NoticeKind.ranksCount)
         var runningCount = 0
 
-        /// A hook's other events keep most of its connections.
+        /// A hook gets two requests at a time, so that most of its connections stay free for
+        /// events.
         var isBusy: Bool { runningCount >= (hook == nil ? Mail.runningMaximum : 2) }
     }
 

@@ -4,13 +4,13 @@ import ChatWire
 
 /// Limits codes and notices, since each becomes a mail to somebody who may not have asked for it.
 package struct NoticeRates: Sendable {
-    /// So many at once, and then one in so many seconds.
+    /// `burst` at once, and then one every `seconds`.
     private typealias Rate = (burst: Int, seconds: Int)
 
     private static let networkRate: Rate = (burst: 20, seconds: 10)
 
     private let seed: UInt64
-    /// When each subject has its whole burst again.
+    /// When each network, user or recipient may have a whole burst again.
     private var rested = ForgettingTable<Instant>(countMaximum: 100_000)
 
     /// - Parameter seed: a secret, so that clients cannot choose where they are counted.

@@ -25,7 +25,7 @@ struct NoticeSender: Sendable {
     /// The same for codes that confirm an address.
     private(set) var sendsConfirmationCodes = false
 
-    /// - Parameter seed: for `NoticeRates`.
+    /// - Parameter seed: a secret for the hashes of `NoticeRates`.
     init(node: NodeID, seed: UInt64) { (self.node, rates) = (node, NoticeRates(seed: seed)) }
 
     /// When `takeDue` must be called next.
@@ -59,7 +59,8 @@ struct NoticeSender: Sendable {
         let recipient = message.recipient.flatMap {
             rates.admits(kind, to: $0, at: now.monotonic) ? $0 : nil
         }
-        // A hook would mail this code to an address that anybody can enter.
+        // Anybody can enter any address, and a hook would mail the code there. So the recipient's
+        // rate limits confirmations for hooks too.
         if kind == .emailConfirmation, recipient != message.recipient { return [] }
         let id = newID(at: now.wall)
         var works = hooks.map { GatewayWork.post(event: message.hookEvent(id: id), to: $0) }
@@ -101,7 +102,8 @@ struct NoticeSender: Sendable {
         return [Self.report(notice.kind, for: notice.user, reason)] + takeDue(at: now)
     }
 
-    /// It bypasses the queue and the rates, so that an operator sees a repair at once.
+    /// A mail that bypasses the queue and the rates, so that an operator sees at once whether mail
+    /// works.
     mutating func testMail(from service: String, to recipient: EmailAddress, at time: WallTime)
         -> Mail?
     {

@@ -7,7 +7,8 @@ import Settings
 
 // Long polling: HTTP requests carry the frames of a session.
 extension GatewayInstance {
-    /// Of one user on this node. They cost the client no socket.
+    /// The most polled sessions of one user on this node. They need a limit of their own, because a
+    /// client can open them without keeping a socket.
     private static let polledSessionsMaximum = 64
 
     mutating func beginPolling(_ hello: Hello, with token: AccessToken, for context: RequestContext)
@@ -95,7 +96,8 @@ extension GatewayInstance {
             for frame in frames where connections.contains(connection) {
                 takeText(frame, from: connection)
             }
-            // After the frames, because one of them may say that the person has left.
+            // Count the request as a pong only after its frames, because one of them may say that
+            // the user has left the page.
             pingAnswered(on: connection)
             return .body(status: 202, Bytes())
         case .end:
@@ -104,8 +106,8 @@ extension GatewayInstance {
         }
     }
 
-    /// Answers the requests for which this turn has brought something. Returns false if there were
-    /// none.
+    /// Answers the long polls that have become ready in this iteration of the event loop. Returns
+    /// false if there were none.
     mutating func answerPolls() -> Bool {
         guard case (let woken, var answers)? = polls.takeWoken() else { return false }
         for connection in woken {

@@ -3,20 +3,21 @@ import ChatWire
 import ClientOperations
 import ClusterRequests
 
-/// Requests for polled sessions of other nodes, which wait here while those nodes answer them.
+/// Long polls that this node has passed on to the node with their session, and that await its
+/// answer.
 ///
-/// A proxy gives each request to any node. The relay keeps no state of a session, so any node can
-/// pass on the next request.
+/// A proxy may give each request of a session to any node. The relay keeps no state of a session,
+/// so any node can pass on the next request.
 ///
-/// Each request ends once: with its answer, at its deadline, with its link, or when this node turns
-/// its clients away.
+/// Each request ends exactly once: with its answer, at its deadline, when the link to the other
+/// node breaks, or when this node turns its clients away.
 struct PollRelay: Sendable {
     typealias Ending = (request: RequestContext, result: OperationResult)
 
     private struct Waiting: Sendable {
         let context: RequestContext
         let node: NodeID
-        /// Of a `GET`.
+        /// The `ack` of a `GET`; nil for other requests.
         let ack: UInt64?
         let postedBytes: Int
     }
@@ -24,7 +25,8 @@ struct PollRelay: Sendable {
     /// How long a node may take beyond the time that the client wants to wait. The sum stays below
     /// the 30 seconds of proxies.
     private static let answerTimeout: Duration = .seconds(4)
-    /// Posted frames on their way to one node. A node that hangs delays no posts to others.
+    /// The most bytes of posted frames on their way to one node. The limit is for each node, so a
+    /// node that hangs delays no posts to the others.
     private static let postedBytesMaximum = 8 << 20
 
     /// The posted bytes that each node has not answered.
@@ -36,7 +38,8 @@ struct PollRelay: Sendable {
 
     /// Returns the id under which to send the request to its session's node.
     ///
-    /// - Parameter countMaximum: of waiting requests, which outlast their clients' connections.
+    /// - Parameter countMaximum: the most waiting requests. They need a limit, because they stay
+    ///   here after their clients have disconnected.
     mutating func add(
         _ request: PollRequest, for context: RequestContext, countMaximum: Int, at now: Instant,
         random: inout SeededRandom
@@ -57,8 +60,8 @@ struct PollRelay: Sendable {
             throw Self.overloaded(
                 "a node passes on \(Self.postedBytesMaximum) bytes of frames to another at a time")
         }
-        // A count would begin anew with the process, and an answer for the previous one would
-        // bring a client the frames of another.
+        // The id is random. A counter would start again after a restart, and a late answer for the
+        // previous process would then bring one client the frames of another.
         var id = RequestID(random.next())
         while waiting[id] != nil { id = RequestID(random.next()) }
         waiting[id] = Waiting(context: context, node: node, ack: ack, postedBytes: bytes)

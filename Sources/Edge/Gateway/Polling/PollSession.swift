@@ -11,11 +11,12 @@ enum PollCaller: Sendable {
     case relay(NodeID, RequestID)
 }
 
-/// The client's end of a WebSocket that exists only in the gateway. It keeps the frames until
-/// requests have fetched and acknowledged them.
+/// The state of a long-polling session. To the rest of the gateway it looks like a WebSocket: it
+/// takes the bytes that a socket would get, and keeps the frames until the client has fetched and
+/// acknowledged them.
 ///
-/// So a polled session is a session like any other, with the same limits: what is not acknowledged
-/// is the backlog of its socket.
+/// So a polled session has the same code and limits as any other. Its unacknowledged frames count
+/// as the backlog of its socket.
 struct PollSession: Sendable {
     /// A session ends after this time without a request.
     static let timeout: Duration = .seconds(60)
@@ -24,15 +25,16 @@ struct PollSession: Sendable {
 
     /// The request that waits: first the one with `hello`, then a `GET`.
     var waiting: PollCaller?
-    /// Whether it is answered without frames, too. The next request then counts as a pong.
+    /// Whether the waiting request must be answered now, even without frames. That is also how a
+    /// ping reaches the client: its next request counts as the pong.
     var isDue = false
     private var isWelcomed = false
     private var decoder = WebSocketDecoder(
         role: .client, limits: WebSocketLimits(messageBytesMaximum: 1 << 30))
     private var frames: [Bytes] = []
-    /// One for each `entry` among the frames and on its way to them, in their order.
+    /// One element for each `entry` frame that is in `frames` or still in the connection's output.
     private var entries: [(push: UInt64, entry: PushedEntry, isOutdated: Bool)] = []
-    /// How many frames came before these.
+    /// How many frames the client has acknowledged, and so how many came before `frames`.
     private var acknowledged: UInt64 = 0
     private(set) var backlogBytes = 0
 
@@ -100,7 +102,7 @@ struct PollSession: Sendable {
                 ack: acknowledged + UInt64(some.count), frames: present(some, at: now))
             return (request, .body(status: 200, answer.encoded()))
         }
-        // A stopping node may have sent `goaway` before it.
+        // The first frame must be `welcome`. A stopping node may have sent `goaway` instead.
         guard connection != nil, let welcome = frames.first,
             welcome.prefix(unicodeScalars: 15).equals(#"{"op":"welcome""#)
         else {
@@ -111,7 +113,9 @@ struct PollSession: Sendable {
         return (request, .body(status: 201, welcome))
     }
 
-    /// - Parameter oldest: some frames from the first one on.
+    /// The frames to send, with gaps in place of entries that are outdated or have expired.
+    ///
+    /// - Parameter oldest: a prefix of `frames`.
     private func present(_ oldest: ArraySlice<Bytes>, at now: WallTime) -> [Bytes] {
         var records = entries[...]
         return oldest.map { frame in

@@ -10,13 +10,13 @@ struct PollTable: Sendable {
     private var sessions = HashTable<ConnectionID, PollSession>()
     /// When waiting requests are answered in any case.
     private var deadlines = DeadlineQueue<ConnectionID>()
-    /// Those to look at when the turn ends.
+    /// The sessions that may have an answer at the end of this iteration of the event loop.
     private var woken: [ConnectionID] = []
-    /// Requests whose place a newer one has taken in this turn.
+    /// Empty answers for the `GET`s that a newer one has replaced in this iteration.
     private var replaced: [Answer] = []
     private var lastConnection = firstConnection
 
-    /// Whether no socket stands behind this id.
+    /// Whether the id belongs to a polled session, and not to a socket.
     static func owns(_ connection: ConnectionID) -> Bool { connection.rawValue >= firstConnection }
 
     var nextDeadline: Instant? { deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) }
@@ -60,7 +60,7 @@ struct PollTable: Sendable {
         return true
     }
 
-    /// The waiting request is answered in this turn.
+    /// Has the waiting request answered in this iteration of the event loop, even without frames.
     mutating func wake(_ connection: ConnectionID) {
         sessions[connection]?.isDue = true
         woken.append(connection)

@@ -1,6 +1,11 @@
 import Base
 
-/// What a session has said about its person, until it is known to be a sign of her.
+/// What one session knows about whether a person is using it.
+///
+/// A user who is looking at the app needs no push notification, but an open socket does not prove
+/// that. A **sign** does: a message, typing, a ping with `front: true`, or a mark that moves the
+/// read position. This type keeps the session's marks until the chat reports whether they have
+/// moved it.
 ///
 /// The time of the last sign is in `ClientConnection`, which a `send` reads anyway.
 struct Attention: Sendable {
@@ -12,13 +17,13 @@ struct Attention: Sendable {
 
     /// How long a sign counts.
     static let signLifetime: Duration = .seconds(60)
-    /// One more replaces the oldest.
+    /// The most marks that are kept. A further one replaces the oldest.
     private static let marksMaximum = 16
 
-    /// Whether the last `front` of this session was true.
+    /// Whether the session's last ping with `front` said that the app is in the foreground.
     var isInFront = false
-    /// The newest for each chat, the oldest first. Only the chat's group knows which of them move
-    /// `read`.
+    /// The session's newest mark for each chat, the oldest first. Only the chat's message group
+    /// knows which of them move the read position.
     private var marks: [ReadMark] = []
 
     mutating func marked(_ chat: ChatID, read: SequenceNumber, at now: Instant) {
@@ -27,7 +32,8 @@ struct Attention: Sendable {
         marks.append(ReadMark(chat: chat, read: max(read, earlier ?? read), sentAt: now))
     }
 
-    /// The user's position has moved. Returns when this session asked for that, if it did.
+    /// The user's read position has moved. Returns when this session sent the mark that moved it;
+    /// nil if it was not this session's.
     mutating func moved(_ chat: ChatID, to read: SequenceNumber) -> Instant? {
         guard let place = marks.firstIndex(where: { $0.chat == chat }) else { return nil }
         let mark = marks.remove(at: place)

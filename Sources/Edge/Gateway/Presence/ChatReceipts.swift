@@ -1,27 +1,32 @@
 import Base
 import MessageWire
 
-/// The receipts that wait in one chat: those of each member, or the candidates for a summary.
+/// The delivery and read receipts of one chat that wait to be sent. They are either every member's
+/// receipts, or the candidates for a **summary**, which tells only the highest positions in a chat.
 ///
-/// They leave in rounds. A round has the marks that waited when it began, and takes as many turns
-/// in `ReceiptQueue` as it needs. In a large chat, at most one round begins in a second.
+/// Receipts are sent in **rounds**. A round has the marks that were waiting when it began. Chats
+/// take turns in `ReceiptQueue`, and a large round needs several turns. In a large chat, at most
+/// one round begins in a second.
 struct ChatReceipts: Sendable {
-    /// A turn ends with the receipt that reaches this number of recipients.
+    /// A chat's turn ends with the receipt that reaches this number of recipients.
     static let turnRecipientsMaximum = 1_024
     /// Up to this size, a chat sends each member's receipts without a pause between its rounds.
     private static let promptMembersMaximum = 256
     private static let pause: Duration = .seconds(1)
     /// Beyond this number of waiting marks, those of further members or threads are dropped.
     private static let marksMaximum = 4_096
-    /// A summary falls back through so many holders of one kind of position.
+    /// A summary keeps this many members with the highest positions of each kind. If a block hides
+    /// the highest from a recipient, that recipient gets the next one.
     private static let holdersMaximum = 64
-    /// Two usually end a round in one turn: the second is for the holder of the first.
+    /// How many members of each kind a turn offers. Two usually suffice: the member with the
+    /// highest position gets the second highest, and everybody else the highest.
     private static let turnHoldersMaximum = 2
 
     private let isSummary: Bool
     private(set) var readers: [UserID] = []
     private var membersCount = 0
-    /// For a summary, each is one of `Mark.parts`, in the order of `SummaryPosition.precedes`.
+    /// The marks for the next round. For a summary, each has a single position (see `Mark.parts`),
+    /// and they are sorted by `SummaryPosition.precedes`.
     private var waiting: [Mark] = []
     private var round: [Mark] = []
     private(set) var pausedUntil = Instant(nanoseconds: 0)
@@ -53,14 +58,14 @@ struct ChatReceipts: Sendable {
             if waiting[index].thread == mark.thread {
                 (waiting[index], isMerged) = (mark.merged(with: waiting[index]), true)
             } else if waiting[index].delivered != nil, mark.delivered != nil {
-                // That mark may leave after this one, and positions must never decrease.
+                // That mark may be sent after the new one, and `delivered` must never decrease.
                 waiting[index].delivered = mark.delivered
             }
         }
         if !isMerged, waiting.count < Self.marksMaximum { waiting.append(mark) }
     }
 
-    /// Keeps the highest positions of each kind, one for each holder.
+    /// Keeps the highest positions of each kind, at most one for each member.
     private mutating func rank(_ part: Mark) {
         let position = SummaryPosition(part)
         let start = waiting.indices.lowerBound { SummaryPosition(waiting[$0]).kind < position.kind }
@@ -102,8 +107,8 @@ struct ChatReceipts: Sendable {
         return receipts
     }
 
-    /// The next holders of each kind of position, for the sessions that know only lower ones. If
-    /// these holders are withheld from a session, the next turn finds that it still lacks one.
+    /// Offers the next highest positions of each kind to the sessions that know only lower ones. If
+    /// these are withheld from a session, the next turn offers it the following ones.
     private mutating func takeHighest(for sessions: ReceiptSessions, in table: SessionTable)
         -> [PendingReceipt]
     {

@@ -4,11 +4,13 @@ import ClientOperations
 import HTTPWire
 import MessageWire
 
-// Whether a person is at a device, so that she needs no notification.
+// Finds out whether a user is at a device, and so needs no push notification. A **sign** is
+// something that only a person causes, such as a message or typing: see `Attention`.
 extension GatewayInstance {
     // MARK: - Signs
 
-    /// Notes a frame when it arrives, so that one that has to wait cannot undo a later `front`.
+    /// Records the sign in a frame. It is called when the frame arrives and not when it starts, so
+    /// that a queued frame cannot undo a later ping with `front: false`.
     mutating func recordSign(in frame: ClientFrame, on connection: ConnectionID) {
         switch frame {
         case .send, .typing(_, isOn: true): recordSign(on: connection, at: now.monotonic)
@@ -18,12 +20,12 @@ extension GatewayInstance {
             sockets[connection]?.attention.isInFront = true
             recordSign(on: connection, at: now.monotonic)
         case .ping(_, front: false?): endSigns(on: connection)
-        // Timers end typing and send heartbeats.
+        // Timers also send heartbeats and the end of typing, so those are no signs of a person.
         case .typing, .ping, .hello, .get, .sync, .call, .watch, .signal, .unknown: break
         }
     }
 
-    /// A call counts for all sessions of its device on this node.
+    /// Records the sign in an HTTP call. It counts for all sessions of the device on this node.
     mutating func recordSign(
         in type: any Operation.Type, _ request: OperationRequest
     ) throws(ErrorReport) {
@@ -45,7 +47,7 @@ extension GatewayInstance {
         }
     }
 
-    /// The user's `read` has moved. That is a sign on the sessions that asked for it.
+    /// The user's read position has moved. That is a sign for the sessions whose marks moved it.
     mutating func recordMove(of user: UserID, in chat: ChatID, to read: SequenceNumber) {
         for connection in sessions.connections(of: user) {
             let sentAt = sockets.update(connection) { $0.attention.moved(chat, to: read) }
@@ -64,7 +66,8 @@ extension GatewayInstance {
         connections.update(connection) { $0.lastSignAt = max($0.lastSignAt ?? time, time) }
     }
 
-    /// The tabs of a browser are one device. One that is in front stays so when another is hidden.
+    /// The app has gone to the background, so its device's signs end. The tabs of a browser are one
+    /// device, and a tab that is still in the foreground keeps its signs.
     private mutating func endSigns(on connection: ConnectionID) {
         guard let identity = connections[connection]?.identity else { return }
         sockets[connection]?.attention.isInFront = false
@@ -88,8 +91,8 @@ extension GatewayInstance {
 
     // MARK: - Probes
 
-    /// A user is spared a notification if a session has had a recent sign of her, and still answers
-    /// a ping. `recordPresence` follows for each such user, on whichever node.
+    /// Finds out which of these users are at a device, on any node. A user is if a session has had
+    /// a recent sign, and still answers a ping. The directive `recordPresence` follows for each.
     public mutating func probe(
         _ users: [UserID], at now: Moment, into directives: inout [GatewayDirective]
     ) {

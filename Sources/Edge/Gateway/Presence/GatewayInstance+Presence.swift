@@ -9,11 +9,12 @@ import MembershipWire
 extension GatewayInstance {
     private static let turnWatchesMaximum = 64
 
-    /// Does a bounded part of what is due. The deadlines call for the rest.
+    /// Does a bounded share of the work that is due. `nextDeadline` brings the node back for the
+    /// rest.
     mutating func continuePresence() {
         let now = now.monotonic
-        // All nodes notice that a user is offline. The home node records it, so that this also
-        // happens for users whose node has died.
+        // Every node notices that a user is offline, but only the user's home node stores the time.
+        // The node that had the socket cannot do that, because it may have died.
         let offline = presence.takeOffline(&connected, at: now)
         let own = offline.filter { homes.node(of: $0.user) == node }
         if !own.isEmpty, !availability.isFenced { ask(.decide(.seen(own)), .unanswered) }

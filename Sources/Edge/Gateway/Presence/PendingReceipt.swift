@@ -4,10 +4,10 @@ import ClientOperations
 import MembershipWire
 import MessageWire
 
-/// A receipt and the connections that get it.
+/// A delivery or read receipt, and the connections that get it.
 typealias ReceiptFrame = (receipt: Receipt, connections: [ConnectionID])
 
-/// A mark that waits for the answer from whom it is withheld.
+/// A member's new positions, while the membership group is asked who may be told of them.
 struct PendingReceipt: Sendable {
     private let mark: Mark
     let recipients: [UserID]
@@ -19,9 +19,10 @@ struct PendingReceipt: Sendable {
 
     var sign: SignOfLife { SignOfLife(.receipt, of: mark.user, in: mark.chat, to: recipients) }
 
-    /// Adds the whole mark if the reader and the recipient both share reads, else only `delivered`.
+    /// Adds the frames for this mark. A recipient gets the read position only if both users have
+    /// read receipts on, and otherwise only `delivered`.
     ///
-    /// - Parameter allowed: the recipients from whom no block or request withholds it.
+    /// - Parameter allowed: the recipients that no block or chat request excludes.
     func addFrames(
         for allowed: [UserID], under rights: ReceiptRights, _ sessions: inout ReceiptSessions,
         in table: SessionTable, to frames: inout [ReceiptFrame]
@@ -36,11 +37,13 @@ struct PendingReceipt: Sendable {
             let connections = sessions.select(audience, of: users, for: mark, in: table)
             if !connections.isEmpty { frames.append((receipt, connections)) }
         } else if mark.delivered == nil {
-            // Sessions with summaries must not count as told, so that they get the next holder.
+            // Nothing may be sent. Return before `select` records this position as told, so that
+            // sessions with summaries get the next member's position.
             return
         }
         guard !rest.isEmpty else { return }
-        // Recipients who hide their own reads get none from any holder, so they do count as told.
+        // A recipient with read receipts off would not get the next member's read position either,
+        // so `select` may record this one as told.
         let others = sessions.select(audience, of: rest, for: mark, in: table)
         if let delivered = mark.delivered, !others.isEmpty {
             frames.append((Receipt(chat: mark.chat, user: mark.user, delivered: delivered), others))

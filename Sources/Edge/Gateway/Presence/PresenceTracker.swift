@@ -3,8 +3,19 @@ import ChatWire
 import ClusterRequests
 import MembershipWire
 
-/// What users learn about each other: who is online, and who answers a ping. Every node knows who
-/// is connected where, so it answers its own sessions.
+/// Tracks who is online, and tells the sessions that watch those users.
+///
+/// A user's devices and their watchers can be on any nodes, and a phone often loses its connection
+/// for a few seconds. Every node already knows which users have a socket on which node
+/// (`ConnectedUsers`), so it informs its own sessions without asking others. A user is online with
+/// a socket on any node, and for about 10 s after the last one has closed.
+///
+/// For example, Ben on n1 watches Anna, whose phone is connected to n2. Her socket closes, and n2
+/// announces that to n1. If she connects to n3 after 4 s, Ben is told nothing. Otherwise n1 tells
+/// him after 10 to 11 s that she is offline, and when she was last seen.
+///
+/// This type also remembers which nodes wait for a user's answer to a ping. That decides whether
+/// the user gets a push notification.
 struct PresenceTracker: Sendable {
     private var recent = RecentUsers()
     private var watches = PresenceWatches()
@@ -32,7 +43,7 @@ struct PresenceTracker: Sendable {
         return gone
     }
 
-    /// Adds the presence of friends. A request for a friendship gives no right to see it.
+    /// Adds the presence of friends to the list. A pending friend request gives no right to see it.
     func addingStates(
         to list: FriendsAnswer, except hidden: Set<UserID>, _ connected: ConnectedUsers
     ) -> FriendsAnswer {

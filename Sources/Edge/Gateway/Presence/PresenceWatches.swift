@@ -23,16 +23,18 @@ struct PresenceWatches: Sendable {
         var isAsked = false
         /// What the client was told.
         var shown: SortedMap<UserID, Presence.State> = SortedMap()
-        /// The first frame after `watch` has everybody, changed or not.
+        /// Whether the next frame is the first after `watch`, which lists everybody, changed or
+        /// not.
         var isNew = true
         var changes: SortedMap<UserID, Presence> = SortedMap()
         var restsUntil: Instant
     }
 
-    /// Between two frames of a session, and between attempts.
+    /// The least time between two presence frames of a session, and before a failed check is
+    /// retried.
     private static let interval: Duration = .seconds(1)
 
-    /// Both are only used for look-ups.
+    /// What each session watches, and the sessions that may see each user. Neither is iterated.
     private var watches = HashTable<ConnectionID, Watch>()
     private var watchers = HashTable<UserID, [ConnectionID]>()
     private var deadlines = DeadlineQueue<ConnectionID>()
@@ -85,7 +87,7 @@ struct PresenceWatches: Sendable {
             return
         }
         watch.changes = SortedMap()
-        // Otherwise somebody who can no longer be seen would appear online for ever.
+        // Report users who are no longer visible as offline, or they would stay online for ever.
         for user in watch.shown.keys { watch.changes[user] = Presence(user, .offline) }
         for presence in visible { watch.changes[presence.user] = presence }
         watches[connection] = watch

@@ -3,14 +3,17 @@ import ClientOperations
 import MembershipWire
 import MessageWire
 
-/// Receipts for the sessions of this node, by chat.
+/// The delivery and read receipts that wait for the sessions of this node, by chat.
 ///
-/// They leave in batches, after one question to the membership groups. A few batches can be under
-/// way, but a `Key` is in only one of them, so a later position never overtakes an earlier one. A
-/// chat with more receipts than a batch holds goes to the end of the queue after each turn, so it
-/// delays other chats by one batch at most.
+/// A receipt must not reach a blocked user, or one who has turned read receipts off, and only the
+/// membership groups know who that is. So receipts are sent in batches, each after one query. A few
+/// batches can be under way, but each `Key` is in only one of them, so a later position never
+/// overtakes an earlier one.
+///
+/// Chats take turns. A chat with more receipts than a batch holds goes back to the end of the
+/// queue, so it delays other chats by one batch at most.
 struct ReceiptQueue: Sendable {
-    /// A large chat waits twice: with each member's receipts, and with its summary.
+    /// A large chat has two keys: for each member's receipts, and for its summary.
     fileprivate struct Key: Hashable, Sendable {
         let chat: ChatID
         let isSummary: Bool
@@ -19,14 +22,17 @@ struct ReceiptQueue: Sendable {
     /// The receipts that wait for the answer to one question.
     struct Batch: Sendable {
         fileprivate var parts: [(key: Key, receipts: [PendingReceipt])] = []
-        /// More receipts wait for a full batch, so its question must not be deferred.
+        /// Whether the batch is full. More receipts then wait behind it, so its query is not
+        /// deferred.
         fileprivate(set) var isFull = false
     }
 
-    /// A question waits at the leader for a shared round. With a single batch, the receipts that
-    /// arrive meanwhile would miss that round, and wait for a whole further one.
+    /// The most batches under way. A query waits at the leader for a round of ReadIndex. With a
+    /// single batch, receipts that arrive meanwhile would miss that round and wait for a whole
+    /// further one.
     private static let batchesMaximum = 4
-    /// Within this time a member's `read` often follows `delivered`, and one frame carries both.
+    /// How long receipts wait under overload. A member's `read` often follows `delivered` within
+    /// this time, and one frame then carries both.
     private static let overloadDelay: Duration = .seconds(2)
     /// Beyond this number of waiting marks and readers, receipts are dropped. Large chats may take
     /// half of it.
@@ -35,13 +41,13 @@ struct ReceiptQueue: Sendable {
     var sessions = ReceiptSessions()
     /// Whether new receipts wait for `overloadDelay`.
     var isDelaying = false
-    /// This limits the questions of a node on which receipts keep arriving.
+    /// The least time between two batches of new receipts, which bounds the node's rate of queries.
     var questionInterval: Duration = .zero
-    /// Only used for look-ups. Each of these chats has a deadline, or a part in a batch.
+    /// Each of these chats is in `deadlines` or in a batch. Never iterated.
     private var chats: [Key: ChatReceipts] = [:]
     private var size = 0
     private var deadlines = DeadlineQueue<Key>()
-    /// When the chats that have begun to wait lately are due.
+    /// The deadline that newly waiting chats share, so that they go into one batch.
     private var sharedDeadline = Instant(nanoseconds: 0)
     private var batchesCount = 0
 
@@ -51,8 +57,8 @@ struct ReceiptQueue: Sendable {
         mayBeginBatch ? deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) : nil
     }
 
-    /// - Parameter marks: all of one chat.
-    /// - Parameter readers: its members on this node. They replace those of earlier marks.
+    /// - Parameter marks: they all belong to one chat.
+    /// - Parameter readers: the chat's members on this node. They replace those of earlier marks.
     mutating func add(_ marks: [Mark], for readers: [UserID], membersCount: Int, at now: Instant) {
         let isSmall = membersCount <= ReceiptLimits.smallChatMaximum
         guard let chat = marks.first?.chat, size < Self.sizeMaximum / (isSmall ? 1 : 2) else {
@@ -100,7 +106,8 @@ struct ReceiptQueue: Sendable {
         return (batch, .privacy(.withheld(signs)))
     }
 
-    /// Returns the frames of the batch: none without `rights`, since anybody may be blocked.
+    /// Returns the frames of the batch. If the query has failed (`rights` is nil), the batch is
+    /// dropped, since any recipient may be blocked.
     mutating func end(
         _ batch: Batch, under rights: ReceiptRights?, for table: SessionTable, at now: Instant
     ) -> [ReceiptFrame] {

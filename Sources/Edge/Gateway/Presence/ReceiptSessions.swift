@@ -1,7 +1,8 @@
 import Base
 import MessageWire
 
-/// Which sessions have asked for summaries, and the highest positions that each of them was told.
+/// Which sessions have asked for summaries of receipts, and the highest positions that each of them
+/// was told. A summary tells only the highest delivered and read positions in a large chat.
 struct ReceiptSessions: Sendable {
     /// The sessions of a user that a receipt is for.
     enum Audience: Sendable {
@@ -14,12 +15,13 @@ struct ReceiptSessions: Sendable {
     /// ago is forgotten, and may be told again.
     private static let positionsMaximum = 96
 
-    /// Only used for look-ups.
+    /// The positions that each session was told. Only sessions with summaries are here.
     private var told = HashTable<ConnectionID, [SummaryPosition]>()
 
     mutating func beginSummaries(on connection: ConnectionID) { told[connection] = [] }
 
-    /// Forgets what a session was told, so that the next holder of a position is not suppressed.
+    /// A receipt could not be sent. Forgets what the session was told, so that the next receipt
+    /// with the same position is not suppressed.
     mutating func missedReceipt(on connection: ConnectionID) { told.update(connection) { $0 = [] } }
 
     mutating func closed(_ connection: ConnectionID) { told[connection] = nil }
@@ -37,7 +39,8 @@ struct ReceiptSessions: Sendable {
         }
     }
 
-    /// The sessions of these users that get a mark. Those with summaries count as told.
+    /// The sessions of these users that get the mark. For those with summaries, it records the
+    /// mark's positions as told.
     mutating func select(
         _ audience: Audience, of users: [UserID], for mark: Mark, in table: SessionTable
     ) -> [ConnectionID] {

@@ -2,8 +2,8 @@ import Base
 import ClusterRequests
 import MembershipWire
 
-/// Users who still count as online although their sockets are gone, so that a short disconnection
-/// is no event. `ConnectedUsers` keeps the users of lost nodes for the same reason.
+/// Users who still count as online although their sockets have closed, so that watchers do not see
+/// a short disconnection. `ConnectedUsers` keeps the users of lost nodes for the same reason.
 struct RecentUsers: Sendable {
     private struct Closing: Sendable {
         let user: UserID
@@ -14,13 +14,15 @@ struct RecentUsers: Sendable {
     private static let settlingNanoseconds: Int64 = 10_000_000_000
     private static let turnUsersMaximum = 256
 
-    /// How many closings of each user wait. Only the last one counts.
+    /// How many elements of `closings` each user has. Only the last of them can make the user
+    /// offline.
     private var waiting = UserCounts()
-    /// All closings wait equally long, so a plain queue orders them. Each node notes those of the
-    /// whole cluster, which would be slow with a heap.
+    /// The closed sockets, oldest first. All wait equally long, so a plain queue keeps them in
+    /// order. Each node records those of the whole cluster, which would be slow with a heap.
     private var closings = ChunkedArray<Closing>()
     private var head = 0
-    /// Users of a lost node whose time is over, and who are not taken yet.
+    /// Users of a lost node whose grace period is over, and whom `takeSettled` has not returned
+    /// yet.
     private var ending: (users: [LastSeen], since: Instant)?
 
     func contains(_ user: UserID) -> Bool { waiting[user] > 0 }
@@ -28,7 +30,7 @@ struct RecentUsers: Sendable {
     /// The user's last socket on some node has closed.
     mutating func add(_ user: UserID, at now: Moment) {
         guard waiting.add(1, to: user) < .max else { return }
-        // At a full second, so that the users of that second are recorded by one command.
+        // Round up to a full second, so that one command stores "last seen" for many users.
         let second = (now.monotonic.nanoseconds + Self.settlingNanoseconds) / 1_000_000_000 + 1
         let due = Instant(nanoseconds: second * 1_000_000_000)
         closings.append(Closing(user: user, time: now.wall, due: due))
@@ -38,7 +40,7 @@ struct RecentUsers: Sendable {
 
     var nextDeadline: Instant? { ending?.since ?? firstClosing?.due }
 
-    /// Takes some users whose time is over. They may be connected again by now.
+    /// Takes some users whose grace period is over. They may be connected again by now.
     mutating func takeSettled(_ connected: inout ConnectedUsers, at now: Instant) -> [LastSeen] {
         if ending == nil, let due = connected.nextDeadline, due <= now {
             let lost = connected.takeLostUsers(at: now)
@@ -60,7 +62,7 @@ struct RecentUsers: Sendable {
             }
         }
         if ending?.users.isEmpty == true { ending = nil }
-        // Removing chunks moves all others, and a large cluster has thousands.
+        // Removing chunks moves all the others, and a large cluster has thousands. So do it seldom.
         if head >= closings.count / 64 { head -= closings.removeChunks(before: head) }
         if connected.isLarge { connected.prefetch(settled.map(\.user)) }
         return settled

@@ -2,11 +2,12 @@ import Base
 import ChatTypes
 import MessageWire
 
-/// One of the values of a chat whose highest a summary tells.
+/// A delivered or read position in a chat. A summary of receipts tells the highest of each kind.
 struct SummaryPosition: Sendable {
     enum Kind: Comparable, Sendable {
         case read
-        /// In the thread of this first message; `.zero` stands for all threads.
+        /// The read position in the thread that begins with this message; `.zero` means all
+        /// threads.
         case threadRead(SequenceNumber)
         case delivered
     }
@@ -27,17 +28,18 @@ struct SummaryPosition: Sendable {
         }
     }
 
-    /// By kind, and the highest first.
+    /// The order of positions: by kind, and within a kind the highest first.
     func precedes(_ other: SummaryPosition) -> Bool {
         kind == other.kind ? seq > other.seq : kind < other.kind
     }
 }
 
 extension Mark {
-    /// One mark for each position that has moved. The one for `read` also has the position in all
-    /// threads if that is the same, which saves a frame.
+    /// Splits the mark into one mark for each position that has moved. If all threads were read as
+    /// far as `read`, that position stays in the same mark, which saves a frame.
     ///
-    /// `delivered` stays apart, so that hidden reads have no influence on whom a summary names.
+    /// `delivered` is always apart. Otherwise the member that a summary names for it would depend
+    /// on read positions, which that member may hide.
     var parts: [Mark] {
         var parts: [Mark] = []
         if read != nil {

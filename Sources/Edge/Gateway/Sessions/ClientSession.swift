@@ -4,18 +4,21 @@ import ChatWire
 import ClientOperations
 import MessageWire
 
-/// The pushes of a session: it numbers them and queues those that the socket cannot take yet.
+/// The pushes of a session: the entries, gaps and changes that the server sends without a request.
+/// It numbers them, and queues those that the socket cannot take yet.
 ///
-/// While the socket keeps up, pushes are sent at once. Otherwise they wait here, as references to
-/// bytes that all receivers share. If they exceed the limit, the entries of the chat with the most
-/// bytes collapse into one `gap`. A push gets its number when it is sent, so the numbers have no
-/// gaps.
+/// A slow client must not fill the node's memory. While the socket keeps up, pushes are sent at
+/// once. Otherwise they wait here, as references to bytes that all receivers share. If they exceed
+/// the limit, the entries of the chat with the most bytes **collapse**: one `gap` frame replaces
+/// them, and the client fetches them later. A push gets its number only when it is sent, so the
+/// numbers are consecutive.
 struct ClientSession: Sendable {
     /// A numbered frame without its number.
     enum Push: Hashable, Sendable {
-        /// `tail` is the frame after `op` and `push`.
+        /// `tail` is the encoded frame after its fields `op` and `push`, which all receivers share.
         case entry(chat: ChatID, seq: SequenceNumber, tail: Bytes)
-        /// An edit, or an entry that expires. Indirect, so that pushes stay small.
+        /// An edit, or an entry that expires. `PushedEntry` says when its text becomes outdated.
+        /// Indirect, so that pushes stay small.
         indirect case described(chat: ChatID, seq: SequenceNumber, tail: Bytes, PushedEntry)
         case gap(chat: ChatID, head: SequenceNumber)
         /// Indirect, since sessions keep many pushes and nearly all are entries.
@@ -49,10 +52,10 @@ struct ClientSession: Sendable {
 
     let id: ClientSessionID
     let identity: Identity
-    /// The number of the change by which this node tells the others of the user.
+    /// The sequence number of the announcement that tells the other nodes of this user.
     let change: UInt64
-    /// Whether pushes are for this session. Until the other nodes know of the user, they would have
-    /// gaps.
+    /// Whether the session gets pushes yet. Until the other nodes know of the user, their streams
+    /// may leave out some of the user's entries.
     private(set) var isReceiving = false
     private(set) var sent = SentPushes()
     private var queue: [Push] = []

@@ -1,18 +1,18 @@
 public import Base
 public import ClientOperations
 
-/// What each node tells all others about the users with a socket on it.
+/// A message between the gateways of two nodes. Most tell which users have a session on the sender.
 ///
-/// It goes over the connection that also carries the streams of entries, so what a node streams
-/// after an acknowledgement includes the user.
+/// These messages use the same connection as the streams of entries. So once a node has
+/// acknowledged a user, all that it streams afterwards includes that user's entries.
 public enum ConnectedUsersMessage: Hashable, Sendable {
-    /// Everybody, as of this change of the sender. The first message on each link.
+    /// All users of the sender, as of its change number `change`. The first message on each link.
     case everybody(change: UInt64, [UserID], suspended: [UserID] = [])
     /// A user's first session on the sender has begun, or the last one has ended.
     case changed(change: UInt64, UserID, isHere: Bool)
     /// Several changes in their order, up to this number. Only in large clusters.
     case batch(change: UInt64, [SessionChange])
-    /// The receiver's changes up to this one are known.
+    /// The sender has applied the receiver's changes up to this number.
     case acknowledged(change: UInt64)
     /// A `typing` or `signal` frame for the sockets of these users on the receiver.
     case frame(Bytes, to: [UserID])

@@ -4,7 +4,8 @@ import Placement
 
 /// The addresses that clients are told: of their home node, and of others to fall back on.
 struct HomeNodes: Sendable {
-    /// The newest ring that this node knows. It only says where the devices of a user should meet.
+    /// The newest hash ring that this node knows. It only assigns home nodes: any node can serve
+    /// any user.
     private var ring: Ring
     /// The address of each node for clients.
     var urls: SortedMap<NodeID, String>
@@ -32,7 +33,8 @@ struct HomeNodes: Sendable {
         return answer
     }
 
-    /// Some addresses of other nodes, beginning with another one for each user.
+    /// The addresses of some other nodes. The start of the list depends on the user, so that the
+    /// clients of a failed node spread over the cluster.
     func otherURLs(than url: String, for user: UserID) -> [String] {
         var others: [String] = []
         let nodes = ring.nodes

@@ -10,21 +10,24 @@ struct PushedEntry: Hashable, Sendable {
 
     func hasExpired(at now: WallTime) -> Bool { expires.map { $0 <= now } == true }
 
-    /// What takes its place when its text is outdated. The client then fetches the present state.
+    /// The push that replaces this entry when its text is outdated. It makes the client fetch the
+    /// message's present state.
     var gap: ClientSession.Push { .gap(chat: chat, head: seq) }
 }
 
 /// Texts that earlier pushes must no longer bring to a client.
 struct OutdatedTexts: Sendable {
     let chat: ChatID
-    /// The message that was edited or deleted. Nil for all: a gap may hide any amendment.
+    /// The message that was edited or deleted. Nil means all messages of the chat: after a gap, any
+    /// of them may have been edited or deleted.
     let message: SequenceNumber?
 
     func includes(_ entry: PushedEntry) -> Bool {
         entry.chat == chat && (message == nil || entry.message == message)
     }
 
-    /// Whether neither this entry nor any that was pushed before it is included.
+    /// Whether this entry is older than the outdated message, so that a search backwards through
+    /// the pushes can stop here.
     func begins(after entry: PushedEntry) -> Bool {
         entry.chat == chat && entry.seq < message ?? .zero
     }

@@ -7,13 +7,14 @@ struct RelocationQueue: Sendable {
     private var waiting: [ConnectionID] = []
     private var front = 0
     private var pace: Pace
-    /// After a change of the ring: the next slot of the sockets whose home node may have changed.
+    /// After a change of the ring, the sockets are checked for a new home node. This is the index
+    /// in their `SlotTable` at which the check continues.
     var reviewed = Int.max
-    /// When to look at more of them.
+    /// When that check continues; nil if it is done.
     var reviewAt: Instant?
 
-    /// How long before its slot a client gets the `goaway`. If this were longer, the home could
-    /// change in the meantime.
+    /// How long before its time to leave a client gets the `goaway`. If this were longer, the
+    /// client's home could change in the meantime.
     private static let notice: Duration = .seconds(1)
 
     init(_ settings: GatewaySettings) { pace = Pace(perSecond: settings.goawayPerSecondMaximum) }

@@ -5,12 +5,12 @@ import Base
 struct SentPushes: Sendable {
     static let countMaximum = 512
     private static let bytesMaximum = 256 << 10
-    /// With fewer pushes, a block of the arena would be mostly empty.
+    /// With fewer unacknowledged pushes, the arena is not used: its block would be mostly empty.
     private static let sharingCountMinimum = 16
 
     /// The number of the newest push.
     private(set) var last: UInt64 = 0
-    /// Those before `front` are forgotten. They are removed in batches.
+    /// The pushes before index `front` are forgotten, and are removed from the array in batches.
     private var pushes: [ClientSession.Push?] = []
     private var front = 0
     private var bytes = 0
@@ -39,7 +39,7 @@ struct SentPushes: Sendable {
         if count == 0 { (pushes, front, arena) = ([], 0, ByteArena()) }
     }
 
-    /// Nil if some are forgotten, or the number was never given.
+    /// The pushes after `number`. Nil if some of them are forgotten, or no push had that number.
     func pushes(after number: UInt64) -> [ClientSession.Push]? {
         guard number <= last, last - number <= count else { return nil }
         return pushes.suffix(Int(last - number)).compactMap(\.self)

@@ -44,7 +44,8 @@ extension SessionChange: ByteCodable {
 /// The changes that a node of a large cluster collects, to send them in one message.
 struct SessionChangeBatch: Sendable {
     private static let delayMinimum: Duration = .milliseconds(25)
-    /// This delay for each peer limits a node to 2,000 partly filled batches a second.
+    /// The delay grows by this much for each peer. A batch goes to every peer, so this limits a
+    /// node to 2,000 messages a second with batches that are not full.
     private static let microsecondsPerPeer = 500
     private static let changesMaximum = 1_024
 

@@ -4,11 +4,12 @@ import ClientOperations
 import ClusterRequests
 import MessageWire
 
-/// The sessions of this node, from `hello` on. One that has lost its connection stays under its id
-/// for a while.
+/// The sessions of this node, from `hello` on, by connection. A session that has lost its
+/// connection is **suspended**: it stays for a while under the old connection's id, so that it can
+/// be resumed.
 struct SessionTable: Sendable {
     private var sessions = SlotTable<ConnectionID, ClientSession>()
-    /// Only used for look-ups. Each list is ascending.
+    /// The sessions of each user, ascending.
     private var connectionsByUser = HashTable<UserID, [ConnectionID]>()
     /// Sessions that receive nothing yet, in the order in which other nodes were told of them. Some
     /// may have closed.

@@ -4,7 +4,8 @@ import ClientOperations
 import ClusterRequests
 public import MembershipWire
 
-// Tells `StreamGaps` what the streams do, asks its questions and pushes the answers.
+// Each replica group streams its committed changes to this node. This extension tells `StreamGaps`
+// how far the streams are, asks the groups what users have missed, and pushes the answers.
 extension GatewayInstance {
     /// This node asks a peer for the stream of a group.
     public mutating func subscribed(to group: ReplicaGroupID, at peer: NodeID) {
@@ -23,7 +24,8 @@ extension GatewayInstance {
         end(&directives)
     }
 
-    /// The stream of a message group has ended. Those of its successors go on from its last index.
+    /// A message group was split, so its stream has ended. The streams of its successors go on from
+    /// its last index.
     public mutating func groupSucceeded(
         _ parent: ReplicaGroupID, by successors: [ReplicaGroupID], at now: Moment,
         into directives: inout [GatewayDirective]
@@ -34,7 +36,7 @@ extension GatewayInstance {
         end(&directives)
     }
 
-    /// The same for a membership group, whose users are divided among the successors.
+    /// Like `groupSucceeded`, for a membership group, whose users are divided among the successors.
     public mutating func accountsSucceeded(
         _ parent: ReplicaGroupID, by successors: [GroupShare], at now: Moment,
         into directives: inout [GatewayDirective]
@@ -64,7 +66,8 @@ extension GatewayInstance {
     ) {
         begin(at: now, &directives)
         gaps.interrupted(group, since: index, for: sessions)
-        // Users of other groups may have missed that one of this group hides from them.
+        // The lost updates may say that a user of this group now hides from a watcher whose account
+        // is in another group. So check all watches of this group's users.
         if gaps.areAccountsSplit, let partitions = gaps.accountPartitions(of: group) {
             presence.checkWatches(for: partitions, in: sessions)
         }
@@ -83,7 +86,7 @@ extension GatewayInstance {
             presence.checkWatches(of: user, for: other, in: sessions)
             presence.checkWatches(of: other, for: user, in: sessions)
         }
-        // The message group tells of the end of a membership, in its place among the entries.
+        // Skip `left`. The message group reports that too, in order with the chat's entries.
         if case .left = update {
         } else if let change = UserChange(update) {
             push(.change(change), to: user)
@@ -91,7 +94,8 @@ extension GatewayInstance {
         end(&directives)
     }
 
-    /// A chat list names the user's groups. A failure is not retried, since nothing is missing.
+    /// Continues with the message groups that a user's chat list names. A failed look-up is not
+    /// retried, since the user has missed nothing: see `StreamGaps.homeLost`.
     mutating func groupsFoundAfterLostHome(_ answer: ClusterResponse) {
         gaps.lostHomes.answered()
         if case .list(let found) = answer {
@@ -105,7 +109,7 @@ extension GatewayInstance {
             ask(.list(ListRequest(user: user, since: [], before: nil, limit: 1)), .lostHome)
         }
         while let question = gaps.nextQuestion(for: sessions, at: now.monotonic) {
-            // A block by somebody else is not among the user's own changes.
+            // The answer will not say who has blocked this user, so check the user's watches anew.
             if gaps.isMembershipGroup(question.group) {
                 presence.checkWatches(of: question.user, in: sessions)
             }
@@ -119,7 +123,7 @@ extension GatewayInstance {
         switch gaps.answered(answer, for: user, in: group, at: now.monotonic) {
         case .push(let pushes):
             for next in pushes {
-                // A removal that was missed may have been the deletion of the chat.
+                // The chat may have been deleted, so take its texts out of the queued pushes.
                 if case .change(.chat(let news)) = next, news.change == .removed {
                     withdraw(OutdatedTexts(chat: news.chat, message: nil), from: user)
                 }

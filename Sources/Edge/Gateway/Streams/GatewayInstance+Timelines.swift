@@ -3,7 +3,8 @@ import ChatWire
 import ClientOperations
 import Settings
 
-// Ends the sessions that belong to a lost history, or to tokens that were voided.
+// Ends the sessions that a recovery of a replica group makes invalid: their clients may have data
+// that the group has lost, or tokens that are now void.
 extension GatewayInstance {
     /// The node has learned of a recovery of the group. From now on a revocation from that group
     /// replaces the user's earlier one, even if its log index is lower.
@@ -11,9 +12,9 @@ extension GatewayInstance {
         if let partitions = gaps.accountPartitions(of: group) { logIns.revoked.doubt(partitions) }
     }
 
-    /// A group goes on after a recovery. Clients may have stored what it has lost, so no session
-    /// goes on or is resumed: each client connects again, and its `sync` gets `reset`. A membership
-    /// group ends only the sessions of its own users.
+    /// A replica group goes on after a recovery, in which it may have lost entries that clients
+    /// have stored. So sessions end and cannot be resumed: each client connects again, and its
+    /// `sync` gets `reset`. For a membership group, only the sessions of its own users end.
     public mutating func groupRecovered(
         _ group: ReplicaGroupID, at now: Moment, into directives: inout [GatewayDirective]
     ) {

@@ -1,9 +1,11 @@
 import Base
 
-/// Users of a large cluster whose home node is gone, and whose groups are still to be looked up.
+/// Connected users whose home node is gone. They get a `gap` for their recently active chats: see
+/// `StreamGaps.homeLost`. A large cluster first looks up which message groups each user has chats
+/// in, and this queue limits those look-ups.
 struct LostHomes: Sendable {
     private static let askedMaximum = 16
-    /// Further users are left out. They have missed nothing: see `StreamGaps.homeLost`.
+    /// Further users are skipped. That is safe, because they have missed nothing.
     private static let waitingMaximum = 100_000
 
     private var waiting: [UserID] = []

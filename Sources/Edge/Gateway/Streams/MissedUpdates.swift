@@ -2,16 +2,17 @@ import Base
 import MembershipWire
 import MessageWire
 
-/// Users whose sessions may have missed something of a group, from some log index on.
+/// The users whose sessions may have missed part of a replica group's stream, each from some log
+/// index on. Such an open question is a `Debt`.
 ///
-/// The group is asked for the chats that have changed, a few users at a time, until it answers.
-/// Until then, the first entry of each chat needs a `gap` before it.
+/// The group is asked which chats have changed since that index, a few users at a time, until it
+/// answers. Until then, the first new entry of each chat needs a `gap` frame before it.
 struct MissedUpdates: Sendable {
     struct Query: Hashable, Sendable {
         let user: UserID
         let group: ReplicaGroupID
         let since: LogIndex
-        /// Chats up to this one were told already.
+        /// The answer begins after this chat. Earlier answers have covered the chats up to it.
         let after: ChatID
     }
 
@@ -19,13 +20,13 @@ struct MissedUpdates: Sendable {
         var since: LogIndex
         var after = ChatID(0)
         var isAsked = false
-        /// More was missed after the group was asked.
+        /// Whether more was missed after the group was asked, so that it must be asked again.
         var isRenewed = false
-        /// Chats of which an entry or a removal has come meanwhile. Only used for look-ups.
+        /// The chats for which the stream has since brought an entry or the user's removal.
         var chatsWithEntries: Set<ChatID> = []
-        /// Chats in which the user's own position has come meanwhile. Only used for look-ups.
+        /// The chats for which the stream has since brought the user's own read position.
         var chatsWithMarks: Set<ChatID> = []
-        /// What the membership group has told meanwhile. Only used for look-ups.
+        /// The subjects on which the membership group's stream has since brought an update.
         var subjects: Set<UserUpdate.Subject> = []
     }
 
@@ -40,7 +41,7 @@ struct MissedUpdates: Sendable {
 
     private var groups: SortedMap<ReplicaGroupID, GroupDebts> = SortedMap()
 
-    /// For each group. More would burden it just when all its users wait.
+    /// The most open queries to one group. More would overload it just when all its users wait.
     fileprivate static let askedMaximum = 16
     static let retryDelay: Duration = .seconds(1)
 
@@ -64,8 +65,8 @@ struct MissedUpdates: Sendable {
         }
     }
 
-    /// The successors of a group that has ended are asked in its place, from the same index. An
-    /// answer of the parent that is still on its way tells nothing.
+    /// A group was split. Its successors are asked in its place, from the same index. An answer of
+    /// the parent that is still on its way will be ignored.
     mutating func pass(
         _ parent: ReplicaGroupID, to successors: [ReplicaGroupID],
         where concerns: (ReplicaGroupID, UserID) -> Bool
@@ -121,8 +122,8 @@ struct MissedUpdates: Sendable {
         return unknown ?? []
     }
 
-    /// The answer of a message group: returns what the user does not know yet, and whether the
-    /// group has to be asked for more.
+    /// Takes the answer of a message group, and returns the updates that the user does not know
+    /// yet. Unless `isDone`, the group is asked again for the rest.
     mutating func answered(
         _ user: UserID, of group: ReplicaGroupID, _ updates: [ChatUpdate], isDone: Bool
     ) -> [ChatUpdate] {
@@ -138,7 +139,7 @@ struct MissedUpdates: Sendable {
         return unknown ?? []
     }
 
-    /// Ends the user's part, unless more was missed since the group was asked.
+    /// Closes the user's debt, unless more was missed since the group was asked.
     mutating func finish(_ user: UserID, of group: ReplicaGroupID) {
         guard let debt = groups[group]?.byUser[user] else { return }
         guard !debt.isRenewed else { return ask(user, of: group, again: nil) }
@@ -197,7 +198,8 @@ extension MissedUpdates.GroupDebts {
 }
 
 extension MissedUpdates.Debt {
-    /// What of an answer is news. The stream may have brought newer things meanwhile.
+    /// The part of an update that the user does not know yet. The stream may have brought newer
+    /// changes while the query was under way.
     fileprivate func unknown(in update: ChatUpdate) -> ChatUpdate? {
         switch update {
         case .left(let chat): return chatsWithEntries.contains(chat) ? nil : update

@@ -6,10 +6,12 @@ import MembershipWire
 import MessageWire
 import Settings
 
-/// How far each group's stream has come, and what the users here may have missed of it.
+/// How far each replica group's stream has come, and what this node's users may have missed of it.
 ///
-/// It asks the groups what has changed, and turns the answers into pushes. An entry that arrives
-/// before the answer gets a `gap` in front of it.
+/// A stream can break, or leave out a user who has only just connected. A client must never miss an
+/// entry without being told. So this type asks the group which of the user's chats have changed,
+/// and pushes a `gap` frame for each, which makes the client fetch the entries. An entry that
+/// arrives before the answer gets a `gap` in front of it.
 struct StreamGaps: Sendable {
     /// A request for what a user has missed of a group. Pass its answer to `answered`.
     struct Question: Sendable {
@@ -29,21 +31,21 @@ struct StreamGaps: Sendable {
     private struct UncertainUser: Sendable {
         let user: UserID
         let change: UInt64
-        /// How far the streams had come that may leave the user out.
+        /// How far the streams had come at `welcome`. Only the streams that may leave the user out.
         let positions: [(key: ReplicaGroupID, value: LogIndex)]
     }
 
-    /// Of each message group.
+    /// How many log entries of each message group `homeLost` looks back.
     private static let recentEntriesCount: UInt64 = 1_000
 
     private var groups: StreamingGroups
     /// How far the stream of each group has come; without those that have not begun.
     private var streams: SortedMap<ReplicaGroupID, LogIndex> = SortedMap()
-    /// The peer at which this node has last subscribed to each group. Only used for look-ups.
+    /// The peer at which this node has last subscribed to each group.
     private var publishers = HashTable<ReplicaGroupID, NodeID>()
-    /// In order of their changes.
+    /// Ascending by `change`.
     private var uncertain: [UncertainUser] = []
-    /// The last entry of each chat that these users were pushed. Only used for look-ups.
+    /// For each of these users, the last entry that was pushed of each chat.
     private var uncertainHeads =
         HashTable<UserID, (change: UInt64, heads: [ChatID: SequenceNumber])>()
     private var missed = MissedUpdates()
@@ -94,7 +96,8 @@ struct StreamGaps: Sendable {
 
     // MARK: - Groups that end
 
-    /// The successors continue the parent's log indexes, so its positions and debts hold for them.
+    /// A group was split. The successors continue its log indexes, so they take over its stream's
+    /// position and the open questions of its users.
     mutating func succeeded(_ parent: ReplicaGroupID, by successors: [ReplicaGroupID]) {
         if let index = streams[parent] {
             for group in successors where streams[group] == nil { streams[group] = index }
@@ -108,8 +111,9 @@ struct StreamGaps: Sendable {
         succeeded(parent, by: successors.map(\.group))
     }
 
-    /// Only these message groups stream from now on. If one is gone and its successors were not
-    /// named, they are among the groups that have not begun.
+    /// Sets the message groups that stream from now on. If a known group is gone and `succeeded`
+    /// was not called for it, its successors must be among the groups that have not begun to
+    /// stream.
     mutating func follow(_ messageGroups: [ReplicaGroupID]) {
         let fresh = messageGroups.filter { streams[$0] == nil }
         groups.name(messageGroups)
@@ -128,7 +132,8 @@ struct StreamGaps: Sendable {
         countStreams()
     }
 
-    /// Lists and uncertain users may name a group that has ended since.
+    /// `group` may have been split since a list or an `UncertainUser` named it. Its successors are
+    /// asked then.
     private mutating func addMissed(_ user: UserID, of group: ReplicaGroupID, since: LogIndex) {
         for serving in groups.serving(for: group) where groups.concerns(serving, user) {
             missed.add(user, of: serving, since: since)
@@ -154,8 +159,9 @@ struct StreamGaps: Sendable {
         return true
     }
 
-    /// The user's home node is gone. Nothing is missing, but programs written for the first release
-    /// fetch what is new when a `gap` arrives after that: they get one for each recent chat.
+    /// The user's home node is gone. The user has missed nothing, but clients written for the first
+    /// release expect a `gap` then, and fetch what is new. So they get one for each recently active
+    /// chat.
     ///
     /// - Parameter own: the groups with the user's chats; nil for all groups.
     mutating func homeLost(of user: UserID, in own: [ReplicaGroupID]? = nil) {
@@ -166,12 +172,14 @@ struct StreamGaps: Sendable {
         }
     }
 
-    /// A node may still stream without the user: once all know of `change`, the user gets a `gap`
-    /// for what has changed since now. Until then, an entry that does not follow the last one gets
-    /// a `gap`.
+    /// The user was welcomed before all nodes had acknowledged the announcement `change`, so some
+    /// streams may leave out the user's entries. Until all have, a `gap` precedes each entry that
+    /// does not directly follow the last one pushed. Then the user gets a `gap` for each chat that
+    /// has changed since now.
     ///
-    /// Only streams from the nodes that have not acknowledged `change` can leave the user out. A
-    /// later subscription follows the change on its link, so its publisher knows the user.
+    /// Only streams from the nodes that have not acknowledged `change` are affected. A later
+    /// subscription is sent after the announcement on the same link, so its publisher knows the
+    /// user.
     mutating func beginUncertain(_ user: UserID, until change: UInt64, _ connected: ConnectedUsers)
     {
         let doubtful = streams.filter { group, _ in
@@ -197,7 +205,7 @@ struct StreamGaps: Sendable {
 
     // MARK: - What the streams bring meanwhile
 
-    /// Notes that the user gets this entry, and returns the `gap` that must come before it.
+    /// Records that the user gets this entry. Returns the `gap` that must come before it, if any.
     mutating func gap(
         before seq: SequenceNumber, of chat: ChatID, in group: ReplicaGroupID, for user: UserID
     ) -> ClientSession.Push? {
@@ -263,7 +271,7 @@ struct StreamGaps: Sendable {
             return .push(unknown.compactMap(UserChange.init).map { .change($0) })
         case .page(.refused) where !isOwn, .found where isOwn: missed.finish(user, of: group)
         case .failed(.groupEnded) where !isOwn && groups.messageGroups?.contains(group) == false:
-            // It has never streamed here, so any group may be its successor.
+            // The group was split and has never streamed here, so any group may be its successor.
             missed.pass(group, to: groups.messageGroups ?? [], where: groups.concerns)
         case .page, .list, .found, .failed, .membership, .message, .treeIndex:
             missed.fail(user, of: group, at: now)

@@ -1,18 +1,19 @@
 public import Base
 import Placement
 
-/// The groups whose changes stream to every node, and what has become of those that have ended.
+/// The replica groups that stream their changes to every node, and the successors of those that
+/// were split.
 public struct StreamingGroups: Sendable {
     /// The first membership group, if there is one.
     private let firstAccounts: ReplicaGroupID?
     /// The membership groups that stream; nil while the first one has all accounts.
     private var accounts: PartitionMap?
-    /// Nil until the node has named them.
+    /// Nil until the node has read the partition map and called `name`.
     private(set) var messageGroups: [ReplicaGroupID]?
-    /// Counts only while `messageGroups` is nil.
+    /// The expected number of message groups. It is used only while `messageGroups` is nil.
     private let expectedCount: Int
-    /// Of each group that has ended, the groups that stream in its place. Fewer groups of each kind
-    /// can end than there are partitions.
+    /// For each group that was split, the groups that stream in its place. The size is bounded:
+    /// each kind of group has fewer splits than there are partitions.
     private var successors: SortedMap<ReplicaGroupID, [ReplicaGroupID]> = SortedMap()
 
     /// - Parameter messageGroupsCount: how many the node expects before it has read the tables.
@@ -61,7 +62,8 @@ public struct StreamingGroups: Sendable {
 
     // MARK: - Groups that end
 
-    /// The group itself, unless it has ended.
+    /// The groups that stream in the place of `group`: its successors, or itself if it was not
+    /// split.
     func serving(for group: ReplicaGroupID) -> [ReplicaGroupID] { successors[group] ?? [group] }
 
     mutating func name(_ groups: [ReplicaGroupID]) {
