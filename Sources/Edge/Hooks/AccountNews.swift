@@ -1,7 +1,8 @@
 import Base
 public import MembershipWire
 
-/// Something that a membership group has applied, and that a user's devices may need a push for.
+/// A change in a membership group that may need a push notification: a friend request, or a setting
+/// or block that changes the user's unread count.
 public enum AccountNews: Sendable {
     case friendRequest(FriendRequest)
     case counting(CountingChange)

@@ -4,15 +4,17 @@ import MembershipWire
 import MessageWire
 import Settings
 
-/// Sends a silent event to a user who has changed which unread messages count.
+/// Corrects the badge on a user's devices after the user has muted, archived or cleared a chat, or
+/// blocked somebody. It sends a silent event: a push that shows nothing and has the new unread
+/// total.
 ///
 ///     settings ───────────────────────▶ row ──1 s──▶ devices ──▶ total ──▶ sent
 ///     block ──▶ new total?  ──▶ a chat ──┘
 ///
-/// A change that concerns no unread message causes none. That is checked at once, before the user
-/// reads the messages or gets new ones. Like friend requests, the changes wait in memory.
+/// A change that affects no unread message causes no event. That is checked at once, before the
+/// user reads the messages or gets new ones. The changes wait only in memory.
 struct BadgeReader: HookReader {
-    /// One more replaces the oldest.
+    /// The most changes that wait. A further one replaces the oldest.
     private static let waitingMaximum = 4_096
     private static let checksMaximum = 64
     private static let batchesMaximum = 4
@@ -22,7 +24,7 @@ struct BadgeReader: HookReader {
     /// Ascending by time.
     private var waiting: ArraySlice<(change: CountingChange, due: Instant)> = []
     private var updates = SilentUpdates(mergesChats: true)
-    /// Both by the number of their open question.
+    /// The changes that are being checked. Like `batches`, by the number of their open query.
     private var checks = SortedMap<UInt64, CountingChange>()
     private var batches = SortedMap<UInt64, (batch: NotificationBatch, totalsDeadline: Instant?)>()
     private var timeout = TotalsTimeout()
@@ -77,7 +79,8 @@ struct BadgeReader: HookReader {
             unreachable("no batch has asked \(question)")
         }
         timeout.end(number, with: answer, at: time)
-        // The event is of no use without a total, and an old total could replace a newer one.
+        // Retry if the total is missing or late. The event is useless without one, and an old total
+        // could replace a newer one on the device.
         if let deadline {
             guard case .page(.totals) = answer, time <= deadline else {
                 return follow(.failed, of: asked, at: time, into: &output)
@@ -93,7 +96,7 @@ struct BadgeReader: HookReader {
         if fate != .done { updates.retry(event, for: receiver, at: now) }
     }
 
-    // MARK: Whether a change concerns an unread message
+    // MARK: Whether a change affects an unread message
 
     private static func firstQuestion(about change: CountingChange, at time: WallTime)
         -> ClusterRequest
@@ -127,10 +130,10 @@ struct BadgeReader: HookReader {
             guard totals.first != totals.last else { return }
             ask(.lookUp(.chats(user: change.user)), about: change, into: &output)
         case .found(.chats(_, let chats)):
-            // The event must name a chat, although a block concerns all of them.
+            // The event must name a chat, although a block affects all of the user's chats.
             let direct = chats.first { $0.peer.map { .sender($0) } == change.subject }
             let row = (direct ?? chats.first).map { Self.row(of: $0.chat, for: change.user) }
-            // That list lacks the chats of other membership groups.
+            // That list lacks the chats of other membership groups. If it is empty, ask for those.
             ask(row ?? .lookUp(.partition(.chats(of: change.user))), about: change, into: &output)
         case .found(.partition(.chats(let chats))):
             guard let chat = chats.first else { return }

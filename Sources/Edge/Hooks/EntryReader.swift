@@ -3,10 +3,11 @@ import ClusterRequests
 import MessageWire
 import Settings
 
-/// Brings the entries of one group to one hook.
+/// Sends the entries of one message group's chats to one hook.
 ///
-///     found ──▶ read ──▶ posted ──▶ moved
-///                           └─────▶ moved as far as it got, held, and found again
+/// It finds the chats with new entries, reads the entries, posts them, and moves the hook's
+/// position in the group past them. If the hook fails, the position moves only past the accepted
+/// entries, and the chat is tried again after a pause.
 struct EntryReader: HookReader {
     private struct Posting: Sendable {
         var span: ChatSpan
@@ -19,10 +20,10 @@ struct EntryReader: HookReader {
     private let kinds: [String]
     private var chats: HookBacklog
     private var isReading = false
-    /// Only used for look-ups.
+    /// The chats whose events are with the dispatcher. Never iterated.
     private var posting: [ChatID: Posting] = [:]
     private var held = HeldChats()
-    /// What the hook has accepted of held chats. Only used for look-ups.
+    /// For chats that wait for a retry, the entries that the hook has accepted. Never iterated.
     private var heldSpans: [ChatID: ChatSpan] = [:]
 
     init(for hook: HookSettings, in group: ReplicaGroupID) {
@@ -73,7 +74,8 @@ struct EntryReader: HookReader {
         }
     }
 
-    /// The answer may end before the spans do. The rest comes first in the next one.
+    /// Makes events of the entries. The answer has a size limit and may end before the spans do.
+    /// The next search then continues from there.
     private mutating func post(
         _ found: ArraySlice<FoundEntry>, of spans: [ChatSpan], into output: inout HookOutput
     ) {

@@ -1,7 +1,8 @@
 import Base
 import ClusterRequests
 
-/// The events of a hook with `externalIDs`, while they wait for the app's ids.
+/// The events of a hook with `externalIDs`, while the app's own ids of their users and chats are
+/// looked up.
 ///
 /// One look-up runs at a time, for all events that have come before it. So the events keep their
 /// order, and a busy hook needs few look-ups.
@@ -21,8 +22,8 @@ struct ExternalIDQueue: Sendable {
         return EventSubjects.lookUp(for: asked.map(\.event.subjects))
     }
 
-    /// Returns the events that are ready, or those that their readers must read again. After a
-    /// failure these include the waiting ones, which must not overtake.
+    /// Takes the look-up's answer. Returns the events that are ready, or after a failure those that
+    /// their readers must read again. These include the waiting events, which must not overtake.
     mutating func take(
         _ answer: ClusterResponse
     ) -> (ready: [HookQueue.Item], failed: [HookQueue.Item]) {

@@ -19,22 +19,23 @@ struct FriendRequestReader: HookReader {
         var isProbed = false
         /// From then on, the recipient's presence no longer postpones the notification.
         let waitEndsAt: Instant
-        /// The devices of this attempt whose events have no fate yet.
+        /// The devices whose events in this attempt are still unanswered.
         var devices: [PushDevice] = []
         var rung: [DeviceID] = []
         var retryAt: Instant?
     }
 
-    /// One more replaces the job that is due last, which is most likely a retry.
+    /// The most jobs that wait. A further one replaces the job that is due last, most likely a
+    /// retry.
     private static let jobsMaximum = 4_096
     private static let activeMaximum = 64
-    /// As long as a push service keeps a notification.
+    /// An older request is given up. A push service keeps a notification no longer either.
     private static let lifetimeMilliseconds: Int64 = 86_400_000
 
     private let target: NotificationTarget
     /// Ascending by time.
     private var waiting: ArraySlice<(job: Job, due: Instant)> = []
-    /// The jobs that wait for a look-up or for the fates of their events, by number.
+    /// The jobs that wait for a look-up or for the outcomes of their events, by number.
     private var active = SortedMap<UInt64, Job>()
     private var lastNumber: UInt64 = 0
     private var hasDropped = false
@@ -105,7 +106,8 @@ struct FriendRequestReader: HookReader {
             let query = PrivacyQuery.friendRequest(from: request.sender, to: request.recipient)
             output.ask(.lookUp(.privacy(query)), for: question)
         case .found(.users(let senders)):
-            // An answer, a withdrawal, a block and the end of either account all end the request.
+            // The request is no longer open: it was answered or withdrawn, or there is a block, or
+            // an account was deleted.
             guard !senders.isEmpty else { return }
             output.ask(.lookUp(.people(senders)), for: question)
         case .found(.profiles(let profiles)):

@@ -1,8 +1,8 @@
 import Base
 
-/// Chats that wait for another attempt.
+/// Chats that wait for a retry, each with the time at which it is due.
 struct HeldChats: Sendable {
-    /// Held chats of one reader.
+    /// The most chats that one reader holds for a retry.
     static let countMaximum = 8_192
 
     private var times = DeadlineQueue<ChatID>()

@@ -2,36 +2,39 @@ import Base
 import ClusterRequests
 import MessageWire
 
-/// Finds the chats in which a reader is behind, and moves its position past what is done.
+/// A reader's position in a message group: how far it has handled each chat. The group stores the
+/// position, so that a new leader continues there. This type finds the chats with entries beyond
+/// it, and proposes a **move** of the position when entries are done.
 ///
 /// A chat that was found belongs to the reader until it is finished or released. Only then can it
 /// be found again, with its later entries.
 struct HookBacklog: Sendable {
-    /// The postponements of one move. With its spans, they fit a command.
+    /// The most bytes of postponements in one move, so that they fit into a command with its spans.
     private static let postponedBytesMaximum = Limits.commandBytesMaximum / 2
 
-    /// The group stores the position under this.
+    /// The name under which the group stores the position.
     let name: Bytes
     let group: ReplicaGroupID
-    /// Between two queries and between two moves, so that each is worth its cost.
+    /// The least time between two queries, and between two moves, so that each covers many chats.
     private let interval: Duration
     private var hasStarted = false
     /// Whether the next query may find something.
     private var hasNews = true
-    /// Nil while a query is under way.
+    /// When the next query may be sent; nil while one is under way.
     private var asksAt: Instant? = Instant(nanoseconds: 0)
-    /// Nil while a move is under way.
+    /// When the next move may be sent; nil while one is under way.
     private var movesAt: Instant? = Instant(nanoseconds: 0)
     /// The next query begins after this chat.
     private var lastChat = ChatID(0)
-    /// Sorted, because each query lists them all.
+    /// The chats that the reader is working on. Sorted, because each query lists them to skip them.
     private var taken = SortedMap<ChatID, Bool>()
     private var finished: [ChatSpan] = []
     private var moving: [ChatSpan] = []
-    /// For the next move. They only prevent repeats, so they are sent once, and as far as they fit.
+    /// The postponements for the next move. Losing one causes at most a duplicate notification, so
+    /// they are sent only once, and only as many as fit.
     private var postponed: [Postponement] = []
     private var postponedBytes = 0
-    /// The first move adds the reader to the group.
+    /// Whether the group has no position for this reader yet. The first move creates it.
     private var isUnknown = false
 
     init(name: String, in group: ReplicaGroupID, interval: Duration) {
@@ -43,7 +46,8 @@ struct HookBacklog: Sendable {
     var takenCount: Int { taken.count }
     private var needsMove: Bool { isUnknown || !finished.isEmpty || !postponed.isEmpty }
 
-    /// Returns when the next query is due, unless the reader waits for one already.
+    /// Records that the group has applied something. Returns when the next query is due; nil if a
+    /// query was already planned or is under way.
     mutating func recordChange() -> Instant? {
         defer { hasNews = true }
         return hasNews ? nil : asksAt
@@ -99,7 +103,7 @@ struct HookBacklog: Sendable {
         if !hasStarted { output.observations.append(.started) }
         (hasStarted, asksAt) = (true, now + interval)
         guard let last = spans.last else { return [] }
-        // An answer has a bound, so there may be more.
+        // An answer has a limited size, so there may be more chats.
         (lastChat, hasNews) = (last.chat, true)
         for span in spans { taken[span.chat] = true }
         return spans

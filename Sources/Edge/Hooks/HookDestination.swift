@@ -32,16 +32,16 @@ public struct HookDestination: Sendable {
     /// A request in flight.
     struct Sent: Sendable {
         let queue: Int
-        /// Empty after `HookQueue.wantsEmptyRequest`.
+        /// Empty for a request that only tests the hook: see `HookQueue.wantsEmptyRequest`.
         let items: [HookQueue.Item]
         let time: Instant
-        /// For the log.
+        /// The replica group that log lines about this request name.
         let group: ReplicaGroupID
 
         fileprivate var receivers: [HookEvent.Receiver] { items.compactMap(\.event.receiver) }
     }
 
-    /// How long a rejected notification is a problem.
+    /// How long a rejected notification is reported as a problem.
     private static let rejectionLifetime: Duration = .seconds(600)
 
     let notifications: NotificationTarget
@@ -58,7 +58,7 @@ public struct HookDestination: Sendable {
     private var serviceTokens: [RefusedServiceTokens] = []
     private var lastFailure: HookFailure?
     private var lastSkipped: HookObservation?
-    /// Of the last request with events.
+    /// The group of the last request that had events. Log lines about an empty request name it.
     private var lastGroup = ReplicaGroupID(0)
 
     init(_ hook: HookSettings, beside push: PushSettings) {
@@ -190,7 +190,7 @@ public struct HookDestination: Sendable {
         return []
     }
 
-    /// Ends a request that needs no repeat.
+    /// Ends a request that needs no retry.
     private mutating func end(_ sent: Sent, at now: Instant, into seen: inout [HookObservation]) {
         if hook == nil, queues[sent.queue].retries.pausesCount > 0 { seen.append(.pushRecovered) }
         if hook != nil, queues[sent.queue].retries.isParked { seen.append(.recovered) }
@@ -201,7 +201,8 @@ public struct HookDestination: Sendable {
 
     var hookState: HookState? {
         guard let hook else { return nil }
-        // A node that has lost its groups has no events left with which it could succeed.
+        // Also require `failingSince`, which is cleared when the node loses a leadership. Without
+        // events to send, no success could ever end the failure.
         let isFailing =
             lastFailure?.isFollowedBySuccess == false && queues[0].retries.failingSince != nil
         return HookState(

@@ -5,21 +5,24 @@ public import MessageWire
 public import Placement
 public import Settings
 
-/// Brings events from the groups that this node leads to hooks and push services. `hooks.md`
-/// describes what they get.
+/// Sends events from the replica groups that this node leads to hooks and push services. The
+/// manual's `hooks.md` describes what they get.
 ///
 ///     group ──▶ HookReader ──events──▶ HookQueue ──requests──▶ hook or service
 ///                    ▲─────────fates────────┘
+///
+/// Each hook or service is a **destination**, and has readers for each group. A reader makes
+/// events, and later learns the **fate** of each: it is done, or must be read and sent again.
 public struct HookDispatcher: Sendable {
     public enum Directive: Sendable {
-        /// `handle` takes the results of these two.
+        /// Pass the results of `ask` and `work` to `handle`.
         case ask(RequestID, ClusterRequest)
         case work(RequestID, HookWork)
-        /// `probe` takes those of the users who have a session.
+        /// Find out which of these users have a session, and pass those to `probe`.
         case findConnected([UserID])
-        /// `recordPresence` follows for each user who answers.
+        /// Ping these users' devices, and call `recordPresence` for each user who answers.
         case ping([UserID])
-        /// The node submits this `dropPush`, and does not wait for its answer.
+        /// Submit this command, which removes a dead push token. Nobody waits for its answer.
         case removeToken(AccountCommand)
     }
 
@@ -39,12 +42,13 @@ public struct HookDispatcher: Sendable {
         /// Whether the reader keeps a position in its group, and so ends with the leadership.
         let needsLeadership: Bool
         var deadline: Instant?
-        /// Whether the reader has taken or done something since it last had nothing to do.
+        /// Whether the reader has had input or output since it was last idle.
         var isActive = true
-        /// What the reader was last told about its destination.
+        /// Whether its destination had room for events when the reader last ran.
         var hadRoom = true
 
-        /// A node may lead many groups, so an event must not cost a call of every reader.
+        /// Whether the reader must run. A node may lead many groups, so it must not call all
+        /// readers for every event.
         func isDue(at now: Instant, hasRoom: Bool) -> Bool {
             isActive || hasRoom != hadRoom || deadline.map { $0 <= now } == true
         }
@@ -63,7 +67,7 @@ public struct HookDispatcher: Sendable {
     private var running: [Running] = []
     private var recentNews = RecentAccountNews()
     private var presence = PresenceProbe()
-    /// Both are only used for look-ups.
+    /// The open requests to replica groups, and those to destinations. Neither is iterated.
     private var questions: [RequestID: Purpose] = [:]
     private var requests: [RequestID: (destination: Int, sent: HookDestination.Sent)] = [:]
     private var lastNumber: UInt64 = 0
@@ -71,7 +75,7 @@ public struct HookDispatcher: Sendable {
     /// When each destination's queues are due.
     private var queueDeadlines: [Instant?]
     public private(set) var nextDeadline: Instant?
-    /// The node takes them with the directives.
+    /// What to log. The node takes these together with the directives.
     public var observations: [Observation] = []
     /// The longest time for which the nodes put off a deferrable query; zero if they defer none.
     public var queryDeferral: Duration = .zero
@@ -141,7 +145,8 @@ public struct HookDispatcher: Sendable {
         }
     }
 
-    /// Call it before the changes that the group has applied since it counted these badges.
+    /// Records which chats the group has counted in users' badges. Call it before passing on the
+    /// changes that the group has applied after that count.
     public mutating func record(_ badges: [BadgeShare], in group: ReplicaGroupID) {
         guard !badges.isEmpty else { return }
         for index in running.indices where running[index].group == group {
@@ -149,7 +154,7 @@ public struct HookDispatcher: Sendable {
         }
     }
 
-    /// Call it on each replica of the group.
+    /// Call it on each replica of the group. Followers keep the news in case they become leader.
     public mutating func record(_ news: AccountNews, in group: ReplicaGroupID, at now: Moment) {
         guard !isEmpty, !RecentAccountNews.isReplay(news, at: now.wall) else { return }
         guard groups.contains(group) else {
@@ -215,7 +220,7 @@ public struct HookDispatcher: Sendable {
     private mutating func follow(
         _ led: [ReplicaGroupID], reportsIn reports: ReplicaGroupID, at now: Moment
     ) {
-        // Of the membership groups, only one has readers with positions.
+        // Of the membership groups, only the one with users' reports has readers with positions.
         func isRead(_ group: ReplicaGroupID) -> Bool {
             led.contains(group) && (group == reports || GroupNumbers.storesMessages(group))
         }
@@ -248,7 +253,8 @@ public struct HookDispatcher: Sendable {
         }
     }
 
-    /// Starts them once, for all membership groups that the node ever leads. The log names `group`.
+    /// Starts the readers of `AccountNews`. They serve all membership groups that the node ever
+    /// leads. Their log lines name `group`.
     private mutating func startAccountReaders(in group: ReplicaGroupID) {
         for (index, target) in destinations.map(\.notifications).enumerated() {
             var readers: [any HookReader] = []
@@ -271,7 +277,8 @@ public struct HookDispatcher: Sendable {
                 reader: reader, needsLeadership: needsLeadership))
     }
 
-    /// Notifications wait for some seconds, so they have a reader of their own.
+    /// The readers of a group for a destination. Notifications have a reader of their own, because
+    /// they wait for some seconds and must not delay a hook's entries.
     private static func readers(of group: ReplicaGroupID, for destination: HookDestination)
         -> [any HookReader]
     {
@@ -342,7 +349,7 @@ public struct HookDispatcher: Sendable {
         _ answer: ClusterResponse, for destination: Int, at now: Instant
     ) {
         let (ready, failed) = destinations[destination].awaitingIDs.take(answer)
-        // A reader that has ended meanwhile has left its events to the group's next leader.
+        // Drop the events of readers that have ended meanwhile. The group's next leader sends them.
         destinations[destination].add(ready.filter { index(of: $0.reader) != nil }, at: now)
         destinations[destination].queues[0].settled += failed.map {
             HookQueue.Settled(item: $0, fate: .again(now + HookOutput.retryDelay))

@@ -19,12 +19,13 @@ package struct HookEvent: Sendable {
     /// What a notification is about. A device needs only the newest one of each topic.
     package enum Topic: Hashable, Sendable {
         case chat(ChatID)
-        /// The silent kind.
+        /// A silent event, which shows nothing and corrects the badge after the user has read.
         case reading(ChatID)
         case friendship(UserID)
     }
 
-    /// What waits if an event is refused.
+    /// The unit that is held back if an event is refused: a chat's entries or all reports, which
+    /// must stay in order, or a single notification.
     package enum Lane: Hashable, Sendable {
         case chat(ChatID)
         case notification(DeviceID, Topic, SequenceNumber)
@@ -34,18 +35,19 @@ package struct HookEvent: Sendable {
     /// What has become of an event.
     package enum Fate: Hashable, Sendable {
         case done
-        /// The reader reads it anew then, and so notices what was read or deleted meanwhile.
+        /// Not delivered. At this time the reader reads the event anew, and so notices if the
+        /// message was read or deleted meanwhile.
         case again(Instant)
     }
 
     package struct Receiver: Sendable {
         let user: UserID
         package let device: PushDevice
-        /// Whether the event only brings a new total.
+        /// Whether the event shows nothing, and only brings a new unread total.
         var isSilent = false
-        /// Whether the chat is a request to the user.
+        /// Whether the chat is a chat request that the user has not accepted.
         var isRequest = false
-        /// The time of a silent event whose `read` may be that of an earlier one.
+        /// Makes the id of a silent event unique if its `read` may equal that of an earlier one.
         var madeAt: WallTime?
         var friendRequest: FriendRequest?
 
@@ -59,7 +61,7 @@ package struct HookEvent: Sendable {
     /// requests have 0 for both.
     let chat: ChatID
     let seq: SequenceNumber
-    /// Only of a notification.
+    /// The user and device of a notification; nil for other events.
     let receiver: Receiver?
     private(set) var payload: Payload
     /// When the content in the payload expires.
@@ -85,7 +87,7 @@ package struct HookEvent: Sendable {
         return .notification(receiver.device.device, topic, seq)
     }
 
-    /// The same in each repeat.
+    /// The event's id. It is the same in each retry, so that receivers can detect duplicates.
     package var id: String { Self.id(chat, seq, receiver) }
 
     var document: Bytes? { if case .document(let bytes) = payload { bytes } else { nil } }
@@ -107,7 +109,7 @@ package struct HookEvent: Sendable {
     }
 }
 
-// The documents of `hooks.md`.
+// The events as JSON for hooks, as the manual's `hooks.md` describes them.
 extension HookEvent {
     init(_ found: FoundEntry) {
         self.init(found.kindName, at: found.entry.seq, in: found.chat, for: nil) { json in

@@ -5,19 +5,20 @@ public enum HookObservation: Hashable, Sendable {
     /// The group keeps a position for the hook, and this node continues from there.
     case started
     case failed(HookAnswer)
-    /// It has failed for a long time.
+    /// All requests to the hook have failed for ten minutes. Its events wait.
     case parked(HookAnswer)
     case recovered
     /// The hook has refused this event for a long time, while it accepted others.
     case skipped(event: String, HookAnswer)
-    /// These two have the service's reason.
+    /// This case and the next have the push service's reason.
     case pushFailed(String)
     case pushRejected(String)
     case pushRecovered
     case tokenRemoved(UserID, DeviceID)
-    /// A notification of this chat has failed for too long, or beside too many others.
+    /// A notification of this chat was dropped: it has failed for too long, or too many others have
+    /// failed too.
     case gaveUp(ChatID)
-    /// The same for a friend request.
+    /// Like `gaveUp`, for the notification of a friend request.
     case gaveUpFriendRequest
 
     public func logLine(ofHook name: String) -> LogLine {

@@ -2,8 +2,9 @@ import Base
 
 /// The events that wait for one route: a hook, FCM, one host of Web Push or one app at APNs.
 ///
-/// The events of each chat stand in a line, and the lines take turns. Nothing stays here after a
-/// failure or for long. It goes back to its reader, so what is sent has always just been read.
+/// Each chat has its own queue, a `Line`, and the lines are served round-robin. An event that has
+/// failed or has waited too long is not kept here. It goes back to its reader, which reads it anew.
+/// So a retry never sends a text that was deleted in the meantime.
 package struct HookQueue: Sendable {
     package struct Item: Sendable {
         let reader: HookReaderID
@@ -36,22 +37,24 @@ package struct HookQueue: Sendable {
 
     private struct Line: Sendable {
         var items: ArraySlice<Item> = []
-        /// Whether it waits for an answer. Only entries and reports do, to stay in order.
+        /// Whether the line waits for the answer to a request. Only entries and reports wait,
+        /// because they must arrive in order.
         var isBusy = false
     }
 
-    /// With the brackets around the events.
+    /// The most bytes of events in a request: 256 KiB, less the JSON around them.
     private static let requestBytesMaximum = (256 << 10) - 16
-    /// Readers stop at these. The queue takes what they have begun, up to four times as much.
+    /// At this count, or at `bytesMaximum`, readers begin nothing new. The queue still takes what
+    /// they have begun, up to four times this count.
     private static let itemsMaximum = 2_048
     private static let bytesMaximum = 2 << 20
     private static let ageMaximum: Duration = .seconds(14)
     private static let lookInterval: Duration = .seconds(1)
 
     private(set) var retries: HookRetries
-    /// Only used for look-ups.
+    /// Never iterated. `turns` has the order.
     private var lines: [LineID: Line] = [:]
-    /// The lines that have events. The first one's turn is next.
+    /// The lines that have events, in the order in which they are served.
     private var turns: ArraySlice<LineID> = []
     private var itemsCount = 0
     private var bytes = 0
@@ -59,10 +62,10 @@ package struct HookQueue: Sendable {
     private var looksAt = Instant(nanoseconds: 0)
     /// No waiting event expires earlier.
     private var firstExpiry: WallTime?
-    /// Whether the next request has no events. Its answer tells whether a hook's 410 was about a
-    /// token or about the hook, also if nothing else happens in the cluster.
+    /// Whether to send a request without events next. After a hook's 410, its answer shows whether
+    /// a push token or the whole hook is gone, even if there is no other traffic.
     package var wantsEmptyRequest = false
-    /// The dispatcher takes them.
+    /// The events whose fate is known. The dispatcher takes them and tells their readers.
     package var settled: [Settled] = []
 
     package init(_ retries: HookRetries) { self.retries = retries }
@@ -79,7 +82,7 @@ package struct HookQueue: Sendable {
         retries.pausedUntil > now ? retries.pausedUntil : itemsCount > 0 ? looksAt : nil
     }
 
-    /// - Parameter items: those of one chat follow each other.
+    /// - Parameter items: the items of each chat must be consecutive.
     package mutating func add(_ items: some Sequence<Item>, at now: Instant) {
         var refusedLine: LineID?
         for item in items {
@@ -98,7 +101,8 @@ package struct HookQueue: Sendable {
         }
     }
 
-    /// Call it before `nextRequest`. The readers get back each line with an expired text.
+    /// Returns to its reader each line in which a message has expired. Call it before
+    /// `nextRequest`.
     package mutating func giveBackExpired(at now: Moment) {
         guard let first = firstExpiry, first <= now.wall else { return }
         var expired: Set<LineID> = []
@@ -111,7 +115,8 @@ package struct HookQueue: Sendable {
                 firstExpiry = min(time, firstExpiry ?? time)
             }
         }
-        // The group's time may be a little behind, so a read at once could bring the same text.
+        // Wait a moment: the group's log time may be behind, and a read now could bring the same
+        // text.
         giveBack(at: now.monotonic + Self.lookInterval) { id, _ in expired.contains(id) }
     }
 
@@ -150,7 +155,7 @@ package struct HookQueue: Sendable {
         var eventsMaximum = Int.max
     }
 
-    /// Takes the line's share. Returns false if not even its first event fits.
+    /// Adds a fair share of the line's events to the request. Returns false if not even one fits.
     private func fill(_ request: inout Request, from line: inout Line) -> Bool {
         let earlier = request.items.count
         while let item = line.items.first {
@@ -167,20 +172,20 @@ package struct HookQueue: Sendable {
         return request.items.count > earlier
     }
 
-    /// Ends a request that the route has taken, or whose event would never be taken.
+    /// Ends a request that needs no retry: it was accepted, or its event can never be.
     package mutating func succeeded(_ items: [Item], sent: Instant, at now: Instant) {
         retries.recordSuccess(of: items.map(\.event.lane), sent: sent, at: now)
         end(items) { _ in .done }
     }
 
-    /// Returns whether the request's one event is left out for good.
+    /// Ends a request that has failed. Returns whether its only event is now skipped for good.
     package mutating func failed(
         _ items: [Item], by failure: HookRetries.Failure, sent: Instant, at now: Instant
     ) -> Bool {
         let isSkipped = retries.record(failure, of: items.map(\.event.lane), sent: sent, at: now)
         let retries = retries
         end(items) { isSkipped ? .done : .again(max(now, retries.retryTime(of: $0.event.lane))) }
-        // Later entries of a chat must not overtake.
+        // Give back the later entries of these chats too, so that they cannot overtake.
         let ordered = Set(items.filter { $0.event.receiver == nil && !isSkipped }.map(\.line))
         if retries.pausedUntil > now || !ordered.isEmpty {
             giveBack(at: now) { id, _ in retries.pausedUntil > now || ordered.contains(id) }

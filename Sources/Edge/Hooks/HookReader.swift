@@ -6,7 +6,7 @@ import MessageWire
 /// Reads one group for one hook or push service, and makes events of what it finds. A reader works
 /// on many chats at once, so none waits for another.
 protocol HookReader: Sendable {
-    /// Nil in the membership group.
+    /// The reader's position in a message group; nil for readers that keep none there.
     var backlog: HookBacklog? { get }
 
     /// Does what is due.
@@ -22,7 +22,7 @@ protocol HookReader: Sendable {
         _ answer: ClusterResponse, to question: HookQuestion, at now: Moment,
         into output: inout HookOutput)
 
-    /// It is called once for each event of the reader.
+    /// Tells the reader what has become of an event. It is called once for each of its events.
     mutating func settle(_ event: HookEvent, as fate: HookEvent.Fate, at now: Instant)
 
     /// Notices what the group has applied.
@@ -30,7 +30,7 @@ protocol HookReader: Sendable {
     /// - Returns: when the reader wants to go on because of that.
     mutating func record(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant?
 
-    /// Notices which chats of the group are part of some users' badges.
+    /// Records which chats of the group were counted in some users' badges.
     mutating func record(_ badges: [BadgeShare])
 
     /// Takes the news, if this is the reader for its kind.
@@ -54,14 +54,14 @@ enum HookQuestion: Sendable {
 
 /// What a reader wants done.
 struct HookOutput: Sendable {
-    /// After a group has failed to answer.
+    /// The pause before a retry, after a replica group has failed to answer.
     static let retryDelay: Duration = .milliseconds(500)
 
     /// See `HookDispatcher.queryDeferral`.
     let queryDeferral: Duration
     var requests: [(question: HookQuestion, request: ClusterRequest, isDeferrable: Bool)] = []
     var events: [HookEvent] = []
-    /// The reader soon wants to know whether these users are present.
+    /// The users whose presence the reader will soon need: see `PresenceProbe`.
     var probed: [UserID] = []
     var observations: [HookObservation] = []
 

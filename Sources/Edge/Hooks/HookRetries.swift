@@ -1,36 +1,38 @@
 import Base
 import Settings
 
-/// Decides from the answers on one route how much is sent, and when.
+/// Decides from the answers on one route (a hook or a part of a push service) how much is sent, and
+/// when.
 ///
-/// The lanes of a request that has failed go into requests of half its size, until the cause is
-/// alone. Then only its lane waits. The whole route pauses if nothing gets through, or if the
-/// server asks for that.
+/// One event that the server refuses must not block all others. So after a request has failed, its
+/// lanes (see `HookEvent.Lane`) are sent in requests of half its size, until the event at fault
+/// fails alone. Then only that lane waits, with exponential backoff: it has a **hold**. The whole
+/// route pauses only if nothing gets through, or if the server asks for that.
 ///
 /// A notification is a lane of its own, so its device still gets those of other chats, and newer
-/// ones of the same chat. The failures of a device are counted together all the same: clients
-/// choose tokens that fail, and must not slow the route down with many chats.
+/// ones of the same chat. But all failures of a device count as one **strike** against the route.
+/// Otherwise a client could slow the route down with one bad token and many chats.
 package struct HookRetries: Sendable {
     package struct Failure: Sendable {
         package enum Cause: Sendable {
             /// The request was not sent.
             case unreached
-            /// The service takes nothing, unless it proves otherwise.
+            /// The whole service seems to be failing, unless other requests get through.
             case service
             /// No answer came. Too many requests at once may be the reason.
             case unanswered
             case refused
-            /// A hook may mean that the token is dead. That says nothing about the route.
+            /// A hook's 410, which may mean that the push token is dead. It is no strike.
             case token
         }
 
         var cause: Cause
         let reason: String
-        /// For the whole route, as the server has asked.
+        /// How long the whole route must pause, as the server has asked.
         var pause: Duration = .zero
-        /// For the lane.
+        /// How long the event's lane must wait.
         package var delay: Duration = .zero
-        /// For all notifications of the lane's device. Nil unless the device is the cause.
+        /// How long all notifications of the device must wait. Nil unless the device is the cause.
         package var deviceDelay: Duration?
 
         package init(cause: Cause, reason: String) {
@@ -41,19 +43,19 @@ package struct HookRetries: Sendable {
 
     package struct Limits: Sendable {
         package static let hook = Limits(events: 1_000, requests: 8, strikes: 4)
-        /// Clients choose tokens that fail, so it takes more strikes than one user has devices.
+        /// Clients can register tokens that fail, so `strikes` exceeds the devices of one user.
         package static let service = Limits(events: 1, requests: 256, strikes: 64)
 
-        /// In one request.
+        /// The most events in one request.
         let events: Int
-        /// In flight.
+        /// The most requests in flight.
         let requests: Int
         /// After so many lanes have failed in a row, the route gets one request a second.
         let strikes: Int
     }
 
-    /// The key of a hold. The notifications of one topic share a hold. Topics take at most half of
-    /// the table, and beyond that a failure holds up its whole device.
+    /// The key of a hold. A device's notifications of one topic share a hold. Such holds may fill
+    /// half of the table. Beyond that, a failure holds back its whole device.
     private enum Subject: Hashable, Sendable {
         case ordered(HookEvent.Lane)
         case topic(DeviceID, HookEvent.Topic)
@@ -78,7 +80,8 @@ package struct HookRetries: Sendable {
     }
 
     private struct Hold: Sendable {
-        /// The lane that waits until `retryAt`. Nil in the hold of a device, where all do.
+        /// The lane that waits until `retryAt`. Nil in the hold of a device, all of whose lanes
+        /// wait.
         var lane: HookEvent.Lane?
         var eventsMaximum = 1
         /// Failures of requests with only this lane's event.
@@ -88,7 +91,8 @@ package struct HookRetries: Sendable {
         var failedAt = Instant(nanoseconds: -1)
         /// How many requests the route had accepted at the last attempt.
         var acceptedCount: UInt64
-        /// Since when the event is known to be the cause: the route accepted others.
+        /// Since when this subject is known to be at fault, because the route has accepted other
+        /// requests between its failures.
         var blamedSince: Instant?
     }
 
@@ -98,28 +102,29 @@ package struct HookRetries: Sendable {
     /// A hold ends if its lane has had no attempt for this time after it was due.
     private static let holdLifetime: Duration = .seconds(600)
     private static let holdsMaximum = 1 << 15
-    /// Requests only grow while they are answered this far within the timeout.
+    /// The size and number of requests grow only while answers come within this time.
     private static let quickAnswer: Duration = .milliseconds(2_500)
 
     private let limits: Limits
     private var eventsMaximum: Int
-    /// In flight.
+    /// The present limit of requests in flight.
     private(set) var requestsMaximum: Int
     private(set) var pausedUntil = Instant(nanoseconds: 0)
     private var pausedAt = Instant(nanoseconds: 0)
-    /// In a row. While it is above 0, a single request tries the route.
+    /// The number of pauses since the last success. While it is above 0, only one request at a time
+    /// probes the route.
     private(set) var pausesCount = 0
     private var strikesCount = 0
     private var acceptedCount: UInt64 = 0
-    /// Only used for look-ups.
+    /// Nothing depends on this dictionary's order.
     private var holds: [Subject: Hold] = [:]
     private var sweptAt = Instant(nanoseconds: 0)
-    /// Nil after a success, and after the node has lost a group.
+    /// When the present series of failures began. Nil after a success, and after `unpark`.
     private(set) var failingSince: Instant?
     private var failedAt = Instant(nanoseconds: 0)
-    /// Why a request has failed then.
+    /// The reason of the last failure.
     private(set) var lastFailure = ""
-    /// Whether all requests have failed for a long time.
+    /// Whether all requests have failed for `parkingDelay`. Operators see that as a problem.
     private(set) var isParked = false
 
     package init(_ limits: Limits) {
@@ -143,7 +148,8 @@ package struct HookRetries: Sendable {
         }
     }
 
-    /// For a node that has lost a group, whose events may have been the cause.
+    /// Forgets the series of failures. Call it when the node has lost the leadership of a group,
+    /// whose events may have been the cause.
     mutating func unpark() { (failingSince, isParked) = (nil, false) }
 
     /// Whether the route is failing now. One that nobody has tried for a long time is not.
@@ -166,8 +172,10 @@ package struct HookRetries: Sendable {
         }
     }
 
-    /// - Parameter lanes: of each event in the request.
-    /// - Returns: whether the event has been refused for so long that it should be left out.
+    /// Records a failed request.
+    ///
+    /// - Parameter lanes: the lane of each event in the request.
+    /// - Returns: whether its only event has been refused for so long that it should be skipped.
     package mutating func record(
         _ failure: Failure, of lanes: [HookEvent.Lane], sent: Instant, at now: Instant
     ) -> Bool {

@@ -5,34 +5,38 @@ import MembershipWire
 import MessageWire
 import Settings
 
-/// Makes the notifications of some members, from the present state of all that they show.
+/// Makes the notifications for a batch of chat members. It looks up everything that they show just
+/// before they are sent, in four steps:
 ///
 ///     devices ──▶ messages ──▶ names ──▶ totals
+///
+/// The totals are each user's unread count over all chats, for the badge.
 struct NotificationBatch: Sendable {
     struct Member: Sendable {
         let chat: ChatID
         let user: UserID
-        /// Messages up to here were handled. For a silent event, how far the member has read.
+        /// The messages up to this `seq` were handled. For a silent event, how far the member has
+        /// read.
         var after: SequenceNumber
-        /// False if no message since then mentions the member.
+        /// False if no message after `after` mentions the member.
         var mayBeMentioned = true
-        /// Whether all that has happened since then is the member's join.
+        /// Whether the only news for the member is being added to the chat.
         var isOnlyJoin = false
-        /// Whether the member gets a new total in place of a message.
+        /// Whether the member gets a silent event, which has a new unread total and no message.
         var isSilent = false
         /// Whether the id of the silent event needs the time, because `after` may not have moved.
         var needsTime = false
         /// Whether the silent event is left out if it would have no total.
         var needsTotal = false
-        /// Whether the silent event is left out if the chat is a request to the member.
+        /// Whether the silent event is left out if the chat is an open chat request to the member.
         var skipsRequest = false
-        /// Nil for all of the member's devices. Only used for look-ups.
+        /// The devices to notify; nil for all of the member's devices.
         var devices: Set<DeviceID>?
     }
 
     enum Step: Sendable {
         case ask(ClusterRequest)
-        /// `next` takes nil if the groups do not answer soon.
+        /// Like `ask`. If the message groups do not answer soon, call `next` with nil.
         case askForTotals(ClusterRequest)
         case done([HookEvent])
         case failed
@@ -49,7 +53,8 @@ struct NotificationBatch: Sendable {
         let addingFriends: [UserID]
         var message: NoticeMessage?
 
-        /// Only a user's own call makes a join ring: a request, or an addition by a friend.
+        /// Whether the entry may notify. A join does only if another user has added the member: as
+        /// a chat request, or as a friend. Joins by imports and server keys do not.
         func mayRing(with found: NoticeMessage) -> Bool {
             found.entry.kind != .join || found.isRequest || addingFriends.contains(found.entry.from)
         }
@@ -61,7 +66,7 @@ struct NotificationBatch: Sendable {
     private let group: ReplicaGroupID
     private let target: NotificationTarget
     private var phase = Phase.devices
-    /// Whether the groups did not give the totals that it asked for.
+    /// Whether the batch has asked for unread totals and has not got them.
     private(set) var lacksTotals = false
     private var beganAt: WallTime?
     private var notices: [Notice] = []
@@ -102,7 +107,7 @@ struct NotificationBatch: Sendable {
         }
     }
 
-    /// Follows the personal settings of the members.
+    /// Selects the members and devices to notify, by each member's settings, such as muting.
     private mutating func choose(among recipients: [FilteringRecipient]) {
         notices = members.compactMap { member in
             guard let own = recipients.first(where: { $0.recipient.user == member.user }),
@@ -136,7 +141,7 @@ struct NotificationBatch: Sendable {
         return recipient.muted.contains(chat)
     }
 
-    /// Long entries take several answers.
+    /// Asks for the messages that are still missing. Long messages can need several queries.
     private mutating func askForMessages() -> Step {
         guard !notices.isEmpty else { return .done([]) }
         let missing = notices.filter(\.lacksMessage).map(\.wanted)
@@ -146,7 +151,8 @@ struct NotificationBatch: Sendable {
         return users.isEmpty ? askForTotals() : .ask(.lookUp(.people(users)))
     }
 
-    /// Takes the messages for the first notices that lack one, and drops those that must not ring.
+    /// Takes the messages for the first notices that lack one. Drops a notice whose message must
+    /// not notify.
     private mutating func record(_ messages: [NoticeMessage?]) {
         var messages = messages[...]
         notices = notices.compactMap { notice in
@@ -184,7 +190,8 @@ struct NotificationBatch: Sendable {
 }
 
 extension FilteringRecipient {
-    /// A chat can ring before the user's membership group has listed it, and must count even then.
+    /// The partitions whose chats count for the user's total. A new chat can notify before the
+    /// user's membership group lists it, so its partition is added.
     fileprivate func partitions(including chat: ChatID) -> [PartitionID] {
         let own = PartitionID.of(chat: chat)
         let place = partitions.indices.lowerBound { partitions[$0] < own }

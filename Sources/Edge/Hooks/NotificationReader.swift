@@ -9,7 +9,7 @@ import MessageWire
 struct NotificationReader: HookReader {
     private struct Asking: Sendable {
         var batch: NotificationBatch
-        /// Then the batch goes on without totals.
+        /// When the batch stops waiting for the unread totals, and goes on without them.
         var deadline: Instant?
     }
 
@@ -17,14 +17,14 @@ struct NotificationReader: HookReader {
     /// After totals were late, batches do not ask for any for this time.
     static let totalsPause: Duration = .seconds(2)
     private static let batchesMaximum = 8
-    /// With more in memory, the reader looks for no further chats.
+    /// With more chats or members in memory than these, the reader looks for no further chats.
     private static let chatsMaximum = 3 * HeldChats.countMaximum
     private static let membersMaximum = 1 << 19
 
     private let target: NotificationTarget
     private var chats: NotifyingChats
     private var reads = ReadElsewhere()
-    /// By the number of their open question.
+    /// The running batches, by the number of their open query.
     private var batches = SortedMap<UInt64, Asking>()
     private var lastQuestion: UInt64 = 0
     private var lacksTotalsUntil = Instant(nanoseconds: 0)
@@ -153,14 +153,15 @@ struct NotificationReader: HookReader {
 
     // MARK: Batches
 
-    /// Totals that come too late find no batch.
+    /// Totals that come after their deadline find no batch, and are ignored.
     private mutating func continueBatch(
         _ number: UInt64, with answer: ClusterResponse?, at now: Instant,
         into output: inout HookOutput
     ) {
         guard var batch = batches.removeValue(forKey: number)?.batch else { return }
         let step = batch.next(answer)
-        // Before the message is read from its chat, so that no later mark is missed.
+        // Record this before the message is read from its chat. Then any later read mark causes a
+        // silent event that removes the notification.
         for member in batch.chosen where target.wantsSilentEvents && !member.isSilent {
             reads.recordRinging(for: member.user, in: member.chat)
         }
@@ -204,9 +205,11 @@ struct NotificationReader: HookReader {
     ) {
         lastQuestion += 1
         batches[lastQuestion] = asking
-        // Behind a full batch more members wait, and a reader has only a few batches at a time.
+        // Do not defer a full batch's query: more members wait behind it, and only a few batches
+        // run.
         let isFull = asking.batch.members.count >= PushRecipient.usersMaximum
-        // With waits for the accounts too, a later silent update could overtake the batch.
+        // Do not defer look-ups of accounts either. With those waits too, a later silent event
+        // could overtake this batch.
         let isLookUp = if case .lookUp = request { true } else { false }
         output.ask(request, for: .batch(lastQuestion), isDeferrable: !isFull && !isLookUp)
     }

@@ -5,7 +5,8 @@ import MessageWire
 import PushWire
 public import Settings
 
-/// Says which devices a hook or a push service notifies, and gives their events its form.
+/// Which devices a hook or a push service notifies, and of what. It also builds their events: JSON
+/// for a hook, or a `PushNotice` for a service.
 struct NotificationTarget: Sendable {
     /// More than any service takes. The service's own limit is applied when the notice is sent.
     private static let textBytesMaximum = 8 << 10
@@ -13,14 +14,15 @@ struct NotificationTarget: Sendable {
     let name: String
     /// Whether it gets notifications of messages.
     let rings: Bool
-    /// Whether it also gets those of additions to group chats.
+    /// Whether it also gets a notification when a user is added to a group chat.
     let wantsJoins: Bool
     let wantsFriendRequests: Bool
     /// Whether it gets silent events, which correct badges and remove notifications.
     let wantsSilentEvents: Bool
-    /// Whether its events have the user's total, for which all groups of the user are asked.
+    /// Whether its events have the user's unread total. That costs a query to each message group
+    /// with chats of the user.
     let hasBadges: Bool
-    /// Nil for a hook. That gets all tokens to which the node does not send itself.
+    /// Nil for a hook. A hook serves all push tokens to which the node does not send by itself.
     private let provider: PushProvider?
     private let push: PushSettings
 
@@ -131,6 +133,6 @@ extension Profile {
 }
 
 extension PushProvider {
-    /// Beside the names of hooks, none of which has a colon.
+    /// The service's name as a destination. It cannot collide with a hook's, which has no colon.
     public var destinationName: String { "push:" + rawValue }
 }

@@ -2,29 +2,34 @@ import Base
 import MembershipWire
 import MessageWire
 
-/// The chats whose members a reader notifies. They take turns, so a large group delays no other.
+/// The chats whose members a reader is notifying. Each has a `Job` for a span of its entries. Chats
+/// are served round-robin, so a large group chat delays no other.
 ///
 ///     waiting ──2 s──▶ ringing ──all done──▶ finished
 ///        ▲               ▲ └──some failed──▶ held
 ///        │               └──for those, later──┤
 ///        └──────────────────a new entry───────┘
 ///
+/// A job first waits for the **reading time**, in which a member who has the app open can read the
+/// message. Then it is **ringing**: it notifies the members. If some notifications fail, the chat
+/// is **held** until their retry, or until it gets a new entry.
+///
 /// An event whose answer is late counts as failed, so that the chat can go on. Its device gets no
 /// other event of the chat until the answer has come.
 ///
-/// A chat in which only `PostponedMembers` are left is parked until they are due, they have read
-/// it, or it gets a new entry.
+/// A chat in which only `PostponedMembers` are left is **parked** until they are due, they have
+/// read it, or it gets a new entry.
 struct NotifyingChats: Sendable {
     typealias Member = NotificationBatch.Member
 
     private struct Job: Sendable {
         let span: ChatSpan
-        /// The members whose turn has not come.
+        /// The members who are not in a batch yet.
         var members: ArraySlice<Member> = []
         var inBatchesCount = 0
-        /// The devices whose events have no fate yet.
+        /// The devices whose events are still unanswered, with their users.
         var sent: [DeviceID: UserID] = [:]
-        /// While the job only waits for `sent`: when these count as late.
+        /// When the events in `sent` count as late. Set only once the job waits for nothing else.
         var lateAt: Instant?
         var isInLine = false
         var failed: Set<UserID> = []
@@ -32,8 +37,8 @@ struct NotifyingChats: Sendable {
         var hasRung = false
         /// When the first entry after the span came.
         var newsAt: Instant?
-        /// During the reading time: the members who have not read the chat since it began, and how
-        /// each of them waits if they are present at its end.
+        /// Set during the reading time: the members who have not read the chat since it began, each
+        /// with the wait that applies if the member is present at its end.
         var unread: PostponedMembers.Waits?
 
         mutating func retry(_ users: some Sequence<UserID>, at time: Instant) {
@@ -45,18 +50,18 @@ struct NotifyingChats: Sendable {
     static let readingTime: Duration = .milliseconds(WantedNotice.readingMilliseconds)
     /// The members' devices have at least this long to answer a ping.
     private static let pingTime: Duration = .milliseconds(500)
-    /// A chat with so much under way lets others go first.
+    /// A chat with this many members and events in progress lets other chats go first.
     private static let openMaximum = 256
     /// How long a chat waits for answers.
     private static let answerTimeout: Duration = .milliseconds(500)
 
-    /// The four are only used for look-ups.
+    /// Nothing depends on the order of this dictionary or the next three.
     private var jobs: [ChatID: Job] = [:]
-    /// The newest message that each device has got. That may lie after the span.
+    /// The newest message of which each device was notified. It may lie after the job's span.
     private var rung: [ChatID: [DeviceID: SequenceNumber]] = [:]
     private var late: [ChatID: Set<DeviceID>] = [:]
-    /// The reading time of these chats has begun during a job that rang for nobody, as when a
-    /// message is answered at once.
+    /// For a chat that got a new entry during a job that notified nobody, when that entry came. Its
+    /// reading time counts from then. This happens when a message is answered at once.
     private var earlyNews: [ChatID: Instant] = [:]
     /// Ascending by time.
     private var waiting: ArraySlice<(chat: ChatID, due: Instant)> = []
@@ -65,10 +70,10 @@ struct NotifyingChats: Sendable {
     private var held = HeldChats()
     private var postponed = PostponedMembers()
     private var parked = HeldChats()
-    /// Whose turn has not come, in all chats.
+    /// The number of members in all jobs who are not in a batch yet.
     private(set) var membersCount = 0
     var backlog: HookBacklog
-    /// Chats whose failed notifications are not tried again. The reader takes them.
+    /// Chats whose failed notifications are not retried. The reader takes them, and logs them.
     var givenUp: [ChatID] = []
 
     init(_ backlog: HookBacklog) { self.backlog = backlog }
@@ -77,12 +82,13 @@ struct NotifyingChats: Sendable {
         .earliest(
             waiting.first?.due, awaitingAnswers.first?.due, .earliest(held.nextDue, parked.nextDue))
     }
-    /// Parked chats have a bound of their own.
+    /// The chats in progress, without the parked ones, which have a limit of their own.
     var busyCount: Int { backlog.takenCount - parked.count }
     var hasMembersInLine: Bool { !line.isEmpty }
 
-    /// Returns the parts of the spans whose unread members `begin` needs. The other chats were held
-    /// or parked.
+    /// Takes the spans that the backlog has found. Returns those for which the caller must look up
+    /// the unread members and call `begin`. The other chats are retried, held, parked or finished
+    /// here.
     mutating func found(_ spans: [ChatSpan], at now: Instant) -> [ChatSpan] {
         spans.compactMap { behind in
             let (span, isDue) = postponed.work(in: behind, at: now)
@@ -146,8 +152,8 @@ struct NotifyingChats: Sendable {
         if postponed.remove(user, from: chat), parked.remove(chat) { backlog.release(chat) }
     }
 
-    /// The user has nothing unread up to `seq`, so their wait begins anew. In a busy chat, a member
-    /// who reads along may never have read all.
+    /// The user has read up to `seq`, so the ten minutes of postponement begin anew. In a busy
+    /// chat, a member who is reading along may never have read everything.
     mutating func recordRead(
         through seq: SequenceNumber, by user: UserID, in chat: ChatID, at now: Instant
     ) {
@@ -160,7 +166,8 @@ struct NotifyingChats: Sendable {
         if parked.remove(chat) { backlog.release(chat) }
         guard let index = jobs.index(forKey: chat) else { return }
         if jobs.values[index].newsAt == nil { jobs.values[index].newsAt = now }
-        // The other members need not wait for a device that fails.
+        // A new entry ends the pause before a retry: other members must not wait for a failing
+        // device.
         if held.remove(chat) { backlog.release(chat) }
     }
 
@@ -181,7 +188,8 @@ struct NotifyingChats: Sendable {
         }
     }
 
-    /// Takes the present members out of the job, if they have read the chat or can wait.
+    /// Takes the members who are present out of the job: those who have read the chat, and those
+    /// whose notification can be postponed.
     private mutating func endReadingTime(
         of chat: ChatID, at now: Instant, isPresent: (UserID) -> Bool
     ) {
@@ -199,7 +207,7 @@ struct NotifyingChats: Sendable {
         jobs[chat] = job
     }
 
-    /// Some members of each of the next chats.
+    /// The members for the next batch: a fair share from each chat that is next in line.
     mutating func takeMembers(limit: Int, at now: Instant) -> [Member] {
         var members: [Member] = []
         while members.count < limit, let chat = line.popFirst() {
@@ -219,12 +227,14 @@ struct NotifyingChats: Sendable {
         return members
     }
 
-    /// Returns whether the event should be sent. Its member is still in a batch.
+    /// Registers an event before it is sent. Returns false if it must not be sent now. Call it
+    /// before `close` for the event's member.
     mutating func open(_ event: HookEvent, for receiver: HookEvent.Receiver, at now: Instant)
         -> Bool
     {
         let device = receiver.device.device
-        // While another device fails, the span keeps its start, and so a request would ring again.
+        // Do not notify a device twice. A chat request notifies only once, but while another device
+        // fails, the position stays and each new message would count as the first.
         if let seq = rung[event.chat]?[device], seq >= event.seq || receiver.isRequest {
             return false
         }
@@ -237,7 +247,7 @@ struct NotifyingChats: Sendable {
         return true
     }
 
-    /// Ends a member's place in a batch.
+    /// Records that the batch with this member has ended.
     mutating func close(_ member: Member, as fate: HookEvent.Fate, at now: Instant) {
         jobs[member.chat]?.inBatchesCount -= 1
         if case .again(let time) = fate { jobs[member.chat]?.retry([member.user], at: time) }
@@ -259,7 +269,7 @@ struct NotifyingChats: Sendable {
         review(chat, at: now)
     }
 
-    /// Gives a chat its next turn, or ends its job.
+    /// Puts the chat in line for another batch, lets it wait for answers, or ends its job.
     private mutating func review(_ chat: ChatID, at now: Instant) {
         guard let job = jobs[chat], !job.isInLine else { return }
         if !job.members.isEmpty, job.inBatchesCount + job.sent.count < Self.openMaximum {
@@ -274,8 +284,8 @@ struct NotifyingChats: Sendable {
             return awaitingAnswers.append((chat, now + Self.answerTimeout))
         }
         jobs[chat]?.lateAt = nil
-        // The search tells whether entries have come meanwhile. With too many chats held, the
-        // failed notifications are given up, so that those of other devices go on.
+        // After failures, let the backlog find the chat again, with any new entries. If too many
+        // chats are held, give the failed notifications up, so that other devices still get theirs.
         if !job.failed.isEmpty, held.count < HeldChats.countMaximum { return backlog.release(chat) }
         if !job.failed.isEmpty { givenUp.append(chat) }
         jobs[chat] = nil

@@ -2,11 +2,15 @@ import Base
 import MessageWire
 import Settings
 
-/// The members who were present when a message should have notified them. They are checked again
-/// about once a minute, until they have read the chat, are absent, or have waited too long.
+/// The members who were using the app when a message should have notified them.
 ///
-/// A chat's replicated position stays before their messages, so a new leader finds them too. How
-/// far the other members are done is kept here, so that they cost no work twice.
+/// Such a member may still miss the message, so the notification is postponed and not dropped. The
+/// member is checked about once a minute, and is notified once absent, or after ten minutes.
+/// Reading the chat ends the wait.
+///
+/// The reader's replicated position in the chat stays before these messages, so that a new leader
+/// finds them too. This type remembers how far the other members are done, so that they are not
+/// notified again.
 struct PostponedMembers: Sendable {
     struct Wait: Sendable {
         /// The messages up to here were handled for the member.
@@ -28,11 +32,11 @@ struct PostponedMembers: Sendable {
 
     private struct Chat: Sendable {
         var waits = Waits()
-        /// The next check of all who wait. Nil if nobody does.
+        /// When all waiting members are checked next. Nil if nobody waits.
         var due: Instant?
         /// The entries up to here are done for the members who do not wait.
         var handled: SequenceNumber
-        /// The replicated position.
+        /// The reader's position in the chat, as the message group stores it.
         var position: SequenceNumber
         /// The newest entry since the first wait began.
         var newest = SequenceNumber.zero
@@ -44,19 +48,20 @@ struct PostponedMembers: Sendable {
 
     /// The time until the next check. A user is present for this long after using the app.
     static let delay: Duration = .seconds(60)
-    /// Without this bound, an app that stays in front would hold the chat's position for ever.
+    /// The longest postponement. Without it, an app that stays in the foreground would hold back
+    /// the chat's position for ever.
     static let waitMaximum: Duration = .seconds(600)
-    /// Each search for new entries lists these chats.
+    /// The most chats with postponed members. Each search for new entries has to list them all.
     private static let chatsMaximum = 16_384
     private static let membersMaximum = 1 << 18
 
-    /// Only used for look-ups.
+    /// Never iterated, because a dictionary's order is random.
     private var chats: [ChatID: Chat] = [:]
     private var membersCount = 0
 
     func nextDue(in chat: ChatID) -> Instant? { chats[chat]?.due }
 
-    /// Nil if nobody waits in the chat.
+    /// What a new leader needs in order to notify only the waiting members; nil if nobody waits.
     func postponement(after span: ChatSpan) -> Postponement? {
         guard let waits = chats[span.chat]?.waits, !waits.isEmpty else { return nil }
         return Postponement(chat: span.chat, through: span.through, users: waits.keys.sorted())
@@ -66,7 +71,8 @@ struct PostponedMembers: Sendable {
 
     mutating func recordEntry(_ seq: SequenceNumber, in chat: ChatID) { chats[chat]?.newest = seq }
 
-    /// Returns the users for whom there is no room. A member who waits already keeps that wait.
+    /// Postpones these members. Returns the users for whom there is no room, and who must be
+    /// notified now. A member who already waits keeps that wait.
     ///
     /// - Parameter span: the entries that are being handled.
     mutating func add(_ waits: Waits, during span: ChatSpan, at now: Instant) -> Set<UserID> {
@@ -99,7 +105,8 @@ struct PostponedMembers: Sendable {
         return true
     }
 
-    /// The entries to handle now, which may be none. `isDue` says that the check has come.
+    /// The entries to handle now, which may be none. If the check of the waiting members is due
+    /// (`isDue`), the span also has their earlier entries.
     ///
     /// - Parameter behind: from the replicated position to the chat's head.
     mutating func work(in behind: ChatSpan, at now: Instant) -> (span: ChatSpan, isDue: Bool) {
@@ -112,8 +119,8 @@ struct PostponedMembers: Sendable {
         return (ChatSpan(chat: behind.chat, after: after, through: behind.through), chat.isDue)
     }
 
-    /// Begins a span of `work`. Removes and returns the waits that are checked with it, and the
-    /// entry after which it is new to the other members.
+    /// Begins a span that `work` has returned. Removes and returns the waits that are checked with
+    /// it. `newAfter` is the `seq` after which the span is new to the other members.
     mutating func begin(_ span: ChatSpan) -> (due: Waits, newAfter: SequenceNumber) {
         guard var chat = chats[span.chat], chat.isDue else { return ([:], span.after) }
         let (waits, handled) = (chat.waits, chat.handled)
@@ -125,7 +132,8 @@ struct PostponedMembers: Sendable {
         return (waits, max(handled, span.after))
     }
 
-    /// Ends a span of `work`. Returns the entries that the replicated position can pass now.
+    /// Ends a span that `work` has returned. Returns the entries that the replicated position can
+    /// pass now.
     mutating func finish(_ span: ChatSpan) -> ChatSpan {
         guard var chat = chats[span.chat] else { return span }
         chat.handled = span.through

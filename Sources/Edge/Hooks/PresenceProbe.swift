@@ -2,22 +2,23 @@ import Base
 import ClusterRequests
 import MembershipWire
 
-/// Finds out who is present, and so needs no notification. All readers of a node share it.
+/// Finds out who is present, which means using the app, and so needs no notification. All readers
+/// of a node share it.
 ///
-/// The gateway pings the devices whose people are at them. That is only worth it for users with a
-/// push token, so the probe looks these up first.
+/// The gateway pings the devices that were used recently. That is only useful for users with a push
+/// token, so the probe first looks up who has one.
 struct PresenceProbe: Sendable {
     /// A user is not asked again within this time.
     private static let interval: Duration = .seconds(1)
     /// How long an answer counts: the interval, a reader's wait, and a second to spare.
     private static let validity = interval + NotifyingChats.readingTime + .seconds(1)
     private static let lookupsMaximum = 8
-    /// Further users are not asked, so they are notified.
+    /// Further users are not pinged. They count as absent, and are notified.
     private static let waitingMaximum = 1 << 16
 
     private var waiting: ArraySlice<UserID> = []
     private var lookupsCount = 0
-    /// Both are only used for look-ups.
+    /// Nothing depends on the order of these two dictionaries.
     private var askedAt: [UserID: Instant] = [:]
     private var answeredAt: [UserID: Instant] = [:]
     private var sweptAt = Instant(nanoseconds: 0)
@@ -42,7 +43,7 @@ struct PresenceProbe: Sendable {
         }
     }
 
-    /// `usersToPing` takes its answer.
+    /// The next query for who has a push token. Pass its answer to `usersToPing`.
     mutating func nextLookup(at time: WallTime) -> ClusterRequest? {
         guard !waiting.isEmpty, lookupsCount < Self.lookupsMaximum else { return nil }
         let users = waiting.prefix(PushRecipient.usersMaximum).sorted()

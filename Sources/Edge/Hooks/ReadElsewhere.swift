@@ -1,29 +1,32 @@
 package import Base
 import MessageWire
 
-/// Finds the members whose devices need a silent event, because a chat that has rung or is part of
-/// their badge has less unread now.
+/// Finds the members whose devices need a silent event. If Anna reads a chat on her laptop, her
+/// phone must remove the chat's notification and lower its badge. The same holds if she leaves the
+/// chat, or an unread message is deleted.
 ///
-/// For marks, it remembers who needs none. So a new leader, or one that has forgotten, sends one
-/// event too many and never one too few. Other users can cause leaves and deletions at will, so for
-/// these it remembers who needs one, and a new leader sends one too few.
+/// All this is kept only in memory, so a new leader knows nothing. For read marks, the type
+/// remembers who needs no event. A new leader therefore sends one too many, and never one too few.
+/// Other users can cause leaves and deletions at will, so for those it remembers who does need an
+/// event, and a new leader sends one too few.
 package struct ReadElsewhere: Sendable {
     private struct Key: Hashable, Sendable {
         let chat: ChatID
         let user: UserID
     }
 
-    /// In a chat request, only so many deletions and removals cause an event. Each event counts the
-    /// stranger's newer messages, and taking these back would cause the next one.
+    /// In a chat request, only this many deletions and removals cause an event. Otherwise the
+    /// sender could wake the recipient's phone without end, by sending and deleting messages.
     private static let requestRetractionsMaximum = 3
 
-    /// Members who have read everything since the chat last rang or was counted.
+    /// Members who need no event: they have read everything since the chat last notified them, or
+    /// was last counted in their badge.
     private var quiet = RecentValues<Key, Void>()
     /// Members for whom a notification has gone out lately.
     private var notified = RecentValues<Key, Void>()
     /// Members whose badge may include messages of the chat.
     private var counted = RecentValues<Key, Void>()
-    /// What each user's last badge has left out, if anything.
+    /// The chats and the blocked authors that each user's last badge has left out, if any.
     private var exceptions = RecentValues<UserID, (chats: [ChatID], authors: [UserID])>()
     private var retractionCounts = RecentValues<Key, Int>()
     var updates = SilentUpdates(mergesChats: false)
@@ -32,7 +35,8 @@ package struct ReadElsewhere: Sendable {
 
     package var nextDue: Instant? { updates.nextDue }
 
-    /// - Parameter isThread: whether she has read a thread, and `mark` only says where she is.
+    /// - Parameter isThread: whether the user has read a thread. `mark` then only has the user's
+    ///   unchanged position in the chat.
     mutating func record(_ mark: Mark, left: UnreadCounts, isThread: Bool = false, at now: Instant)
     {
         guard let read = mark.read else { return }
@@ -44,7 +48,8 @@ package struct ReadElsewhere: Sendable {
         updates.add(read, of: mark.user, in: mark.chat, needsTime: isThread, at: now)
     }
 
-    /// A total for the user's devices includes these chats, whichever chat has rung.
+    /// Records that a badge on the user's devices counts these chats, whichever chat it was sent
+    /// for.
     mutating func record(_ badge: BadgeShare) {
         for chat in badge.chats {
             let key = Key(chat: chat, user: badge.user)
@@ -59,9 +64,11 @@ package struct ReadElsewhere: Sendable {
         }
     }
 
+    /// Records that an unread message was deleted, so that a badge may be too high.
+    ///
     /// - Parameters:
-    ///   - position: of a member who has lost an unread message without reading it.
-    ///   - author: of that message; nil after an erasure.
+    ///   - position: the read position of the member who had not read it.
+    ///   - author: the message's author; nil if all messages of a user were erased.
     mutating func recordRetraction(for position: Mark, author: UserID?, at now: Instant) {
         let key = Key(chat: position.chat, user: position.user)
         guard let read = position.read, counted.contains(key) else { return }
@@ -93,14 +100,14 @@ package struct ReadElsewhere: Sendable {
         quiet.insert(key)
         guard !wasQuiet else { return }
         counted.remove(key)
-        // The chat is a request only if a stranger has added the user again.
+        // After a leave, the chat is a chat request only if somebody has added the user again.
         let member = SilentUpdates.Member(
             chat: chat, user: user, after: seq, isSilent: true,
             skipsRequest: countRetraction(for: key))
         updates.add(member, at: now)
     }
 
-    /// Returns whether there have been too many for a chat request.
+    /// Counts a deletion or removal. Returns whether there were more than a chat request may cause.
     private mutating func countRetraction(for key: Key) -> Bool {
         let count = 1 + (retractionCounts[key] ?? 0)
         retractionCounts.set(count, for: key)

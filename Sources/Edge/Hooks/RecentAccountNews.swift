@@ -1,15 +1,16 @@
 import Base
 
-/// The news that this node has applied without leading its group.
+/// The `AccountNews` that this node has recently applied as a follower.
 ///
-/// No group stores which news was sent. So a new leader repeats the latest, in case its
-/// predecessor has died before it could send it.
+/// No group stores which news was sent. So a new leader sends the latest again, in case the
+/// previous leader died before it could.
 struct RecentAccountNews: Sendable {
-    /// Enough for the reading time and an election.
+    /// How long news is kept: enough for `NotifyingChats.readingTime` and an election.
     private static let lifetimeMilliseconds: Int64 = 10_000
-    /// Longer, so that a leader whose clock is a little behind still notifies.
+    /// Older news counts as a replay of the log. This exceeds the lifetime, so that news from a
+    /// leader whose clock is a little behind still notifies.
     private static let replayMilliseconds: Int64 = 30_000
-    /// One more replaces the oldest.
+    /// The most news that is kept. Further news replaces the oldest.
     private static let countMaximum = 4_096
 
     private var all: ArraySlice<(news: AccountNews, group: ReplicaGroupID)> = []

@@ -5,7 +5,7 @@ struct RecentValues<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     /// The total weight of each half.
     private static var weightMaximum: Int { 1 << 15 }
 
-    /// Both are only used for look-ups.
+    /// Neither half is iterated.
     private var newer = Half()
     private var older = Half()
     private var newerWeight = 0

@@ -2,11 +2,11 @@ import Base
 import MembershipWire
 import Settings
 
-/// Decides when a token is dead for which a hook answers 410.
+/// Decides whether a push token is dead after a hook has answered 410 (Gone) for it.
 ///
-/// A retired hook answers 410 to everything, and it can go and come back at any time. So the hook
-/// must refuse the token, then accept a request, and then refuse the token again. Requests that
-/// overlap prove no order.
+/// A hook that was taken down may answer 410 to everything, and that must not remove all tokens. So
+/// a token is dead only if the hook refuses it, then accepts some request, and then refuses the
+/// token again. Each of these requests must be sent after the answer to the one before.
 package struct RefusedHookTokens: Sendable {
     private struct Refusal: Sendable {
         let target: PushTarget
@@ -15,9 +15,9 @@ package struct RefusedHookTokens: Sendable {
         var acceptedAt: Instant?
     }
 
-    /// Longer than the longest wait between two attempts.
+    /// How long a refusal is remembered: longer than the longest wait between two attempts.
     private static let lifetime: Duration = .seconds(600)
-    /// With so many refusals stored, a further token stays until a later refusal.
+    /// The most refusals that are stored. Further ones are ignored, so their tokens stay for now.
     private static let countMaximum = 4_096
 
     private var refusals = SortedMap<DeviceID, Refusal>()
@@ -50,7 +50,9 @@ package struct RefusedHookTokens: Sendable {
         return false
     }
 
-    /// - Parameter devices: of the notifications in the request.
+    /// Records an accepted request.
+    ///
+    /// - Parameter devices: the devices of the notifications in it.
     package mutating func recordSuccess(for devices: [PushDevice], sent: Instant, at now: Instant) {
         if !refusals.isEmpty { for one in devices { refusals[one.device] = nil } }
         guard awaitsAcceptance else { return }

@@ -1,14 +1,15 @@
 import Base
 import MembershipWire
 
-/// Decides when a token is dead that a push service refuses on one route.
+/// Decides whether a push token is dead after a push service has refused it on one route.
 ///
-/// A wrong setting causes the same refusal, and may still let a developer's phone through. So each
-/// delivery on the route allows the removal of one token.
+/// A wrong setting causes the same refusal for nearly all tokens, and must not remove them. It may
+/// still let a developer's phone through, so one success proves little. Each delivery on the route
+/// therefore allows the removal of only one token.
 package struct RefusedServiceTokens: Sendable {
-    /// The deliveries that no removal has used up.
+    /// How many removals the deliveries so far still allow.
     private var deliveriesCount = 0
-    /// The last refusal, while the node's settings may be its cause.
+    /// The last refusal that no delivery has confirmed, so that a wrong setting may be its cause.
     package private(set) var doubted: (receiver: HookEvent.Receiver, reason: String, time: Instant)?
 
     package init() {}

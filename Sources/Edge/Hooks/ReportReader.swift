@@ -5,12 +5,12 @@ import MembershipWire
 import MessageWire
 import Settings
 
-/// Brings the reports of users to one hook, in order. It runs on the leader of the membership
-/// group that has the reports, which also stores how far the hook has come.
+/// Sends users' abuse reports to one hook, in order. It runs on the leader of the membership group
+/// that has the reports, and that group also stores the hook's position.
 ///
 ///     resting ──▶ finding ──reports──▶ posting ──some accepted──▶ moving ──▶ resting
 struct ReportReader: HookReader {
-    /// Reports are rare, and nobody waits for one.
+    /// How often to look for new reports. They are rare, and not urgent.
     private static let interval: Duration = .seconds(1)
 
     private let hook: String

@@ -16,7 +16,7 @@ extension ReportStatus {
         }
     }
 
-    /// Stands for a copy that cannot be shown whole.
+    /// Replaces a copy of a message that cannot be parsed: only its chat and `seq`, with no text.
     private static func place(of message: ReportedMessage) -> JSONValue {
         [
             "chat": .text(message.chat.digits),

@@ -1,7 +1,8 @@
 import Base
 import MembershipWire
 
-/// The members who get a silent event soon. Several causes within a second become one event.
+/// The members who will soon get a silent event, which shows nothing and corrects the badge and the
+/// notifications on a device. Several causes within a second become one event.
 struct SilentUpdates: Sendable {
     typealias Member = NotificationBatch.Member
 
@@ -17,11 +18,12 @@ struct SilentUpdates: Sendable {
     private static let countMaximum = 1 << 15
 
     private let mergesChats: Bool
-    /// Only used for look-ups.
+    /// Never iterated. `line` has the order.
     private var members: [Key: Member] = [:]
     private var line: ArraySlice<(key: Key, due: Instant)> = []
 
-    /// - Parameter mergesChats: whether a user gets one event for all chats, which names the last.
+    /// - Parameter mergesChats: whether a user gets one event for all chats, which names the last
+    ///   chat.
     init(mergesChats: Bool) { self.mergesChats = mergesChats }
 
     var nextDue: Instant? { line.first?.due }
@@ -34,7 +36,7 @@ struct SilentUpdates: Sendable {
         add(member, at: now)
     }
 
-    /// Repeats an event that has failed, but not for the user's other devices.
+    /// Retries an event that has failed, only for its own device.
     mutating func retry(_ event: HookEvent, for receiver: HookEvent.Receiver, at now: Instant) {
         let member = Member(
             chat: event.chat, user: receiver.user, after: event.seq, isSilent: true,

@@ -2,16 +2,17 @@ import Base
 import ClusterRequests
 import MessageWire
 
-/// How long a reader waits for unread totals, which need an answer from every message group.
+/// How long a reader waits for users' unread totals, which need answers from many message groups.
 ///
-/// A group without a quorum must not delay the notifications of others, and an old total must not
-/// replace a newer one. But on slow links all totals are late, so the limit follows the last ones.
+/// A group without a quorum must not delay the notifications of other groups, and an old total must
+/// not replace a newer one. So the wait is short. But on slow links every total would miss a fixed
+/// limit, so the limit is twice the time of the last answer, from 0.6 to 5 s.
 struct TotalsTimeout: Sendable {
     private static let minimum: Duration = .milliseconds(600)
     private static let maximum: Duration = .seconds(5)
 
     private var limit = Self.minimum
-    /// By the number of the question. Only used for look-ups.
+    /// When each open query was sent, by its number.
     private var askedAt: [UInt64: Instant] = [:]
 
     /// Returns the question's deadline.
