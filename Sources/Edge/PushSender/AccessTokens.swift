@@ -5,7 +5,7 @@ import PushWire
 struct AccessTokens {
     private var current: (authorization: String, expiresAt: Instant)?
     private var renewsAt = Instant(nanoseconds: 0)
-    /// Nil unless a fetch is in flight.
+    /// When the running fetch of a token began; nil if none runs.
     private var fetchBeganAt: Instant?
 
     func authorization(at now: Instant) -> String? {
@@ -29,7 +29,7 @@ struct AccessTokens {
         renewsAt = began + token.lifetime * 3 / 4
     }
 
-    /// The old token goes on serving, if there is one.
+    /// Records a failed fetch. The old token stays in use until it expires.
     mutating func fetchFailed(at now: Instant) {
         fetchBeganAt = nil
         renewsAt = now + .seconds(60)

@@ -3,7 +3,7 @@ import PushWire
 import Settings
 import SystemIO
 
-/// Why a notice gets its answer without a request.
+/// Why a notice cannot be sent at all. It has the answer that the notice gets instead.
 struct PushRefusal: Error {
     let answer: PushAnswer
 

@@ -22,7 +22,7 @@ public struct PushCredentials: Sendable {
 
     public let provider: PushProvider
     let service: Service
-    /// The key with the id `sandboxKeyID`.
+    /// The second key for APNs, which the setting `sandboxKeyID` names.
     private(set) var sandboxKey: P256Key?
     let hostsAllowed: [String]
     let cryptography: Cryptography
@@ -106,7 +106,7 @@ private struct SecretReader {
         } catch {
             throw failure(error.text)
         }
-        // An assertion is as good as an access token, so only tests may send it in the clear.
+        // Google gives an access token to whoever has the assertion, so only tests may skip TLS.
         guard account.tokenAddress.usesTLS || fcm.address != nil else {
             throw failure("has a \"token_uri\" that does not begin with https://")
         }

@@ -9,14 +9,14 @@ public import SystemIO
 /// It opens no connection and reads no clock. Each notice gets one answer, with its `Ticket`.
 public struct PushInstance<Ticket> {
     public enum Directive {
-        /// Its result must follow within `requestTimeout`.
+        /// Send this request, and report its result within `requestTimeout`.
         case post(HTTPTransfer.ID, PushPost)
         case answer(Ticket, PushAnswer)
     }
 
-    /// FCM's own calls may take 10 s.
+    /// FCM itself may take 10 s to answer.
     public static var requestTimeout: Duration { .seconds(12) }
-    /// No request for a notice begins later, so its answer comes within 25 s.
+    /// No request begins later than this after its notice, so each answer comes within 25 s.
     private static var startTimeout: Duration { .seconds(13) }
     private static var fetchID: HTTPTransfer.ID { HTTPTransfer.ID(rawValue: 0) }
 
@@ -24,7 +24,7 @@ public struct PushInstance<Ticket> {
         let ticket: Ticket
         let notice: PushNotice
         var request: PushPost
-        /// Of the service, also if a test has replaced its address.
+        /// The real origin of the service, even if a test sends the request to another address.
         let origin: String
         let startDeadline: Instant
         var isRepeat = false
@@ -40,11 +40,11 @@ public struct PushInstance<Ticket> {
     private let credentials: PushCredentials
     private let unknownAttemptsMaximum: Int
     private var signedTokens = SignedTokens()
-    /// The provider token of the sandbox's key.
+    /// The token for APNs that is signed with the sandbox's key.
     private var sandboxTokens = SignedTokens()
     private var accessTokens = AccessTokens()
     private var hosts: ServiceHosts
-    /// They wait for an access token. The caller bounds them, as it does the attempts.
+    /// The tasks that wait for FCM's access token. The caller limits the number of notices.
     private var waiting: [Task] = []
     private var attempts: [HTTPTransfer.ID: Attempt] = [:]
     private var unknownAttemptsCount = 0
@@ -144,7 +144,8 @@ public struct PushInstance<Ticket> {
         directives.append(.post(id, task.request.authorized(by: authorization)))
     }
 
-    /// After a wait for a token, a message that expires has less time to live, or none.
+    /// Begins a task that has waited for a token. If its message expires, the request is built anew
+    /// with the time to live that is left.
     private mutating func beginLate(
         _ task: Task, at now: Moment, into directives: inout [Directive]
     ) {
@@ -205,12 +206,12 @@ public struct PushInstance<Ticket> {
         }
     }
 
-    /// The service has refused this token. Returns whether a repeat would have another one.
+    /// The service has refused the node's token. Returns whether a retry would have a new one.
     private mutating func drop(_ authorization: String, at now: Instant) -> Bool {
         switch credentials.provider {
         case .webPush: return false
         case .apns:
-            // Each returns true for a token of the other key.
+            // Only one of the two has this token. The other returns true and drops nothing.
             return signedTokens.dropProviderToken(authorization, at: now)
                 && sandboxTokens.dropProviderToken(authorization, at: now)
         case .fcm:
@@ -262,7 +263,7 @@ public struct PushInstance<Ticket> {
 }
 
 extension PushAnswer {
-    /// The same answer, but it pauses no other device.
+    /// This answer, with a failure of the whole service reduced to a failure of the one device.
     fileprivate var forOneDevice: PushAnswer {
         guard case .serviceFailed(let wait) = outcome else { return self }
         return PushAnswer(.deviceFailed(retryAfter: wait), reason: reason)

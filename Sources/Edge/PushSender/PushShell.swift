@@ -15,7 +15,7 @@ public struct PushShell<Ticket> {
     public init(
         _ credentials: PushCredentials, connectionsMaximum: Int, proxy: HTTPProxy?
     ) throws(CurlFailure) {
-        // The services of Web Push share the connections. One that hangs may take only a part.
+        // The hosts of Web Push share the connections. One that hangs may take only a quarter.
         let share = max(1, connectionsMaximum / 4)
         instance = PushInstance(credentials, unknownAttemptsMaximum: share)
         var hostConnectionsMaximum = share
@@ -37,7 +37,7 @@ public struct PushShell<Ticket> {
         perform()
     }
 
-    /// Moves the requests on until one has ended or `wakeUp` rings. It may return no answers.
+    /// Drives the requests until one has ended or `wakeUp` is signalled. It may return no answers.
     public mutating func wait(or wakeUp: WakeUp?) -> [(ticket: Ticket, answer: PushAnswer)] {
         let deadline = answers.isEmpty ? instance.nextDeadline : SystemClock.instant()
         let ended = transfers.wait(until: deadline, or: wakeUp)

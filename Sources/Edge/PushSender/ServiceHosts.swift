@@ -1,10 +1,11 @@
 import Base
 import Settings
 
-/// Tells a failure of a service from one that a single token can cause.
+/// Knows which hosts really belong to a push service, and so may pause it by failing.
 ///
-/// A client chooses the host of its subscription. Below a wildcard it can name one that does not
-/// exist or never answers, and that must not pause the notifications of others.
+/// A client chooses the host of its Web Push subscription. Where `push.hostsAllowed` has a
+/// wildcard, it can name a host that does not exist or never answers. That must not pause the
+/// notifications of other users.
 struct ServiceHosts {
     private static let originsMaximum = 256
     /// For so long after a delivery a host counts as part of the service.

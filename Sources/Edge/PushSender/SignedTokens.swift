@@ -10,7 +10,8 @@ struct SignedTokens {
         let authorization: String
         let signedAt: Moment
 
-        /// The token tells the time, so it is also stale after the clock was set.
+        /// A token contains the wall time, so it is also stale after the clock has jumped by a
+        /// minute.
         func isYounger(than age: Duration, at now: Moment) -> Bool {
             let passed = now.monotonic - signedAt.monotonic
             let shown = Duration.milliseconds(now.wall.milliseconds - signedAt.wall.milliseconds)
@@ -18,9 +19,10 @@ struct SignedTokens {
         }
     }
 
-    /// Clients choose the origins. Tokens for further ones are signed for each request.
+    /// The most cached tokens. Clients choose the origins, so for further origins a token is signed
+    /// for each request.
     private static let originsMaximum = 256
-    /// Half of a token's life. Apple asks for at least an hour.
+    /// When a token is renewed: after half of its lifetime. Apple asks for at least an hour.
     private static let vapidAge = Duration.seconds(6 * 3600)
     /// APNs refuses tokens that are older than 60 minutes, or that change within 20.
     private static let providerAge = Duration.seconds(40 * 60)
@@ -58,8 +60,9 @@ struct SignedTokens {
         return authorization
     }
 
-    /// APNs calls this token expired. Returns whether the next request has another one. With a
-    /// wrong clock all new tokens are expired too, and APNs punishes frequent changes.
+    /// APNs has refused this token as expired. Returns whether the next request will have a new
+    /// one. That happens at most once in 20 minutes: with a wrong clock all new tokens count as
+    /// expired too, and APNs refuses tokens that change often.
     mutating func dropProviderToken(_ authorization: String, at now: Instant) -> Bool {
         guard providerToken?.authorization == authorization else { return true }
         if let last = providerTokenDroppedAt, now - last < Self.providerAgeMinimum { return false }

@@ -28,7 +28,8 @@ extension PushSettings.APNs {
 }
 
 extension PushOptions {
-    /// The option that names none of these apps. Without apps, the operator's hook decides.
+    /// The error for an option that matches none of these apps; nil if the options are valid.
+    /// Without apps there is nothing to check, because a hook then sends the notifications.
     public func fault(among apps: [AppleApp]) -> Fault? {
         guard !apps.isEmpty else { return nil }
         if let bundleID, !apps.contains(where: { $0.topic == bundleID }) {

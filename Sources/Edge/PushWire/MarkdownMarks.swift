@@ -1,7 +1,7 @@
-/// Removes the marks of Markdown that disturb most on a lock screen: those of headings and bold
-/// text, the lines of fences and table dividers, and the addresses of labelled links.
+/// Removes the Markdown that is most distracting on a lock screen: the marks of headings and bold
+/// text, the lines of code fences and table dividers, and the URLs of labelled links.
 ///
-/// It is no parser. Code stays as it is, and so does whatever may not be a mark.
+/// This is not a full parser. It leaves code alone, and anything that might not be Markdown.
 enum MarkdownMarks {
     private typealias Line = ArraySlice<Unicode.Scalar>
 
@@ -24,14 +24,14 @@ enum MarkdownMarks {
         return plain.allSatisfy(\.isWhitespace) ? text : plain
     }
 
-    /// At most the name of a language follows the backticks.
+    /// Whether the line is a code fence: backticks, and at most the name of a language.
     private static func isFence(_ line: Line) -> Bool {
         let rest = line.drop(while: isSpace)
         return rest.starts(with: "```".unicodeScalars)
             && rest.drop { $0 == "`" }.drop { $0 != "`" && !isSpace($0) }.allSatisfy(isSpace)
     }
 
-    /// It takes two hyphens, because `:-|` is a face.
+    /// A divider needs at least two hyphens, because `:-|` is an emoticon.
     private static func isTableDivider(_ line: Line) -> Bool {
         line.allSatisfy { isSpace($0) || "|-:".unicodeScalars.contains($0) }
             && line.contains("|") && line.count { $0 == "-" } >= 2
@@ -71,7 +71,8 @@ enum MarkdownMarks {
         return kept.compactMap(\.self)[...]
     }
 
-    /// The stars of `2**8`, `a ** b` and `****` do not.
+    /// Whether `**` between these characters begins bold text. In `2**8`, `a ** b` and `****` it
+    /// does not.
     private static func opensBold(between previous: Unicode.Scalar, and next: Unicode.Scalar)
         -> Bool
     {

@@ -6,9 +6,9 @@ public struct PushAnswer: Hashable, Sendable {
         case dead
         /// The token does not fit the node's settings. Either of them may be wrong.
         case tokenRefused
-        /// A repeat would fail too, but the token is not known to be the cause.
+        /// A retry would fail too, but the token is not known to be the cause.
         case rejected
-        /// Other notices may succeed, also for this device. Repeat this one after this time.
+        /// Other notices may succeed, also for this device. Retry this one after this time.
         case noticeFailed(retryAfter: Duration)
         /// Other devices may succeed. Send this one nothing for at least this time.
         case deviceFailed(retryAfter: Duration)

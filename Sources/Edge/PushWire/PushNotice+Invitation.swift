@@ -1,14 +1,14 @@
 public import Base
 
 extension PushNotice {
-    /// Another user has added this one to a group chat, or asks for a friendship.
+    /// Another user has added the recipient to a group chat, or has sent a friend request.
     public struct Invitation: Hashable, Sendable {
         public struct Group: Hashable, Sendable {
             public var chat: ChatID
-            /// Of the entry with the join.
+            /// The `seq` of the entry that adds the recipient.
             public var seq: SequenceNumber
             public var title: String
-            /// Whether the chat is a request to the user.
+            /// Whether the chat is a chat request, which the recipient has to accept.
             public var isRequest: Bool
 
             public init(
@@ -44,7 +44,7 @@ extension PushNotice.Invitation {
         PushText.cut(group?.title ?? "", to: PushText.nameBytesMaximum)
     }
 
-    /// The group's first message replaces the notification of the addition.
+    /// It equals the tag of the chat's messages, so the first message replaces this notification.
     var tag: String { group.map { "chat-\($0.chat.digits)" } ?? "friend-\(sender.digits)" }
 
     var alert: JSONValue {
@@ -69,7 +69,7 @@ extension PushNotice.Invitation {
         return members
     }
 
-    /// For an app that words the notification itself.
+    /// Adds the fields for an app that composes the notification's text itself.
     func addTexts(to members: inout JSONObject) {
         members.set("time", to: .integer(time.milliseconds))
         for (key, text) in [("name", shortName), ("title", shortTitle)] where !text.isEmpty {

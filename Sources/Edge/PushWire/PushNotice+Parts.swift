@@ -13,7 +13,7 @@ extension PushNotice {
         return min(max(0, left), Self.lifetimeSecondsMaximum)
     }
 
-    /// What apps read: the kind, and what it is about. Ids are strings.
+    /// The JSON fields that apps read: the kind of notice, and what it is about. Ids are strings.
     var members: JSONObject {
         var members = JSONObject()
         switch content {
@@ -35,7 +35,7 @@ extension PushNotice {
         return members
     }
 
-    /// For a service worker or an app that makes the notification itself.
+    /// `members` with the texts, for a service worker or an app that shows the notification itself.
     var membersWithTexts: JSONObject {
         var members = members
         switch content {

@@ -10,7 +10,7 @@ public struct PushNotice: Hashable, Sendable {
         public var time: WallTime
         public var sender: UserID
         public var senderName = ""
-        /// Clients read only the texts of bots as Markdown.
+        /// Whether the text is Markdown, which only the texts of bots are.
         public var isFromBot: Bool = false
         /// Empty for a direct chat.
         public var chatTitle = ""
@@ -22,10 +22,11 @@ public struct PushNotice: Hashable, Sendable {
         /// Of a reply: the first message of its thread.
         public var thread: SequenceNumber?
         public var expires: WallTime?
-        /// Whether the chat is a request to the user.
+        /// Whether the chat is a chat request that the recipient has not accepted.
         public var isRequest = false
         public var isSealed = false
-        /// Up to 2 KiB. Nil for a longer one, and if the operator leaves texts out.
+        /// The content of an end-to-end encrypted message, up to 2 KiB. Nil for a longer one, and
+        /// if the operator leaves texts out.
         public var ciphertext: Bytes?
 
         public init(chat: ChatID, seq: SequenceNumber, time: WallTime, sender: UserID) {
@@ -39,8 +40,8 @@ public struct PushNotice: Hashable, Sendable {
     public enum Content: Hashable, Sendable {
         case message(Message)
         case invitation(Invitation)
-        /// Silent: the user has read the chat up to here. Never for Web Push, since browsers punish
-        /// a push that shows nothing.
+        /// A silent notice: the user has read the chat up to here. Never for Web Push, since
+        /// browsers end a subscription whose pushes show nothing.
         case read(ChatID, through: SequenceNumber)
         /// From `clusterctl push test`.
         case test
@@ -51,7 +52,7 @@ public struct PushNotice: Hashable, Sendable {
     public var options: PushOptions
     public var user: UserID
     public var content: Content
-    /// Nil if it is not known.
+    /// The user's unread count over all chats, for the badge; nil if it is not known.
     public var unreadTotal: UInt64?
 
     public init(

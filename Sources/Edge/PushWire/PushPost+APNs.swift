@@ -34,7 +34,7 @@ extension PushPost {
 extension PushNotice {
     private var isSilent: Bool { if case .read = content { true } else { false } }
 
-    /// What the system reads, except for the alert.
+    /// The dictionary `aps`, which Apple's system reads, without its alert.
     var aps: JSONObject {
         var aps: JSONObject = isSilent ? ["content-available": 1] : ["sound": "default"]
         if let unreadTotal { aps.set("badge", to: .count(min(unreadTotal, UInt64(Int32.max)))) }
@@ -48,7 +48,7 @@ extension PushNotice {
 
     func apnsHeaders(at now: WallTime) -> [PushPost.Header] {
         // APNs keeps one notification of an app for a device that is off. A silent one must not
-        // take that place from one that rings, so it expires at once.
+        // take that place from a visible one, so it expires at once.
         let seconds = isSilent ? 0 : lifetimeSeconds(at: now)
         let expiration = seconds == 0 ? 0 : now.seconds + seconds
         // A payload with a badge counts as an alert.

@@ -24,7 +24,7 @@ extension PushPost {
                 android.set("notification", to: notice.androidNotification)
             }
             message.set("data", to: strings(of: notice.members))
-            // A token does not tell the system, so the message has the parts for both.
+            // A token does not reveal whether it is for Android or iOS, so send the parts for both.
             message.set("apns", to: notice.applePart(at: now))
         }
         message.set("android", to: .object(android))

@@ -16,12 +16,12 @@ extension PushPost {
             Header("content-encoding", "aes128gcm"),
             // Microsoft's service refuses 0.
             Header("ttl", String(max(1, notice.lifetimeSeconds(at: now)))),
-            // With less, a phone that dozes gets the push only when it wakes up.
+            // With a lower urgency, a sleeping phone gets the push only when it wakes up.
             Header("urgency", "high"),
         ]
         if let tag = notice.tag, !subscription.isAtGoogle {
-            // Apple decodes a topic as base64url, and Mozilla documents only letters and digits:
-            // 32 hexadecimal digits suit both. The key hides from a service who shares a chat.
+            // Apple decodes a topic as base64url, and Mozilla documents only letters and digits: 32
+            // hexadecimal digits suit both. The HMAC keeps a service from seeing who shares a chat.
             let code = HMAC(key: subscription.authSecret).code(for: Bytes(tag))
             headers.append(Header("topic", HexDigits.encode(code.slice(0..<16))))
         }
@@ -32,7 +32,7 @@ extension PushPost {
 }
 
 extension WebPushSubscription {
-    /// Of its push service.
+    /// The origin of the subscription's push service.
     public var origin: String { endpoint.origin }
 
     /// Google takes a topic as a collapse key. It keeps four keys for a device that is off, and
@@ -47,7 +47,8 @@ extension PushNotice {
     /// Mozilla promises a body of only 2,744 bytes for Firefox on Android. Encryption adds 103.
     private static let webPushBytesMaximum = 2_744 - 103
 
-    /// What the service worker gets. Nil for the silent kind, which browsers punish.
+    /// What the service worker gets. Nil for a silent notice, since browsers end a subscription
+    /// whose pushes show nothing.
     public var webPushPayload: Bytes? {
         if case .read = content { return nil }
         let payload = JSONValue.object(membersWithTexts).encoded()

@@ -27,7 +27,8 @@ extension PushResponse {
             case (_, "TooManyProviderTokenUpdates"):
                 .serviceFailed(retryAfter: wait(atLeast: .seconds(60)))
             case (429, _): .deviceFailed(retryAfter: retryAfter ?? Self.throttledWait)
-            // Apple sets this wait for the payload. Other payloads need not share it.
+            // Apple asks for 15 minutes before this payload is retried. Other payloads need not
+            // wait.
             case (500..<600, _): .noticeFailed(retryAfter: wait(atLeast: .seconds(15 * 60)))
             default: .serviceFailed(retryAfter: wait())
             }

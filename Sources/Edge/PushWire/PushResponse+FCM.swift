@@ -1,13 +1,13 @@
 import Base
 
-/// What lets a node send through FCM for a while.
+/// An OAuth 2 access token, which authorizes requests to FCM until it expires.
 public struct FCMAccessToken: Hashable, Sendable {
     public let text: String
     public let lifetime: Duration
 }
 
 extension PushResponse {
-    /// Google asks for this time before any repeat.
+    /// Google asks for this time before any retry.
     static let fcmWaitMinimum = Duration.seconds(10)
     private static let accessTokenBytesMaximum = 4096
     private static let fcmCodes: Set<String> = [
@@ -15,7 +15,7 @@ extension PushResponse {
         "THIRD_PARTY_AUTH_ERROR", "UNAVAILABLE", "UNREGISTERED", "UNSPECIFIED_ERROR",
     ]
     private static let tokenFields: Set<String> = ["message.token", "message.fid"]
-    /// Of all of Google's interfaces.
+    /// The statuses that all of Google's APIs share.
     private static let googleStatuses: Set<String> = [
         "DEADLINE_EXCEEDED", "FAILED_PRECONDITION", "INTERNAL", "INVALID_ARGUMENT", "NOT_FOUND",
         "PERMISSION_DENIED", "RESOURCE_EXHAUSTED", "UNAUTHENTICATED", "UNAVAILABLE",
@@ -33,7 +33,8 @@ extension PushResponse {
         return details.compactMap { Self.word($0["errorCode"], among: Self.fcmCodes) }.first
     }
 
-    /// `INVALID_ARGUMENT` also answers a wrong payload. Only the field or the text tells which.
+    /// Whether the device's token is at fault. FCM answers `INVALID_ARGUMENT` to a wrong payload
+    /// too, and only the error's field or text tells the two apart.
     private var blamesToken: Bool {
         let details = body?["error"]?["details"]?.array ?? []
         let fields = details.flatMap { $0["fieldViolations"]?.array ?? [] }
@@ -74,7 +75,7 @@ extension PushResponse {
         return FCMAccessToken(text: text, lifetime: .seconds(min(max(1, seconds), 12 * 3600)))
     }
 
-    /// For the notices that waited for an access token which this answer does not have.
+    /// The answer for the notices that waited for an access token, if this response grants none.
     public var accessRefusal: PushAnswer {
         var refusal = answer(
             .serviceFailed(retryAfter: wait(atLeast: Self.fcmWaitMinimum)),

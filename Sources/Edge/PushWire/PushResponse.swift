@@ -3,7 +3,7 @@ public import Settings
 
 /// What a push service has answered. The module's page has the table of the outcomes.
 public struct PushResponse: Hashable, Sendable {
-    /// After a 429 that names no time.
+    /// The wait after a 429 without `Retry-After`.
     static let throttledWait = Duration.seconds(10)
 
     let status: Int
@@ -26,7 +26,7 @@ public struct PushResponse: Hashable, Sendable {
         }
     }
 
-    /// Whether the service may take the same request with a new token of the node's.
+    /// Whether the service has refused the node's own token, so that a new one may succeed.
     public func asksForNewToken(of provider: PushProvider) -> Bool {
         switch provider {
         case .webPush: false
@@ -35,7 +35,8 @@ public struct PushResponse: Hashable, Sendable {
         }
     }
 
-    /// - Parameter word: one of this module's own. Other text of an answer may repeat a token.
+    /// - Parameter word: a reason from this module's fixed lists. The response's own text is never
+    ///   used, since it may quote a token.
     func answer(_ outcome: PushAnswer.Outcome, _ word: String?) -> PushAnswer {
         PushAnswer(outcome, reason: "status \(status)" + (word.map { ", \($0)" } ?? ""))
     }

@@ -2,7 +2,8 @@ import Base
 public import ChatTypes
 public import Settings
 
-/// Where a notification goes. Routes fail independently of each other.
+/// Where a notification goes: FCM, one host of Web Push, or one app at APNs. Each route has its own
+/// queue, so one that fails delays no other.
 public struct PushRoute: Hashable, Sendable {
     public let provider: PushProvider
     /// Among the provider's routes, in the order of `names`.

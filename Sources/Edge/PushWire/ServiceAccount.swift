@@ -3,7 +3,7 @@ public import Settings
 
 /// The file of a service account, as Google's console offers it.
 public struct ServiceAccount: Sendable {
-    /// What is wrong with the file. It follows the file's path, and repeats nothing from the file.
+    /// What is wrong with the file, as words to put after its path. They quote nothing from it.
     public struct Failure: Error, Hashable, Sendable {
         public let text: String
     }
@@ -15,7 +15,7 @@ public struct ServiceAccount: Sendable {
     public let privateKey: Bytes
     /// Where access tokens come from.
     public let tokenAddress: HookAddress
-    /// That address as the file has it.
+    /// `tokenAddress` exactly as the file spells it.
     let audience: String
 
     public init(file: Bytes) throws(Failure) {

@@ -28,7 +28,8 @@ public struct WebPushSubscription: Hashable, Sendable {
         }
     }
 
-    /// The first of these patterns that allows its host and port.
+    /// The index of the first pattern that allows the subscription's host and port; nil if none
+    /// does.
     public func index(among hostsAllowed: [String]) -> Int? {
         let host = endpoint.host.lowercased()
         // Other characters could make libcurl see another host than this code does.

@@ -32,14 +32,14 @@ public struct WebToken: Hashable, Sendable {
             ])
     }
 
-    /// For APNs, which takes it for an hour.
+    /// The provider token for APNs, which accepts it for an hour.
     public static func provider(keyID: String, team: String, at now: WallTime) -> WebToken {
         WebToken(
             header: ["alg": "ES256", "kid": .text(keyID)],
             claims: ["iss": .text(team), "iat": .integer(now.seconds)])
     }
 
-    /// Google gives an access token for it.
+    /// The token that the node exchanges at Google for an access token.
     ///
     /// Source: RFC 7523 §3.
     public static func assertion(of account: ServiceAccount, at now: WallTime) -> WebToken {
