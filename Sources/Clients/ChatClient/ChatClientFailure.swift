@@ -14,12 +14,13 @@ public enum ChatClientFailure: Error, Hashable, Sendable, CustomStringConvertibl
     case cancelled
     case closed
 
-    /// The answer does not repeat this field, so a node of an earlier release has ignored it.
+    /// The failure for a field that the answer does not echo: a node of an earlier release has
+    /// ignored it.
     static func ignored(_ field: String) -> ChatClientFailure {
         .refused(.invalidField(field, "was ignored, since the cluster's upgrade is not finished"))
     }
 
-    /// That of `refused`.
+    /// The error code of `refused`; nil for the other cases.
     public var code: ErrorCode? {
         if case .refused(let report) = self { report.code } else { nil }
     }

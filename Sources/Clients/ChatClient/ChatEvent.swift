@@ -7,14 +7,14 @@ public enum ChatEvent: Hashable, Sendable {
     case disconnected
     /// The next entry of a chat, if it is a message. The user's own ones come as well.
     case message(ChatMessage)
-    /// The next entry of a chat, if it is no message: an amendment, or a change of the group. Also
-    /// a message that is deleted or expired already.
+    /// The next entry of a chat, if it is no message: an edit, a deletion, a reaction, a pin, or a
+    /// change of the group chat. A message that is already deleted or expired also comes this way.
     case entry(EntryFrame)
     /// The user was added to a chat or removed, has read it, or has changed its settings. `read`
     /// also comes, with the new counts, after a reply in one of the user's threads.
     case chat(ConversationChange)
     case receipt(Receipt)
-    /// Of the users named by `watch`.
+    /// The presence of users that `watch` has named.
     case presence([Presence])
 
     var isConnection: Bool { if case .connected = self { true } else { false } }

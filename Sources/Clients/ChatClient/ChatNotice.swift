@@ -1,4 +1,5 @@
-/// What arrives beside the chats' events. A lost connection loses notices.
+/// News that is not a `ChatEvent`. Unlike entries, notices are not fetched again after a lost
+/// connection.
 ///
 /// Later releases may add cases, so give your `switch` a `default`.
 public enum ChatNotice: Hashable, Sendable {

@@ -7,7 +7,8 @@ public struct ClientOptions: Sendable {
     /// A PEM file with the authorities to trust; nil for the system's, or `SSL_CERT_FILE`. Only
     /// the library's own transport on Linux reads it.
     public var authorityFile: String?
-    /// Gets the log-in, and each one that replaces it. Only the newest one can be resumed.
+    /// Called with the log-in, and again whenever its token is replaced. Store it: only the newest
+    /// one can be resumed.
     public var saveLogin: (@Sendable (Login) -> Void)?
     /// Which receipts arrive in chats with more than 32 members. `.summary` is enough to show that
     /// somebody has received or read a message, and costs the cluster far less.
@@ -24,7 +25,7 @@ public struct ClientOptions: Sendable {
     public init(urls: [String]) { self.urls = urls }
 }
 
-/// Lets a device connect again without the password. Keep it as secret as one.
+/// Lets a device connect again without the password. Keep it as secret as a password.
 public struct Login: Codable, Hashable, Sendable {
     private let userNumber: UInt64
     private let deviceNumber: UInt64

@@ -1,8 +1,8 @@
-/// The messages of others, each once and in the order of its chat. Deleted and expired ones are
-/// left out.
+/// The messages that other users have sent to the user's chats, each once and in the order of its
+/// chat. Deleted and expired ones are left out.
 ///
-/// The sequence waits while the cluster is away. It ends with `close`, or when its task is
-/// cancelled, and throws `loggedOut`.
+/// The sequence waits while the cluster is unreachable. It ends with `close`, or when its task is
+/// cancelled. It throws `loggedOut` if the log-in ends.
 public struct Inbox: AsyncSequence, Sendable {
     let client: RookeryClient
     let positions: InboxPositions
@@ -13,8 +13,8 @@ public struct Inbox: AsyncSequence, Sendable {
     /// come from pages. So lost pushes do not matter, and a slow reader holds one page in memory.
     public struct AsyncIterator: AsyncIteratorProtocol {
         private static let retryInterval = Duration.milliseconds(500)
-        /// A list leaves out the chats of a group without a majority, so the reader also looks
-        /// again without a push.
+        /// The reader also looks again after this time without a push, because the list leaves out
+        /// the chats of a message group that has no majority.
         private static let quietMaximum = Duration.seconds(5)
 
         private let client: RookeryClient
@@ -24,7 +24,8 @@ public struct Inbox: AsyncSequence, Sendable {
         private var cursor: Bytes?
         /// The chats that may have further entries, with the user's read position in each.
         private var due: [ChatID: SequenceNumber] = [:]
-        /// Chats take turns page by page, so that a long history does not hold up the others.
+        /// The chats that are left in this round. Each gets one page in a round, so that a long
+        /// history does not hold up the others.
         private var turns: [ChatID] = []
         private var fetched: ArraySlice<ChatMessage> = []
 
@@ -100,7 +101,8 @@ public struct Inbox: AsyncSequence, Sendable {
 
         private func nextPage(of chat: ChatID) async throws(ChatClientFailure) -> EntryPage {
             guard let position = positions.chats[chat] else {
-                // The read position starts at the join, and only moves forward.
+                // Begin after the user's join. Search backwards from the read position, which is
+                // never before the join.
                 return try await page(of: chat, searchingFrom: due[chat] ?? .zero) {
                     $0.kind == .join && $0.users.contains(client.user)
                 }

@@ -3,7 +3,8 @@
 /// Programs store it, so its encoding must stay readable. It is that of the JavaScript library: an
 /// object with `"seq-time-digest"` for each chat.
 public struct InboxPositions: Hashable, Sendable {
-    /// `digest` reveals a restore of the cluster, and `time` then says where to go on.
+    /// If the entry at `seq` has another `digest`, the cluster was restored from a backup. `time`
+    /// then says where to go on.
     struct Position: Hashable, Sendable {
         let seq: SequenceNumber
         let time: WallTime

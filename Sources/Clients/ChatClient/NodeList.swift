@@ -4,13 +4,13 @@ import ClientCore
 actor NodeList {
     /// No attempt begins later than this after the first one.
     static let retryTimeout = Duration.seconds(30)
-    /// A node answers `timeout` by itself after 10 s.
+    /// Longer than the 10 s after which a node answers `timeout` by itself.
     private static let answerTimeout = Duration.seconds(12)
     private static let learnedMaximum = 8
 
     let transport: any ClientTransport
     private let given: [ServerAddress]
-    /// Those that nodes have named, the newest last.
+    /// The addresses that nodes have told this client, the newest last.
     private var learned: [ServerAddress] = []
     private var lastAnswered: ServerAddress?
 
@@ -37,7 +37,8 @@ actor NodeList {
         return given + learned
     }
 
-    /// Repeats the call while the cluster asks for that, and gives up once every node was silent.
+    /// Retries the call at the next node while the error is temporary. Gives up when all nodes in a
+    /// row have not answered, or after `retryTimeout`.
     func perform(_ call: HTTPCall) async throws(ChatClientFailure) -> HTTPAnswer {
         let nodes = given + learned
         let deadline = DeviceSystem.instant() + Self.retryTimeout
@@ -119,7 +120,7 @@ actor NodeList {
         do {
             throw try ErrorReport(decoding: answer.body)
         } catch is FrameFailure {
-            // Such as the page of a proxy whose node is down.
+            // The body is not a node's error. It may be the page of a proxy whose node is down.
             let text = String(decoding: answer.body.array.prefix(80), as: UTF8.self)
             throw NoAnswer(description: "status \(answer.status), \(text.debugDescription)")
         }

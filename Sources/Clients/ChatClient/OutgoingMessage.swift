@@ -12,13 +12,15 @@ public struct OutgoingMessage: Hashable, Sendable {
     public var data: JSONValue?
     /// Makes it a reply in the thread of this message.
     public var thread: SequenceNumber?
-    /// In a sealed chat, up to 96 KiB of ciphertext in place of `text`, `type` and `data`.
+    /// In a sealed (end-to-end encrypted) chat, up to 96 KiB of ciphertext in place of `text`,
+    /// `type` and `data`.
     public var sealed: Bytes?
-    /// How many commits the device had read when it encrypted `sealed`. If the chat has more, it
-    /// refuses the message with `versionConflict`.
+    /// How many MLS commits the device had read when it encrypted `sealed`. If the chat has more,
+    /// it refuses the message with `versionConflict`.
     public var inEpoch: UInt64?
-    /// Marks the message's own column as read up to here: its thread, or else the main column.
-    /// During an upgrade, a node of release 0.5 marks the whole chat.
+    /// Also marks the chat as read up to here: only the message's thread if it has one, and
+    /// otherwise only the main conversation. During an upgrade, a node of release 0.5 marks the
+    /// whole chat.
     public var seen: SequenceNumber?
 
     public init(

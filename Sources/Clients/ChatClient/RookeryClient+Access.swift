@@ -1,7 +1,9 @@
 import ClientCore
 
-// Who gets into the account: log-ins, the recovery address, the second factor and identities.
-// An empty `Proof` is enough for a log-in that is under ten minutes old and was never refreshed.
+// Access to the account: log-ins, the address for reset codes, the second factor and identities at
+// other providers. These calls take a `Proof`, usually the password, so that a stolen token cannot
+// take the account over. An empty `Proof` is enough for a log-in that is under ten minutes old and
+// was never refreshed.
 extension RookeryClient {
     /// The log-ins of the most recently used device come first.
     public func logIns() async throws(ChatClientFailure) -> [SessionsAnswer.LogIn] {
@@ -10,7 +12,7 @@ extension RookeryClient {
 
     /// - Parameter id: that of a row of `logIns()`.
     public func endLogIn(_ id: String, proof: Proof = Proof()) async throws(ChatClientFailure) {
-        // These words in the path would make other calls.
+        // In the path, these words would select other calls.
         guard id != "current", id != "others" else {
             throw .invalid("\(id.debugDescription) is no id of a log-in")
         }
@@ -22,7 +24,7 @@ extension RookeryClient {
         try await perform("DELETE", "/v1/sessions/others", proof.encoded())
     }
 
-    /// Leaves the account with its outside identities only, and ends all other log-ins.
+    /// Removes the password, so that only linked identities can log in. It ends all other log-ins.
     public func removePassword(proof: Proof = Proof()) async throws(ChatClientFailure) {
         try await perform("DELETE", "/v1/users/me/password", proof.encoded())
     }
@@ -40,7 +42,7 @@ extension RookeryClient {
 
     // MARK: The second factor
 
-    /// A secret for the user's authenticator app. It counts after `turnOnSecondFactor`.
+    /// A secret for the user's authenticator app. Log-ins need it only after `turnOnSecondFactor`.
     public func beginSecondFactor(
         proof: Proof = Proof()
     ) async throws(ChatClientFailure) -> FactorSecret {
@@ -78,7 +80,8 @@ extension RookeryClient {
         return try await link(request.encoded(), proof)
     }
 
-    /// The same with the code of a provider, which the node exchanges for an ID token.
+    /// Links an identity by a provider's authorization code, which the node exchanges for an ID
+    /// token.
     @discardableResult
     public func linkIdentity(
         code: AuthorizationCode, proof: Proof = Proof()

@@ -9,7 +9,8 @@ extension RookeryClient {
         try await changeAccount(change, proof: Proof())
     }
 
-    /// The same with the proof that makes a new `email` the recovery address.
+    /// Like `changeAccount(_:)`. With proof, a new `email` also becomes the address for reset
+    /// codes.
     public func changeAccount(
         _ change: ProfileRequest, proof: Proof
     ) async throws(ChatClientFailure) {
@@ -22,7 +23,7 @@ extension RookeryClient {
         try await changePassword(from: old, to: new, otp: nil)
     }
 
-    /// The same for an account that may have a second factor.
+    /// Changes the password of an account that may have a second factor.
     public func changePassword(
         from old: String, to new: String, otp: String?
     ) async throws(ChatClientFailure) {
@@ -39,7 +40,7 @@ extension RookeryClient {
         try await perform("DELETE", "/v1/devices/\(device.digits)")
     }
 
-    /// The same with the proof that `accounts.strict` asks for.
+    /// Removes a device, with the proof that `accounts.strict` asks for.
     public func removeDevice(_ device: DeviceID, proof: Proof) async throws(ChatClientFailure) {
         try await perform("DELETE", "/v1/devices/\(device.digits)", proof.encoded())
     }

@@ -1,6 +1,7 @@
 import ClientCore
 
-// Files travel in chunks, so a lost node costs one chunk. Their size follows the line.
+// Files are sent in chunks, so a lost connection costs only one chunk. `ChunkSize` adapts their
+// size to the speed of the connection.
 extension RookeryClient {
     /// Stores a file, and returns its id for `send`.
     ///

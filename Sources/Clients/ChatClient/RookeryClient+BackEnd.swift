@@ -1,8 +1,9 @@
 import ClientCore
 
-// Calls with the rights of a server key. These count only over HTTP.
+// Calls for an app's server, which need the rights of a server key. A key has its rights only in
+// HTTP requests, and not on a WebSocket.
 extension RookeryClient {
-    /// Creates an account under the app's id. A repeat returns the same user, and changes nothing.
+    /// Creates an account under the app's id. A retry returns the same user, and changes nothing.
     ///
     /// With `name` and `password`, the user can also log in without an assertion.
     public func createUser(
@@ -18,7 +19,8 @@ extension RookeryClient {
     }
 
     /// Creates an account that logs in with assertions, with the `https` address of a picture and
-    /// the app's `data`. `data` has no default, or a call without it would fit both functions.
+    /// the app's `data`. `data` has no default value, because a call without it would be ambiguous
+    /// between the two `createUser` functions.
     public func createUser(
         external: String, displayName: String? = nil, email: String? = nil, avatar: String? = nil,
         data: JSONValue?

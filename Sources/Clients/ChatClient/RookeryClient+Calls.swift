@@ -50,11 +50,11 @@ extension RookeryClient {
         try await createChat(.group(GroupRequest(title: title, members: members)))
     }
 
-    /// Creates a chat with any of its options. If a setting of a group does not take effect, it
-    /// throws `invalid_field` although the group exists. `create` returns its id in that case too.
+    /// Creates a chat with any of its options. If a setting of a group chat does not take effect,
+    /// it throws `invalid_field` although the chat exists. Use `create` to get the id in that case.
     ///
     /// - Parameters:
-    ///   - external: for a server key, the app's id of the chat. A repeat returns the same chat.
+    ///   - external: for a server key, the app's id of the chat. A retry returns the same chat.
     ///   - onBehalfOf: for a server key, the user who creates it.
     ///   - data: for a server key, an object with the app's own fields.
     public func createChat(
@@ -129,7 +129,8 @@ extension RookeryClient {
         var newestFirst: [ChatMessage] = []
         var oldest = before
         while newestFirst.count < limit, oldest.map({ $0.rawValue > 1 }) ?? true {
-            // A first page that was not enough may be followed by many expired messages.
+            // If the first page was not enough, many expired messages may follow, so read full
+            // pages.
             let count = oldest == before ? min(limit, Page.limitMaximum) : Page.limitMaximum
             let position = oldest.map(PagePosition.before) ?? .newest
             let page = try await page(of: chat, position, limit: count)
@@ -140,7 +141,7 @@ extension RookeryClient {
         return newestFirst.prefix(limit).reversed()
     }
 
-    /// Moves the user's read positions in the main column and in all threads.
+    /// Moves the user's read positions in the main conversation and in all threads.
     public func markRead(
         _ chat: ChatID, through seq: SequenceNumber
     ) async throws(ChatClientFailure) {
@@ -153,7 +154,7 @@ extension RookeryClient {
         try await mark(chat, MarksRequest(delivered: seq))
     }
 
-    /// How far the other members have received a chat, and read its main column.
+    /// How far the other members have received a chat, and read its main conversation.
     public func receipts(of chat: ChatID) async throws(ChatClientFailure) -> [Receipt] {
         try await perform("GET", "/v1/chats/\(chat.digits)/receipts").value(ReceiptsAnswer.self)
             .receipts.map {

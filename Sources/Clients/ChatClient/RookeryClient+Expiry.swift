@@ -16,7 +16,7 @@ extension RookeryClient {
         return await clusterTime >= end
     }
 
-    /// The event without content that has expired while it waited for the app.
+    /// The event, without its content if that has expired while the event waited for the app.
     nonisolated func withoutExpiredContent(_ event: ChatEvent) async -> ChatEvent {
         guard let entry = event.carriedEntry, await hasExpired(entry) else { return event }
         return .entry(entry.expired())

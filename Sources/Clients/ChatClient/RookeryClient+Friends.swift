@@ -5,7 +5,7 @@ extension RookeryClient {
         try await perform("GET", "/v1/friends").value(FriendsAnswer.self)
     }
 
-    /// If the other user has asked already, this accepts.
+    /// Sends a friend request. If the other user has already sent one, this accepts it.
     public func requestFriendship(with user: UserID) async throws(ChatClientFailure) {
         try await perform("POST", "/v1/friends", FriendRequest(user: user).encoded())
     }

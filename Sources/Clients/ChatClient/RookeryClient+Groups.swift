@@ -22,8 +22,8 @@ extension RookeryClient {
         }
     }
 
-    /// Deletes a chat for all its members. A server key with `chats` and `members` may, and the
-    /// owner of a group that `isDeletable`.
+    /// Deletes a chat for all its members. A server key with the rights `chats` and `members` may
+    /// do that, and so may the owner of a group chat that `isDeletable`.
     public func deleteChat(_ chat: ChatID) async throws(ChatClientFailure) {
         try await perform("DELETE", "/v1/chats/\(chat.digits)")
     }

@@ -66,7 +66,8 @@ extension RookeryClient {
 extension String {
     var percentEncoded: String { Query.escaped(Bytes(self)) }
 
-    /// The text as one segment of a path. A proxy would resolve dots, and so make another call.
+    /// The text as one segment of a path. It refuses `.` and `..`, which a proxy would resolve into
+    /// the path of another call.
     func pathSegment(for meaning: String) throws(ChatClientFailure) -> String {
         guard !["", ".", ".."].contains(self) else {
             throw .invalid("\(debugDescription) is no \(meaning)")

@@ -22,9 +22,10 @@ extension RookeryClient {
         return positions
     }
 
-    /// Like `send`, but a repeat for the same message and `part` adds nothing, in any run of the
-    /// program. That holds while the message is less than seven days old. The answer goes to the
-    /// message's thread, unless it names another one.
+    /// Answers a message exactly once. It is like `send`, but a retry for the same message and
+    /// `part` adds nothing, even after a restart of the program. That holds while the message is
+    /// less than seven days old. The answer goes to the message's thread, unless it names another
+    /// one.
     ///
     /// - Parameter part: 0 to 4,095; it tells several answers to one message apart.
     public func answerOnce(_ message: ChatMessage, with answer: OutgoingMessage, part: UInt16 = 0)
@@ -38,7 +39,7 @@ extension RookeryClient {
         do {
             _ = try await send(draft, to: message.chat)
         } catch {
-            // An earlier run has answered with another text.
+            // An earlier call has already answered, with another text.
             if error.code == .clientIDConflict { return }
             guard error.code == .clientIDExpired else { throw error }
             try await send(answer, to: message.chat)

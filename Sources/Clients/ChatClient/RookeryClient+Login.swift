@@ -6,11 +6,12 @@ extension RookeryClient {
     /// This interval only keeps the refresh token from expiring during a long session.
     static let refreshInterval = Duration.seconds(12 * 3_600)
     private static let refreshRetryInterval = Duration.seconds(2)
-    /// Far below the 60 refusals in a row after which a node closes the connection.
+    /// The most unanswered sends. A node closes the connection after 60 refusals in a row, and this
+    /// stays far below that.
     private static let sendsOutstandingMaximum = 16
 
-    /// Creates an account and logs in. It may exist already with this password, as it does if an
-    /// answer was lost.
+    /// Creates an account and logs in. If the account already exists with this password, as it does
+    /// after a lost answer, it just logs in.
     public static func register(
         _ name: String, password: String, displayName: String? = nil, email: String? = nil,
         _ options: ClientOptions
@@ -127,7 +128,7 @@ extension RookeryClient {
         _ request: Bytes, _ options: ClientOptions
     ) async throws(ChatClientFailure) -> RookeryClient {
         let nodes = try NodeList(options)
-        // A wrong path must not add a device to the account.
+        // Check the folder first, so that a wrong path does not leave a new device in the account.
         if let path = options.folder { try UserFolder.create(path) }
         let answer = try await nodes.perform(HTTPCall(.openSession, body: request))
             .value(SessionAnswer.self)
@@ -234,6 +235,7 @@ extension RookeryClient {
 }
 
 extension ErrorCode {
-    /// As the answer to `hello` or to a refresh, `not_allowed` means a disabled account.
+    /// Whether the error ends the log-in. As the answer to `hello` or to a refresh, `not_allowed`
+    /// means that the account is disabled.
     var concernsLogin: Bool { status == 401 || self == .notAllowed }
 }

@@ -1,16 +1,17 @@
-// Requests, blocks, bans, reports and the user's own choices.
+// Chat requests, blocks, bans, reports and the user's privacy settings.
 extension RookeryClient {
     /// The chats that wait for the user's consent. `settings.requestedBy` names each one's sender.
     public func requests() async throws(ChatClientFailure) -> [ConversationHead] {
         try await chats().filter { $0.settings.requestedBy != nil }
     }
 
-    /// Accepts a request, also one that was declined. Writing in the chat does the same.
+    /// Accepts a chat request, also one that was declined. Writing in the chat does the same.
     public func accept(_ chat: ChatID) async throws(ChatClientFailure) {
         try await perform(.accept(chat))
     }
 
-    /// Leaves a group, or archives a direct chat and stops its sender from writing.
+    /// Declines a chat request: leaves a group chat, or archives a direct chat and stops its sender
+    /// from writing.
     public func decline(_ chat: ChatID) async throws(ChatClientFailure) {
         try await perform(.decline(chat))
     }
@@ -20,7 +21,7 @@ extension RookeryClient {
         try await perform(.declineRequests(from: sender))
     }
 
-    /// A block declines no request.
+    /// Blocks a user. That does not decline the user's chat requests.
     public func block(_ user: UserID) async throws(ChatClientFailure) {
         try await perform(.block(user))
     }
@@ -43,7 +44,7 @@ extension RookeryClient {
             .report
     }
 
-    /// Who may reach the user, see her presence, and find her in the directory.
+    /// Who may reach the user, see the user's presence, and find the user in the directory.
     public func privacy() async throws(ChatClientFailure) -> PrivacyChoices {
         try await account().privacy
     }
@@ -62,8 +63,9 @@ extension RookeryClient {
         try await perform(.findUsers(startingWith: Bytes(text))).value(UsersAnswer.self).users
     }
 
-    /// Up to 20 users in whose names each word of the text begins a word. The exact name comes
-    /// first, then the user's contacts. It needs the setting `accounts.directory`.
+    /// Up to 20 users whose names match: each word of `text` must begin a word of the name. The
+    /// exact name comes first, then the user's contacts. It needs the setting `accounts.directory`.
+    ///
     /// - Parameter cursor: that of the previous page.
     public func findUsers(
         matching text: String, cursor: String? = nil
@@ -72,7 +74,7 @@ extension RookeryClient {
             .value(DirectoryAnswer.self)
     }
 
-    /// Removes a user from a group, and keeps him from using its invites.
+    /// Removes a user from a group chat. The user cannot come back with an invite.
     public func ban(_ user: UserID, from chat: ChatID) async throws(ChatClientFailure) {
         try await perform(.ban(chat, user))
     }
@@ -81,7 +83,7 @@ extension RookeryClient {
         try await perform(.bans(chat)).value(BansAnswer.self)
     }
 
-    /// It does not add the user again.
+    /// Lets a banned user join again. It does not add the user.
     public func liftBan(of user: UserID, in chat: ChatID) async throws(ChatClientFailure) {
         try await perform(.liftBan(chat, user))
     }
@@ -93,7 +95,7 @@ extension RookeryClient {
         try await deleteAccount(proof: DeletionRequest(password: password.map { Bytes($0) }))
     }
 
-    /// The same for an account that may have a second factor.
+    /// Deletes an account that may have a second factor.
     public func deleteAccount(proof: Proof) async throws(ChatClientFailure) {
         if proof.password != nil { try await requirePrivacyCalls() }
         try await perform(.deleteOwnUser, body: proof.encoded())

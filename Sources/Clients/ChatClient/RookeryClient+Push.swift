@@ -26,8 +26,8 @@ extension RookeryClient {
         try await perform(.removePush(of: device))
     }
 
-    /// Says whether the app is in front of its person. While it is, none of her devices rings. The
-    /// client repeats it, also on later connections.
+    /// Says whether the app is in the foreground. While it is, none of the user's devices gets push
+    /// notifications. The client repeats it with its heartbeats, also on later connections.
     public func setInFront(_ isInFront: Bool) {
         step { instance, now, directives in
             instance.setInFront(isInFront, at: now, into: &directives)

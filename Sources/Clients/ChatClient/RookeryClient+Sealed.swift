@@ -1,4 +1,5 @@
-// Sealed chats. The app's MLS library makes and reads all these bytes.
+// Sealed chats, which are end-to-end encrypted with MLS (RFC 9420). The app's MLS library makes and
+// reads all these bytes.
 extension RookeryClient {
     /// Stores key packages with which others can add this device. It keeps the newest 20 of each
     /// suite, and each is given out once. With an empty list, it only asks how many are left.
@@ -34,8 +35,8 @@ extension RookeryClient {
             .keys
     }
 
-    /// Sends a message with `sealed` and `inEpoch`, and asks for a new ciphertext whenever a commit
-    /// has come first. The chat gets the message once.
+    /// Sends a message with `sealed` and `inEpoch`, and asks for a new ciphertext whenever an MLS
+    /// commit has come first. The chat gets the message once.
     ///
     /// - Parameter encryptAgain: gets the number of the chat's commits. It must read them, and may
     ///   send a commit itself. If it returns nil, or a message whose `inEpoch` is below that
@@ -74,8 +75,8 @@ extension RookeryClient {
         return try await send(draft, to: chat)
     }
 
-    /// Adds a proposal, if the chat has had `inEpoch` commits so far. It returns and throws like
-    /// `commit`.
+    /// Adds an MLS proposal, if the chat has had `inEpoch` commits so far. It returns and throws
+    /// like `commit`.
     @discardableResult
     public func propose(
         _ sealed: Bytes, inEpoch: UInt64, to chat: ChatID

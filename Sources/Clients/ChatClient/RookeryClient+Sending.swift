@@ -1,11 +1,12 @@
 import ClientCore
 
-// Messages and their amendments. They travel over the socket, which repeats them until they are
-// stored.
+// Messages, edits, deletions, reactions and pins. They are sent over the WebSocket, and retried
+// until they are stored.
 extension RookeryClient {
-    /// Returns when a majority has stored the message, however long the cluster is away. The chat
-    /// gets it once. To keep the order of two messages, await the first. With a folder, a message
-    /// is still sent after `closed` or `cancelled`, by this client or the next one.
+    /// Sends a message, and returns when a majority of the replicas has stored it, however long the
+    /// cluster is unreachable. The chat gets it once. To keep the order of two messages, await the
+    /// first. With a folder, the message is still sent after the call has thrown `closed` or
+    /// `cancelled`, by this client or the next one.
     @discardableResult
     public func send(
         _ text: String, to chat: ChatID, replyTo: SequenceNumber? = nil, mentions: [UserID] = [],
@@ -90,7 +91,7 @@ extension RookeryClient {
         try require(
             text: message.text, mentions: message.mentions, attachments: message.attachments)
         var draft = MessageDraft(clientID: makeClientID(), text: Bytes(message.text))
-        // A node that knows no threads then stores an ordinary reply.
+        // Also set `replyTo`, so that a node of a release without threads stores an ordinary reply.
         draft.replyTo = message.replyTo ?? message.thread
         draft.attachments = message.attachments
         (draft.mentions, draft.mentionsAll) = (message.mentions, message.mentionsAll)
@@ -105,8 +106,8 @@ extension RookeryClient {
         return draft
     }
 
-    /// Reads a frame as a node would. A node closes the connection for JSON beyond its limits, and
-    /// the client would send the same frame on the next one.
+    /// Checks a frame by decoding it as a node would. A node closes the connection for JSON beyond
+    /// its limits, and the client would then send the same frame on each new connection.
     func require(valid frame: ClientFrame) throws(ChatClientFailure) {
         var text = ByteWriter()
         frame.encode(into: &text)
@@ -135,7 +136,8 @@ extension RookeryClient {
         }
     }
 
-    /// Each node would close the connection for a huge frame, instead of refusing the message.
+    /// Checks the sizes here, because a node closes the connection for a huge frame instead of
+    /// refusing the message.
     private func require(
         text: String, mentions: [UserID] = [], attachments: [String] = []
     ) throws(ChatClientFailure) {

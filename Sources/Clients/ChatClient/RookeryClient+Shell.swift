@@ -2,7 +2,8 @@ import ClientCore
 
 // Carries out the directives of the `ChatClientInstance`, and passes on its reports.
 extension RookeryClient {
-    /// Above the interval of pings and their timeout, so the instance notices silence first.
+    /// Longer than the interval of pings plus their timeout, so that the instance notices a silent
+    /// connection before the transport does.
     private static let silenceMaximum = Duration.seconds(60)
 
     /// Returns when the client follows all chats, so that it reports every later entry. Without
@@ -151,7 +152,8 @@ extension RookeryClient {
         instance.replaceNodes(addresses)
     }
 
-    /// The node has refused the token or the session. A refresh tells whether the log-in lasts.
+    /// The node has refused the token or the session. A refresh shows whether the log-in is still
+    /// valid.
     private func didStop(_ reason: Disconnection) {
         cancelBatches()
         if case .refused(let report) = reason, !report.code.concernsLogin {

@@ -1,9 +1,10 @@
 import ClientCore
 
-// Read positions of single columns, and the threads that the user follows.
+// Separate read positions for the main conversation and for each thread, and the threads that the
+// user follows.
 extension RookeryClient {
-    /// Moves the user's read position in the main column (`withoutReplies`), in one thread, or in
-    /// all of them. At the end of a column, give the chat's `head`.
+    /// Moves the user's read position in the main conversation (`withoutReplies`), in one thread,
+    /// or in all of them. If the user has read to the end, pass the chat's `head`.
     public func markRead(
         _ chat: ChatID, through seq: SequenceNumber, in threads: ThreadFilter
     ) async throws(ChatClientFailure) {
@@ -32,7 +33,8 @@ extension RookeryClient {
         try await put(FollowingRequest(isFollowing: true), thread: thread, in: chat)
     }
 
-    /// Ends following until the user writes there or is named. It also marks the thread as read.
+    /// Stops following a thread, until the user writes or is mentioned there. It also marks the
+    /// thread as read.
     public func unfollow(thread: SequenceNumber, in chat: ChatID) async throws(ChatClientFailure) {
         try await put(FollowingRequest(isFollowing: false), thread: thread, in: chat)
     }

@@ -27,11 +27,13 @@ public actor RookeryClient {
     let options: ClientOptions
     /// Nil if `token` is a server key.
     var login: Login?
-    /// From the log-in. That of a server key comes with `welcome`, before the app gets the client.
+    /// This client's device, from the log-in. For a server key it comes with `welcome`, before the
+    /// app gets the client.
     public internal(set) var device = DeviceID(0)
-    /// Empty until the first refresh, if the client was resumed with a folder.
+    /// The access token or server key. If the client was resumed with a folder, it is empty until
+    /// the first refresh.
     var token: Bytes
-    /// All callers share one, because a refresh token works once.
+    /// The running refresh. All callers share it, because a refresh token works only once.
     var refresh: Task<ChatClientFailure?, Never>?
     var refreshTimer: Task<Void, Never>?
 
@@ -44,12 +46,13 @@ public actor RookeryClient {
     var timer: (deadline: Instant, task: Task<Void, Never>)?
     /// Why the client has ended.
     var ending: ChatClientFailure?
-    /// The client takes no further message.
+    /// Whether `close` was called, so that no further message is accepted.
     var isClosing = false
 
     var firstSync: Promise<Void>?
     var socketFailure = "no session began in time"
-    /// Two calls of `answerOnce` can wait for the same message.
+    /// The calls that wait for each message's acknowledgement. Two calls of `answerOnce` can wait
+    /// for the same message.
     var sends: [SendKey: [Promise<SendReceipt>]] = [:]
     var eventSubscribers = Subscribers<ChatEvent>()
     var noticeSubscribers = Subscribers<ChatNotice>()
@@ -58,7 +61,7 @@ public actor RookeryClient {
     var watched: [UserID] = []
     /// Whether the cluster is known to have the privacy calls, and so all else that format 3 added.
     var hasPrivacyCalls = false
-    /// The same for the thread calls and format 4.
+    /// Whether the cluster is known to have the thread calls, and so all else that format 4 added.
     var hasThreadCalls = false
 
     /// Without a folder, `outbox` and `cache` stay empty.
@@ -82,7 +85,8 @@ public actor RookeryClient {
         var settings = settings
         if let folder {
             settings.reportsOutOfOrder = true
-            // The outbox has the limit. Files that two clients have left can exceed it.
+            // The outbox limits the messages instead. It can start above its own limit, with the
+            // files that two clients have left.
             settings.sendsQueuedMaximum = .max
             settings.clockOffsetMilliseconds =
                 folder.load(StoredClock.self).first?.offsetMilliseconds ?? 0
@@ -134,7 +138,7 @@ public actor RookeryClient {
     public func close(timeout: Duration = .seconds(10)) async {
         isClosing = true
         var (waitingCount, answered) = (unfinishedCount, DeviceSystem.instant())
-        // The next client needs the `Login` of a running refresh.
+        // Also wait for a running refresh, because the next client needs the new `Login`.
         while unfinishedCount > 0 || refresh != nil, DeviceSystem.instant() - answered < timeout {
             guard await pause(for: Self.closingCheckInterval) else { break }
             if unfinishedCount < waitingCount { answered = DeviceSystem.instant() }
@@ -154,7 +158,8 @@ public actor RookeryClient {
         guard count <= limit else { throw .invalid("\(count) \(unit), at most \(limit)") }
     }
 
-    /// Waits for the first result of a promise. Unlike a continuation, a stream can be cancelled.
+    /// Waits for the first result of a promise. A promise is a stream and not a continuation, so
+    /// that the wait can be cancelled.
     func result<Value: Sendable>(
         _ keep: (Promise<Value>) -> Void
     ) async throws(ChatClientFailure) -> Value {

@@ -1,6 +1,7 @@
 import ClientCore
 
-/// The list and the histories of the folder, in memory. It knows what to fetch and to save.
+/// The copy in memory of what `ClientOptions.folder` stores for offline use: the list of chats, and
+/// the newest messages of up to 50 chats. It decides what to fetch and what to save.
 struct ChatCache {
     private static let historiesMaximum = 50
     private static let overtakingMaximum = 10_000
@@ -10,14 +11,15 @@ struct ChatCache {
     var isListUnsaved = false
     /// The chats whose history has changed or was dropped since it was saved.
     var unsavedChats: Set<ChatID> = []
-    /// The chats that the app has read, and that wait for a whole page.
+    /// The chats that the app has opened, and whose history must still be fetched in full.
     private(set) var opened: [ChatID] = []
-    /// The chats fetched in this run. Each needs that once: no entry tells of a new retention.
+    /// The chats that were fetched in full since the app started. Each needs that once, because no
+    /// entry tells the client when the operator's retention has removed messages.
     private var filled: Set<ChatID> = []
     /// The chats that have no row yet, although a push has added the user.
     private var added: Set<ChatID> = []
-    /// The reports since the present fetch began. Its answer may be older, so they are applied
-    /// again. Nil without a fetch, or if they were too many.
+    /// The pushed changes since the present fetch began. The fetch's answer may be older, so they
+    /// are applied again after it. Nil without a fetch, or if there were too many.
     private var overtaking: [ChatClientReport]?
 
     init() {}
@@ -87,7 +89,7 @@ struct ChatCache {
 
     mutating func endFetch() { overtaking = nil }
 
-    /// The chats that have changed, although the list of changed chats has no row for them.
+    /// The chats whose rows are out of date although `page` has no new row for them.
     func outdatedRows(beside page: ConversationPage, at now: WallTime) -> Set<ChatID> {
         var chats = added
         for row in list.rows.values where row.recount.map({ $0 <= now }) == true {

@@ -19,7 +19,7 @@ struct StoredClock: FolderFile {
 }
 
 extension StoredClock {
-    /// The range of the time in a client id.
+    /// Bounds a stored offset to the range of the time in a client id.
     private static let offsetMillisecondsMaximum: Int64 = 1 << 48
 
     init(from reader: inout ByteReader) throws {

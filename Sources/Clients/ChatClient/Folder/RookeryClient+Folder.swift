@@ -4,7 +4,8 @@ import ClientCore
 extension RookeryClient {
     /// Changes within this time share one write.
     private static let saveDelayMilliseconds: Int64 = 1_000
-    /// Also limits how late a message leaves its file after a jump of the clock.
+    /// The longest time until the next check for expired messages. It limits how late a message
+    /// leaves its file after the clock has jumped.
     private static let sweepIntervalMilliseconds: Int64 = 60_000
 
     /// The list of chats in the folder, the most recent first. It needs no connection.
@@ -62,12 +63,14 @@ extension RookeryClient {
             } catch {
                 failure = error
                 folder.report(error.description)
-                // The old file may have deleted messages, and removing it needs no free space.
+                // Remove the old file, which may contain deleted messages. That works on a full
+                // disk too.
                 if value != nil { folder.reporting { try folder.remove(name, Value.kind) } }
                 return false
             }
         }
-        // The list comes last: once its cursor is saved, the cluster does not repeat a `reset`.
+        // Save the list last. Once its cursor is saved, the cluster does not send a `reset` again,
+        // so outdated histories must be gone by then.
         for chat in cache.unsavedChats where save(cache.historyToSave(of: chat), as: chat.digits) {
             cache.unsavedChats.remove(chat)
         }

@@ -1,9 +1,10 @@
 import ClientCore
 
-// The outbox in the folder. A message's file has its client id before the message first leaves, and
-// is removed after the acknowledgement. So a restart repeats the id, and the chat gets it once.
+// The outbox: unsent messages in the folder. A message is written to a file with its client id
+// before it is first sent, and the file is removed after the acknowledgement. So after a restart of
+// the app, the retry has the same id, and the chat gets the message once.
 extension RookeryClient {
-    /// How far the time in a client id may lie ahead of its entry.
+    /// How far the time in a client id may be ahead of the time of its entry.
     private static let clientIDLeadMilliseconds: Int64 = 60_000
     private static let searchRetryInterval = Duration.seconds(2)
 
@@ -43,13 +44,13 @@ extension RookeryClient {
     {
         let folder = try requireFolder()
         if isClosing { throw .closed }
-        // `answerOnce` repeats the id of an earlier call, or of an earlier run.
+        // `answerOnce` may reuse the id of an earlier call, also from before a restart of the app.
         if let same = outbox.message(draft.clientID, in: chat) {
             try retry(same)
             return same
         }
         guard outbox.count < UnsentQueue.messagesMaximum else { throw .overflow }
-        // An invalid draft could not be read from its file.
+        // Check the draft now: an invalid one could not be read back from its file.
         try require(valid: .send(SendFrame(id: .number(0), chat: chat, draft: draft)))
         let message = UnsentMessage(
             id: draft.clientID, chat: chat, number: outbox.nextNumber, draft: draft)
@@ -78,7 +79,8 @@ extension RookeryClient {
         }
     }
 
-    /// The next connection gets new batches, since ids may have grown old by then.
+    /// Ends the batches of a lost connection. The next connection makes new ones, since the
+    /// messages' ids may be close to expiry by then.
     func cancelBatches() {
         for message in outbox.cancelBatches() { withdraw(message) }
     }
@@ -100,7 +102,7 @@ extension RookeryClient {
         case .outOfOrder: outbox.putBack(message)
         case .clientIDEarly: renewID(of: message, after: report)
         case .clientIDExpired: Task { await renewIDUnlessArrived(message, after: report) }
-        // An earlier run has given another text to `answerOnce`.
+        // Before a restart, the app has answered this message with another text in `answerOnce`.
         case .clientIDConflict: finish(message, .failure(.refused(report)))
         default: fail(message, report)
         }
@@ -123,7 +125,8 @@ extension RookeryClient {
         noticeSubscribers.publish(.unsent(chat: message.chat))
     }
 
-    /// A `send` that still waits gets the refusal. Otherwise the message stays, to keep its text.
+    /// Handles a final refusal. If a `send` still waits for the message, it throws the refusal.
+    /// Otherwise the message stays in the folder as refused, so that its text is not lost.
     private func fail(_ message: UnsentMessage, _ report: ErrorReport) {
         if settle(SendKey(id: message.id, chat: message.chat), .failure(.refused(report))) {
             return finish(message, .failure(.refused(report)))
@@ -141,14 +144,15 @@ extension RookeryClient {
             try folder?.write(renewed)
             putBack(renewed)
         } catch {
-            // With an id that its file lacks, a restart would send the message a second time.
+            // Do not send the new id unless it is saved, or a restart would send the message twice.
             folder?.report(error.description)
             fail(message, report)
         }
     }
 
-    /// The cluster forgets ids after seven days, so only the chat's log says whether an earlier
-    /// attempt has arrived. Later messages of the chat wait meanwhile.
+    /// Gives a message whose id has expired a new one, unless it has already arrived. The cluster
+    /// forgets ids after seven days, so the client must search the chat for an earlier attempt.
+    /// Later messages of the chat wait meanwhile.
     private func renewIDUnlessArrived(_ message: UnsentMessage, after report: ErrorReport) async {
         func isUnchanged() -> Bool {
             ending == nil && outbox.message(message.id, in: message.chat) == message

@@ -2,7 +2,8 @@ import ClientCore
 
 // Fetches what pushes do not bring into the folder: rows, missed entries and changed messages.
 extension RookeryClient {
-    /// Each fetch opens a connection, so a busy chat must not cause one for each entry.
+    /// The least time between two updates. Each fetch opens a connection, so a busy chat must not
+    /// cause one for each entry.
     private static let updateInterval = Duration.seconds(5)
 
     /// Brings the list and the histories in the folder up to date, and returns when they are
@@ -20,8 +21,9 @@ extension RookeryClient {
         }
     }
 
-    /// A new log-in may find the files of another cluster, where the same ids meant other people.
-    /// Clients get no id of the cluster, but it answers the cursor of another one with `reset`.
+    /// Checks that the folder belongs to this cluster. It may have the files of another one, where
+    /// the same ids meant other people. Clients are told no cluster id, but a cluster answers
+    /// another cluster's cursor with `reset`.
     func checkFolderAfterLogIn() async throws(ChatClientFailure) {
         guard let cursor = cache.list.cursor else { return }
         let page = try await changedChats(since: cursor)
@@ -60,7 +62,7 @@ extension RookeryClient {
             try await fetchList()
             for chat in Set(cache.opened).union(cache.histories.keys) {
                 try await fetchHistory(of: chat)
-                // The missed entries may have changed older messages.
+                // Fetch again if the entries that just came have edited older messages.
                 try await fetchHistory(of: chat)
             }
         } catch {

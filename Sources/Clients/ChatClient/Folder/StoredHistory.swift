@@ -1,11 +1,11 @@
-/// The messages among the newest entries of one chat, without a hole.
+/// The messages among the newest entries of one chat, with none missing in between.
 ///
-/// A deletion takes effect at once. After an edit, a reaction or a reply, the changed message is
-/// fetched again. So the library needs no copy of the cluster's rules for these.
+/// A deletion is applied locally at once. After an edit, a reaction or a reply, the changed message
+/// is fetched again. So the library needs no copy of the cluster's rules for these.
 struct StoredHistory {
     static let entriesMaximum = 200
     private static let bytesMaximum = 400_000
-    /// A page has some more entries than are known to be missing, since the chat goes on.
+    /// Fetch this many more entries than are known to be missing, since new ones may have come.
     private static let spareEntriesCount: UInt64 = 8
 
     let chat: ChatID
@@ -30,7 +30,8 @@ struct StoredHistory {
         return Int(min(distance, maximum) + Self.spareEntriesCount)
     }
 
-    /// Takes a pushed entry. After a hole, only a deletion counts, and a page brings the rest.
+    /// Takes a pushed entry. If entries before it are missing, only a deletion takes effect, and a
+    /// later fetch brings the rest.
     mutating func receive(_ entry: EntryFrame) {
         guard entry.seq > position else { return }
         recordChange(by: entry)

@@ -1,4 +1,5 @@
-/// A message or an amendment in `ClientOptions.folder` that the cluster has not confirmed.
+/// A message, edit, deletion, reaction or pin in `ClientOptions.folder` that the cluster has not
+/// acknowledged.
 public struct UnsentMessage: Hashable, Identifiable, Sendable {
     /// The first `clientID`. Its `time` says when the message was written.
     public let id: ClientMessageID
@@ -11,7 +12,7 @@ public struct UnsentMessage: Hashable, Identifiable, Sendable {
 
     /// The `clientID` that its entry will have. It changes if the cluster refuses the id's time.
     public var clientID: ClientMessageID { draft.clientID }
-    /// Nil for a message.
+    /// The edit, deletion, reaction or pin; nil for a message.
     public var amendment: Amendment? { draft.extras?.amendment }
     public var text: String { draft.text.text ?? "" }
     public var replyTo: SequenceNumber? { draft.replyTo }

@@ -1,7 +1,8 @@
-/// Decides which unsent messages leave next, so that each chat gets them in order.
+/// Decides which unsent messages are sent next, so that each chat gets them in order.
 ///
-/// A chat has one batch on its way at a time. Each message of a batch `follows` the one before, and
-/// the first follows none. So a refused message holds up later ones only until the next batch.
+/// A chat has one batch on its way at a time. Each message names the one before it in `follows`,
+/// and the cluster refuses it until that one is stored. The first message of a batch names none. So
+/// a refused message holds up later ones only until the next batch.
 struct UnsentQueue {
     private struct Chat {
         /// The oldest first.
@@ -12,7 +13,8 @@ struct UnsentQueue {
 
     static let messagesMaximum = 10_000
     private static let batchMessagesMaximum = 10
-    /// An id of this age may have expired, and `follows` does not wait for an expired one.
+    /// Messages with an id of this age are sent one at a time. The id may have expired, and the
+    /// cluster does not keep the order after an expired id in `follows`.
     private static let oldIDMilliseconds: Int64 = 86_400_000
 
     private var chats: [ChatID: Chat] = [:]
@@ -85,7 +87,7 @@ struct UnsentQueue {
         return cancelled
     }
 
-    /// Returns the index of the message in its chat.
+    /// Ends the message's part in its batch. Returns its index among the chat's messages.
     private mutating func release(_ message: UnsentMessage) -> Int? {
         guard let messages = chats[message.chat]?.messages,
             let index = messages.firstIndex(where: { $0.id == message.id })

@@ -69,7 +69,7 @@ struct UserFolder {
             do {
                 var reader = try content(of: file)
                 let value = try Value(from: &reader)
-                // Under another name, a file would never be replaced or removed.
+                // Under a wrong name, the file would never be replaced or removed.
                 guard file == path(of: value.name, Value.kind) else { throw ReadFailure.damaged }
                 return value
             } catch {
@@ -103,7 +103,7 @@ struct UserFolder {
 
     func erase() { reporting { try Self.remove(at: path) } }
 
-    /// For work in the background, whose failure no caller would get.
+    /// Runs background work, and reports its failure to the app, since no caller would get it.
     func reporting(_ work: () throws -> Void) {
         do {
             try work()
@@ -133,8 +133,9 @@ struct UserFolder {
         return reader
     }
 
-    /// An unsent message exists nowhere else, so its file stays. The other files are removed: the
-    /// cluster has their content, and the client could not take expired messages out of them.
+    /// Handles a file that cannot be used. An unsent message exists nowhere else, so its file
+    /// stays. Other files are removed: the cluster has their content, and the client could not
+    /// delete expired messages from them.
     private func setAside(_ file: String, _ kind: Kind, after error: any Error) {
         let problem =
             switch error {

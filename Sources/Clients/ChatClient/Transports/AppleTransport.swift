@@ -3,7 +3,8 @@
     import Foundation
     import Network
 
-    /// `NWConnection`, with the authorities that the system trusts. No test compiles this file.
+    /// Connects with `NWConnection`, and trusts the system's certificate authorities. No test
+    /// compiles this file.
     struct AppleTransport: ClientTransport {
         func connect(
             to endpoint: TransportEndpoint, events: TransportEvents

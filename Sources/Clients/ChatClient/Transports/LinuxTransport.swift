@@ -6,7 +6,8 @@
     struct LinuxTransport: ClientTransport {
         private let trust: TLSTrust?
 
-        /// OpenSSL is loaded only if `node` uses TLS. All nodes of a client agree in that.
+        /// OpenSSL is loaded only if `node` uses TLS. A client uses TLS for all its nodes or for
+        /// none.
         init(for node: ServerAddress, authorityFile: String?) throws(ChatClientFailure) {
             do throws(TLSFailure) {
                 trust = node.usesTLS ? try TLSTrust(OpenSSL(), file: authorityFile) : nil
