@@ -41,7 +41,7 @@ public enum ChatClientReport: Hashable, Sendable {
     case left(ChatID)
     case changed(ConversationChange)
     case receipt(Receipt)
-    /// Of the users named by `watch`.
+    /// The presence of users that `watch` has named.
     case presence([Presence])
     /// Typing, a signal, the refusal of either, or a change of friends or own data.
     case notice(ServerFrame)

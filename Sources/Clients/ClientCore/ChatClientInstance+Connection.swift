@@ -97,7 +97,8 @@ extension ChatClientInstance {
         isBehind = settings.following != .pushes
         directives.append(.report(.welcomed(welcome)))
         pump(at: now.monotonic)
-        // After the messages that have waited, which are no sign that the person is here now.
+        // Send `front` after the queued messages. The node takes each message for a sign that the
+        // user is present, which an old one is not.
         tellFront(at: now.monotonic)
         catchUp(at: now.monotonic, into: &directives)
     }

@@ -3,8 +3,8 @@ import ChatWire
 
 // Frames from the server.
 extension ChatClientInstance {
-    /// The largest number of pushes without an acknowledgement. Servers keep the last 512 to
-    /// resume.
+    /// After this many pushes, the client acknowledges them with a ping. A server keeps only the
+    /// last 512 for a resume.
     private static let pushesUnacknowledgedMaximum: UInt64 = 128
 
     mutating func receive(
@@ -107,7 +107,7 @@ extension ChatClientInstance {
             return
         }
         guard !entry.hasMore else {
-            // A preview. Fetch the whole entry with a page.
+            // The push has only a preview. Fetch the whole entry with a page.
             return didLearn(entry.seq, of: entry.chat, at: now, into: &directives)
         }
         report(
@@ -192,7 +192,8 @@ extension ChatClientInstance {
 
     private mutating func handle(_ page: ConversationPage, at now: Moment) {
         if pageCursor == nil {
-            // Without a cursor, the server cannot tell that it has gone back in time.
+            // After a restore, the server answers an old cursor with `reset`. Without a cursor it
+            // cannot, so check the positions then too.
             if page.isReset || cursor == nil {
                 follower.checkPositions(against: page.chats)
             } else {

@@ -58,7 +58,7 @@ public struct ChatClientInstance: Sendable {
     var listState = ListState.current
     /// Whether the list of chats was read once. Chats that appear later are new.
     var hasSynced = false
-    /// Whether entries are missing that were not followed by a `caughtUp` report yet.
+    /// Whether the client has been missing entries since its last `caughtUp` report.
     var isBehind = false
     /// The cursor of the last complete list; opaque.
     var cursor: Bytes?
@@ -77,7 +77,7 @@ public struct ChatClientInstance: Sendable {
     var lastPush: UInt64 = 0
     var acknowledgedPush: UInt64 = 0
     var heartbeat = Duration.seconds(30)
-    /// What the app has said last; nil if it never did.
+    /// Whether the app is in the foreground, as it last said; nil if it never did.
     var isInFront: Bool?
     var pingAt: Instant?
     /// When the connection counts as dead unless bytes arrive before.
@@ -156,7 +156,7 @@ public struct ChatClientInstance: Sendable {
         return true
     }
 
-    /// Stops repeating a message, and reports no answer to it. If it was sent, it may still arrive.
+    /// Stops retrying a message, and reports no answer to it. If it was sent, it may still arrive.
     public mutating func withdraw(
         _ id: ClientMessageID, from chat: ChatID, at now: Moment,
         into directives: inout [ChatClientDirective]
@@ -184,7 +184,7 @@ public struct ChatClientInstance: Sendable {
         flush(into: &directives)
     }
 
-    /// Says whether the app is in front of its person. While it is, she gets no notifications.
+    /// Says whether the app is in the foreground. While it is, the user gets no push notifications.
     /// Heartbeats and later connections repeat it.
     public mutating func setInFront(
         _ isInFront: Bool, at now: Moment, into directives: inout [ChatClientDirective]

@@ -25,8 +25,8 @@ public struct ChatClientSettings: Sendable {
     public var receipts = ReceiptMode.each
     /// Whether the client makes `notice` reports.
     public var reportsNotices = false
-    /// Whether `out_of_order` is reported as a refusal. Otherwise the message is repeated, which
-    /// never ends if the one that it follows was refused.
+    /// Whether `out_of_order` is reported as a refusal. Otherwise the message is retried, and that
+    /// never ends if the message that it `follows` was refused.
     public var reportsOutOfOrder = false
     /// The server's clock minus the client's, until a node tells its time.
     public var clockOffsetMilliseconds: Int64 = 0

@@ -16,18 +16,21 @@ struct ChatFollower: Sendable {
         var fetch: (seq: SequenceNumber, known: SequenceNumber)?
         /// Entries that arrived before their predecessors: ascending, all above `seq`.
         var early: [EntryFrame] = []
-        /// Identifies the entry at `seq`.
+        /// Identifies the entry at `seq`, so that the client notices if a restore has lost it.
         var checkpoint: RestoreSearch.Checkpoint?
-        /// Whether a restore before this session may have lost the checkpoint. No entry is reported
-        /// until the list of chats or a search has settled that.
+        /// Whether the cluster may have been restored from a backup before this session, and may
+        /// have lost the entry at `seq`. No entry is reported until the list of chats or a search
+        /// has checked that.
         var isInDoubt = false
-        /// No entry is reported during a search.
+        /// The search for the last entry that has survived a restore. No entry is reported during
+        /// it.
         var search: RestoreSearch?
 
         var isBehind: Bool { known > seq || search != nil }
         var isFetching: Bool { fetch != nil }
 
-        /// The search's pages tell the head anew, since `known` may have been lost too.
+        /// Also resets `known`, which a restore may have lost too. The search's pages tell the
+        /// head.
         mutating func beginSearch() {
             (search, known, isInDoubt) = (checkpoint.map(RestoreSearch.init), .zero, false)
         }
@@ -147,7 +150,8 @@ struct ChatFollower: Sendable {
         for chat in chats.keys { chats.update(chat) { $0.isInDoubt = false } }
     }
 
-    /// Handles any other list: checks each position in doubt, unless its row shows it unchanged.
+    /// Handles a list after a `reset` or without a cursor. It begins a search for each unconfirmed
+    /// position, unless the chat's row shows that its last entry is unchanged.
     mutating func checkPositions(against rows: [ConversationHead]) {
         for chat in chats.keys {
             guard var position = chats[chat], position.isInDoubt else { continue }

@@ -2,8 +2,8 @@ import Base
 
 /// How many bytes of a file one request carries.
 ///
-/// A request has a time limit, in the client and in proxies. So the size follows the speed of the
-/// line, and stays below a size that has failed.
+/// A request has a time limit, in the client and in proxies. So the size adapts to the speed of the
+/// connection, and stays below a size that has failed.
 public struct ChunkSize: Sendable {
     /// The cluster takes no smaller chunk, except the last one of a file.
     private static let bytesMinimum = 64 << 10

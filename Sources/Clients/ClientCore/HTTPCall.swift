@@ -7,11 +7,11 @@ public struct HTTPCall: Hashable, Sendable {
     public let route: APIRoute
     public var body: Bytes
     public var token: Bytes?
-    /// A repeated request with the same key gets the first response.
+    /// A retry with the same key gets the first response.
     public var idempotencyKey: String?
     /// The user as whom a server key makes the call.
     public var onBehalfOf: UserID?
-    /// Of `body`.
+    /// The media type of `body`.
     public var contentType = "application/json"
     /// The bytes of an attachment that are wanted.
     public var range: Range<Int>?

@@ -1,11 +1,13 @@
 import Base
 import ChatWire
 
-/// Finds where a chat goes on in a new session, by reading its log backwards.
+/// Finds the last entry of a chat that the client has reported and the cluster still has, by
+/// reading the chat backwards.
 ///
-/// A restore or a recovery cuts the log short, and new entries then reuse the lost numbers. If the
-/// last reported entry still has its digest, nothing up to it was lost. Otherwise its time
-/// separates the surviving entries from the new ones, because times never decrease within a chat.
+/// A restore or a recovery cuts a chat's log short, and new entries then reuse the lost numbers. If
+/// the last reported entry still has its digest, nothing up to it was lost. Otherwise the search
+/// ends at the last entry that is not newer than the reported one, because times never decrease
+/// within a chat.
 struct RestoreSearch: Sendable {
     /// Identifies an entry across a restore.
     struct Checkpoint: Sendable {
