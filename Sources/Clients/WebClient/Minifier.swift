@@ -2,7 +2,7 @@ public import Base
 
 /// Makes scripts and style sheets smaller without changing what they do.
 ///
-/// Each start of a node waits for it, also in a build without the optimizer, so it works on bytes.
+/// A node runs it at each start, also in a debug build. It works on bytes to be fast there too.
 public enum Minifier {
     /// Removes comments and needless white space, and shortens the private names of classes.
     ///
@@ -56,7 +56,8 @@ public enum Minifier {
     private static let newline = UInt8(ascii: "\n")
     private static let dot = UInt8(ascii: ".")
     private static let colon = UInt8(ascii: ":")
-    /// Two of these could form another token, as in `a - -b`, or begin a comment.
+    /// Two of these characters need a space between them. Otherwise they could form another token,
+    /// as in `a - -b`, or begin a comment.
     private static let merging = ASCIISet("+-/*<!")
     private static let opening = ASCIISet(";,{([")
     private static let closing = ASCIISet("})]")

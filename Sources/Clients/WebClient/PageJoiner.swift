@@ -1,10 +1,12 @@
 public import Base
 
-/// Joins a script or style sheet with the files that it imports, so that it needs one request.
+/// Bundles a script or style sheet with the files that it imports, its **parts**, so that a browser
+/// needs one request.
 ///
-/// A part takes the place of the first line that imports it, and loses its `export` keywords. So
-/// an import must stand on one line and rename nothing, and the top-level names of all parts must
-/// differ. Imports of other files stay. A part that is named by `export * from` keeps its exports.
+/// A part replaces the first line that imports it, and loses its `export` keywords. So an import
+/// must stand on one line and rename nothing, and the top-level names of all parts must differ.
+/// Imports of files that are not parts stay. A part that is named by `export * from` keeps its
+/// exports.
 public struct PageJoiner: Sendable {
     /// By file name, without folders.
     private let parts: [String: [UInt8]]
@@ -18,10 +20,11 @@ public struct PageJoiner: Sendable {
         return Bytes(expand(Self.lines(of: file), included: &included).joined(separator: "\n"))
     }
 
-    /// Joins `file` with this joiner's parts, and each of `additions` with `additionParts`.
+    /// Bundles `file` with this joiner's parts, and each of `additions` with `additionParts`.
     ///
-    /// A browser loads an addition later. Its parts may import those of the file: the file exports
-    /// these names, and the addition imports them from `path`. So all share one copy.
+    /// An addition is a script that the browser loads later. Its parts may import parts of `file`,
+    /// which must not be copied into it. So `file` exports those names, and the addition imports
+    /// them from `path`.
     public func join(
         _ file: [UInt8], at path: String, additions: [[UInt8]], additionParts: [String: [UInt8]]
     ) -> (file: Bytes, additions: [Bytes]) {

@@ -28,7 +28,7 @@ struct ScriptScanner {
     let source: [UInt8]
     private var position = 0
     private var previous: Token?
-    /// For each open brace, whether the text of a template follows its end.
+    /// For each open brace, whether it is the `${` of a template, whose text goes on after the `}`.
     private var braces: [Bool] = []
 
     init(_ source: [UInt8]) {
@@ -125,7 +125,7 @@ struct ScriptScanner {
         return .literal
     }
 
-    /// Judges the slash that was just passed.
+    /// Whether the slash that was just read is a division, and not a regular expression.
     private func isDivision(after gap: UInt8?) -> Bool {
         guard let previous else { return false }
         let ending = String(decoding: source[..<previous.range.upperBound].suffix(2), as: UTF8.self)

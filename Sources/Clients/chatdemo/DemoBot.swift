@@ -38,13 +38,14 @@ struct DemoBot {
         try await client.answerOnce(message, with: OutgoingMessage(text, replyTo: message.seq))
     }
 
-    /// Shows the text a few words at a time, as a language model would. It fits into one piece.
+    /// Shows the text a few words at a time, as a language model would. The text is short, so each
+    /// signal has all of it so far, as piece 0.
     private func stream(_ text: String, answering message: ChatMessage) async throws {
         let id = try client.answerID(for: message)
         let words = text.split(separator: " ")
         var data = JSONObject()
         data.set("client_id", to: .text("\(id)"))
-        // Every attempt writes the same text, so all can have the same run.
+        // `run` tells attempts at an answer apart. All write the same text, so it can be 0.
         data.set("run", to: 0)
         data.set("piece", to: 0)
         if let thread = message.thread { data.set("thread", to: .integer(Int64(thread.rawValue))) }

@@ -1,8 +1,8 @@
 import ChatClient
 import Glibc
 
-/// Stores the story with a server key. Users and chats have ids of the app, so a second run finds
-/// them and adds nothing.
+/// Stores the demo's people and chats with a server key. They have external ids, so running the
+/// demo again finds them and adds nothing.
 struct StoryFiller {
     private static let minuteMilliseconds: Int64 = 60_000
 
@@ -50,7 +50,8 @@ struct StoryFiller {
                     "PATCH", "/v1/chats/\(created.chat.digits)?time=\(start)",
                     json: #"{"expire_s":\#(seconds)}"#, onBehalfOf: users[chat.members[0]])
             } catch {
-                // The cluster's upgrade is not finished. A run after that fills the chat.
+                // A cluster in the middle of an upgrade refuses expiry. A later start fills the
+                // chat.
                 guard error.code == .invalidField else { throw error }
                 return say("the expiring chat stays empty: \(error)")
             }
@@ -60,7 +61,8 @@ struct StoryFiller {
         for item in result.items { _ = try item.seq.get() }
     }
 
-    /// Imported messages count as read, so this is each person's one unread message.
+    /// Sends each person a greeting. Imported messages count as read, so it is their one unread
+    /// message.
     func greetEverybody() async throws(ChatClientFailure) {
         for user in users.values {
             let chat = try await client.openChat(with: user)

@@ -45,7 +45,7 @@ do {
     let client = try await logIn(arguments[2], password: password, options)
     guard let partner = try await client.findUser(name) else { fail("there is no user \(name)") }
     let chat = try await client.openChat(with: partner.user)
-    // `readLine` blocks the main actor.
+    // Print from a detached task, because `readLine` blocks the main actor.
     let reader = Task.detached {
         do { try await follow(chat, of: client, partner: name) } catch {
             if !Task.isCancelled { fail(error) }
