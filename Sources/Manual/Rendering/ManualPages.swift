@@ -10,7 +10,7 @@ public struct ManualPages {
 
     public init() { index = MarkdownPage(Self.source(of: "index")) }
 
-    /// By the paths under which nodes serve them.
+    /// The files, by the paths under which nodes serve them.
     public var files: [String: Bytes] {
         var files = ["/docs/": page("index"), "/docs": page("index", base: "docs/")]
         for (file, text) in embeddedTexts.sorted(by: { $0.key < $1.key }) {

@@ -21,7 +21,8 @@ public struct MarkdownPage {
     var sections: [Section] = []
     let base: String
 
-    /// - Parameter base: a link to `NAME.md` leads to this and `NAME`.
+    /// - Parameter base: the prefix of links to other pages. A link to `NAME.md` becomes `base`
+    ///   followed by `NAME`.
     public init(_ source: [UInt8], base: String = "") {
         self.base = base
         let lines = source.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
@@ -78,14 +79,14 @@ public struct MarkdownPage {
         return html
     }
 
-    /// Code and tables may scroll sideways. The keyboard can do that only if they take the focus.
+    /// Code blocks and tables get a `tabindex`, so that the keyboard can scroll them sideways.
     private static func code(_ lines: some Sequence<Text>, language: Text = []) -> String {
         let text = lines.map(\.escaped).joined(separator: "\n")
         let attribute = language.isEmpty ? "" : " data-language=\"\(language.escaped)\""
         return "<pre tabindex=0\(attribute)><code>\(text)</code></pre>\n"
     }
 
-    /// Its id follows GitHub's, so that a link works in the repository as well.
+    /// A heading's id is made as on GitHub, so that the same link works in the repository.
     private mutating func heading(_ line: Text, level: Int) -> String {
         let text = line.dropFirst(level).trimmed
         let id = String(

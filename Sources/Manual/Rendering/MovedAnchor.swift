@@ -18,8 +18,9 @@ struct MovedAnchor {
         }
     }
 
-    /// Browsers do not send the anchor, so the node cannot redirect. The manual's script follows
-    /// this link instead, and the style sheet shows it only while the address names it.
+    /// A link from the old anchor to the new place. Browsers do not send the anchor, so the node
+    /// cannot redirect. The manual's script follows this link instead, and the style sheet shows it
+    /// only while the URL has that anchor.
     func link(base: String) -> String {
         "<a id=\"\(anchor)\" href=\"\(base)\(target)\">This section has moved.</a>"
     }

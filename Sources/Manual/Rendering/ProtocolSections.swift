@@ -1,6 +1,6 @@
 /// What `calls.md` says about each HTTP call, for the OpenAPI description.
 public enum ProtocolSections {
-    /// By endpoint: the heading above the call's own, and its Markdown.
+    /// For each endpoint, the `##` heading under which it stands, and the Markdown of its section.
     public static func ofCalls() -> [String: (topic: String, text: String)] {
         var lines = ManualPages.source(of: "calls")
             .split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)[...]
@@ -15,7 +15,8 @@ public enum ProtocolSections {
         return sections
     }
 
-    /// The description is not below `/docs`, so its links need the whole path.
+    /// Rewrites the links of a line. `/openapi.json` is not below `/docs`, so they need that
+    /// prefix.
     private static func withLinksFromRoot(_ line: MarkdownPage.Text) -> String {
         var rest = line
         var text = ""
