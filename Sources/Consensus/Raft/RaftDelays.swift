@@ -32,8 +32,8 @@ public struct RaftDelays: Hashable, Sendable {
     public var quorum = Delay()
     /// The delays of the slowest reachable voter, which is needed if a faster one cannot vote.
     public var slowest = Delay()
-    /// A leader steps down if a round takes longer than this, because the other voters are much
-    /// closer to each other. Nil for no limit.
+    /// A leader steps down if a quorum takes longer than this to confirm a heartbeat, because the
+    /// other voters then reach each other much faster. Nil for no limit.
     public var roundMaximum: Duration?
 
     public init() {}

@@ -42,9 +42,9 @@ public enum StepDownReason: UInt8, Hashable, Sendable {
     case recovered
     /// Another replica has recovered the group.
     case superseded
-    /// The node is not registered, so it may lead nothing.
+    /// The node lets no replica lead, because it is not registered or waits for an upgrade.
     case notAllowed
-    /// A leader whose rounds take longer than `RaftDelays.roundMaximum`.
+    /// A leader whose heartbeats take longer than `RaftDelays.roundMaximum` to be confirmed.
     case quorumLate
 }
 
@@ -114,7 +114,7 @@ extension RaftObservation: Loggable {
 }
 
 extension StepDownReason: CustomStringConvertible {
-    /// Whether the group lost its leader to a fault.
+    /// A warning if the group lost its leader to a fault.
     fileprivate var level: LogLevel {
         switch self {
         case .quorumSilent, .quorumLate, .diskStalled, .recovered, .superseded: .warn

@@ -1,10 +1,12 @@
 import Base
 
-/// The probes with which the first initial voter makes sure that no node has data of the group.
+/// The state of the node that creates a new group. That node is the first of the initial voters. It
+/// first probes the others, to make sure that none has data of the group and to learn their replica
+/// ids.
 struct Bootstrap: Sendable {
-    /// Ascending.
+    /// The initial voters, ascending.
     let nodes: [NodeID]
-    /// By position in `nodes`; `.none` where the response is missing.
+    /// The replica id of each node in `nodes`; `.none` until that node has responded.
     private(set) var replicas: [ReplicaID]
 
     /// Nil unless `own` is the first of `initialVoters`.

@@ -1,6 +1,7 @@
 import Base
 
-/// The first entry that a change needs, judged by the configuration alone.
+/// The configuration that a change must append first. The plan depends only on the present
+/// configuration, not on which replicas respond.
 enum ConfigurationPlan: Hashable, Sendable {
     case next(RaftConfiguration)
     case unchanged
@@ -71,7 +72,8 @@ extension RaftConfiguration {
             next.append(member)
         }
         if next.sorted() == voters { return .unchanged }
-        // A learner beside a voter is there to replace it, so both leave together.
+        // A learner on the same node as a voter is meant to replace that voter, so both leave
+        // together.
         let staying: [RaftMember] = learners.filter {
             !next.contains($0) && (nodes.contains($0.node) || voter(on: $0.node) == nil)
         }

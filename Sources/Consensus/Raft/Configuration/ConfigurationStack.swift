@@ -5,12 +5,14 @@ import Base
 /// The last one is in force as soon as it is appended, until its entry is truncated (thesis §4.1).
 struct ConfigurationStack: Sendable {
     struct Place: Hashable, Sendable {
-        /// The index of the entry; for the base, the index at which it was valid.
+        /// The index of the configuration's log entry. For the base, it is the index of the
+        /// snapshot from which the configuration came.
         let index: LogIndex
         let configuration: RaftConfiguration
     }
 
-    /// In ascending order. The first is the base, which is committed.
+    /// In ascending order. The first is the base: the committed configuration with which the log
+    /// begins.
     private var places: [Place]
     private var committedCount = 1
 
@@ -70,6 +72,7 @@ struct ConfigurationStack: Sendable {
         }
     }
 
+    /// A deliberate bug for tests of the simulator: it keeps a truncated configuration in force.
     mutating func forgetToTruncate(from index: LogIndex) {
         let kept = inForce.configuration
         guard truncate(from: index) else { return }

@@ -1,7 +1,8 @@
 import Base
 import Settings
 
-/// The configuration in force as positions and bits, so that counting allocates no memory.
+/// The configuration in force, prepared for counting quorums. Each replica has a position in
+/// `members` and each voter a bit in a mask, so counting allocates no memory.
 struct Electorate: Sendable {
     /// A set of voters. Learners have no bit, so their number does not matter here.
     typealias Voters = UInt64
@@ -83,7 +84,8 @@ struct Electorate: Sendable {
         return count >= 1 && count + margin > spare
     }
 
-    /// The greatest value that a quorum has reached.
+    /// The greatest value that a quorum has reached, where `value` gives the value of each
+    /// position. If three voters have stored the entries up to 9, 7 and 4, the result is 7.
     func reached(_ value: (Int) -> UInt64) -> UInt64 {
         let reached = reached(in: incoming, value)
         return outgoing == 0 ? reached : min(reached, self.reached(in: outgoing, value))

@@ -9,23 +9,24 @@ public struct RaftConfiguration: Hashable, Sendable {
     public let voters: [RaftMember]
     /// The voters before the change; empty unless joint.
     public let outgoing: [RaftMember]
-    /// They receive the log and are never counted. While joint, a learner may also be an outgoing
-    /// voter: it becomes a learner when the joint phase ends. A learner may be on the same node as
-    /// a voter, under another replica id, in order to replace it.
+    /// Learners receive the log but count for no quorum. While joint, a learner may also be an
+    /// outgoing voter: it becomes a learner when the joint phase ends. A learner may be on the same
+    /// node as a voter, under another replica id, in order to replace it.
     public let learners: [RaftMember]
 
-    /// The limit for one group. Further learners are refused.
+    /// The most learners that a group can have.
     ///
-    /// Each node of a cluster is at least a learner of the coordination group.
+    /// It follows from the most nodes, because each node of a cluster is at least a learner of the
+    /// coordination group.
     public static let learnersMaximum = Limits.nodesMaximum - 1
-    /// The limit in a format without `Feature.learnersOnAllNodes`.
+    /// The most learners in a cluster format without `Feature.learnersOnAllNodes`.
     public static let legacyLearnersMaximum = 7
 
     /// The configuration of a replica that has not joined a group yet.
     public static let empty = RaftConfiguration(voters: [])
 
-    /// - Precondition: the rules above hold, with 1 to `Limits.votersMaximum` voters or an empty
-    ///   configuration.
+    /// - Precondition: each list has at most one replica per node, and no incoming voter is a
+    ///   learner. There are 1 to `Limits.votersMaximum` voters, unless all lists are empty.
     public init(
         voters: [RaftMember], outgoing: [RaftMember] = [], learners: [RaftMember] = []
     ) {
@@ -62,19 +63,21 @@ public struct RaftConfiguration: Hashable, Sendable {
 
     // MARK: Changes
 
-    /// The first entry of a change of voters: from here on both sets must agree.
+    /// The joint configuration with which a change of voters begins. Decisions then need a majority
+    /// of both the old and the new voters.
     func entering(voters next: [RaftMember], learners: [RaftMember]) -> RaftConfiguration {
         RaftConfiguration(voters: next, outgoing: voters, learners: learners)
     }
 
-    /// Whether the group may get a replica on this node. A node has at most one learner, so no
-    /// later demotion or replacement leads to more learners than programs of `format` can read.
+    /// Whether the group may get a replica on this node. Programs of `format` can read only so many
+    /// learners. Counting nodes is enough for that: a node has at most one learner, so no later
+    /// demotion or replacement exceeds the limit.
     public func hasRoom(for node: NodeID, in format: ClusterFormat) -> Bool {
         let nodes = Set(members.map(\.node))
         return nodes.contains(node) || nodes.count < Limits.nodesMaximum(in: format)
     }
 
-    /// The second entry: the outgoing voters no longer count.
+    /// The configuration that ends the joint phase: the outgoing voters no longer count.
     var left: RaftConfiguration { RaftConfiguration(voters: voters, learners: learners) }
 
     /// The configuration before `entering`. Voters that were being added are learners again.
@@ -117,7 +120,8 @@ public struct RaftConfiguration: Hashable, Sendable {
 // One version byte, then the three lists: a count, then node and replica id of each element. A
 // count has one byte in version 1, and two in version 2.
 extension RaftConfiguration: ByteCodable {
-    /// Only a format with `Feature.twoByteLearnerCount` admits so many learners.
+    /// Whether the counts need two bytes. Only a cluster format with `Feature.twoByteLearnerCount`
+    /// admits more than 255 learners.
     private var isWide: Bool { learners.count > UInt8.max }
 
     public func encode(into writer: inout ByteWriter) {

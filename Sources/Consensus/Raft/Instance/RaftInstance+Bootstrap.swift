@@ -18,8 +18,9 @@ extension RaftInstance {
         !isPassive || knowsGroupExists || term > .zero || log.count > 0 || log.base.index > .zero
     }
 
-    /// The caller knows of no node with data of the group. If this replica is on the first of these
-    /// nodes, it probes the others and creates the group.
+    /// Lets these nodes create the group. Call it only if no node is known to have data of the
+    /// group. If this replica is on the first of the nodes, it probes the others and then creates
+    /// the group.
     ///
     /// Each list replaces the one before, since a node that is no longer listed may never answer.
     /// An empty list withdraws the permission.
@@ -35,7 +36,7 @@ extension RaftInstance {
         guard var bootstrap else { return }
         bootstrap.record(identity.member)
         self.bootstrap = bootstrap
-        // Some nodes may still be starting, and the cluster waits for this group.
+        // Probe again soon: some nodes may still be starting, and the cluster waits for this group.
         electionDeadline = now + settings.heartbeatInterval * 2
         for node in bootstrap.unanswered {
             directives.append(
@@ -56,7 +57,8 @@ extension RaftInstance {
         into directives: inout [RaftDirective]
     ) {
         guard bootstrap != nil else { return }
-        // This disk was wiped, or the group was created meanwhile. The group will add this replica.
+        // The group exists already: this node's disk was wiped, or another node has created the
+        // group meanwhile. Its leader will add this replica.
         if response.hasGroupData {
             knowsGroupExists = true
             bootstrap = nil

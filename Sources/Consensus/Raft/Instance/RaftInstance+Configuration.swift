@@ -15,12 +15,12 @@ extension RaftInstance {
     /// The index of the entry with the configuration in force.
     public var configurationIndex: LogIndex { configurations.inForce.index }
 
-    /// No configuration that may be in force contains this replica. It waits for the leader to add
-    /// it, or to have it removed.
+    /// True if this replica is in no configuration that may be in force. It then waits until the
+    /// leader adds it, or tells it that it is removed.
     public var isOutside: Bool { !configurations.mayContain(identity.member) }
 
-    /// On a leader: this replica, and all that have responded within `responseTimeout` and lack
-    /// nothing but what is on its way to them.
+    /// On a leader: the replicas that keep up. These are the leader, and each follower that has
+    /// responded within `responseTimeout` and lacks at most one window of entries.
     public func membersInStep(at now: Instant) -> [RaftMember] {
         guard let leadership else { return [] }
         return electorate.members.indices.filter { position in
@@ -51,7 +51,7 @@ extension RaftInstance {
     ) -> ConfigurationStack {
         var stack = ConfigurationStack(base: recovery.configuration, at: base)
         let entries = recovery.entries.drop { $0.index <= base }
-        // A follower decodes the configurations of an append before it writes them.
+        // This cannot fail, because a follower decodes each configuration before it writes it.
         guard let places = configurations(in: entries) else {
             unreachable("a configuration on disk cannot be decoded")
         }

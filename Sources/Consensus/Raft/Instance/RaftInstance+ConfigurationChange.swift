@@ -24,7 +24,8 @@ extension RaftInstance {
     ) -> ConfigurationChangeOutcome {
         guard let leadership else { return .refused(.notLeader(leader: leader)) }
         if leadership.transfer != nil { return .refused(.transferRunning) }
-        // Until then, a change of an earlier leader may be unknown here (Ongaro's erratum of 2015).
+        // Until this leader has committed an entry of its term, it may not know of a change by an
+        // earlier leader (Ongaro's erratum of 2015).
         guard mayChangeInTerm else { return .refused(.nothingCommittedInTerm) }
         guard !isChangeRunning else { return .refused(.changeRunning) }
         switch configuration.planned(change) {
@@ -56,8 +57,8 @@ extension RaftInstance {
         of next: RaftConfiguration, unableToStore: [NodeID], at now: Instant
     ) -> ConfigurationChangeRefusal? {
         guard let leadership else { return .notLeader(leader: leader) }
-        // `lastResponseAt` of a new leader's followers begins with its election, so only actual
-        // responses count here.
+        // A new leader sets `lastResponseAt` to the time of its election, so a dead follower seems
+        // to respond for a while. Only actual responses count here.
         func isResponding(_ member: RaftMember) -> Bool {
             guard let position = electorate.position(of: member) else { return false }
             return responds(position, within: responseTimeout, at: now)
@@ -88,7 +89,8 @@ extension RaftInstance {
         func margin(of voters: [RaftMember]) -> Int {
             2 * voters.count { isResponding($0) && !unable.contains($0) } - voters.count
         }
-        // A group that has no storing majority may need several changes to get one.
+        // Refuse only a change that makes matters worse. If no majority can store entries now, the
+        // group may need several changes to get such a majority.
         guard margin(of: next.voters) <= 0,
             margin(of: next.voters) < margin(of: configuration.voters)
         else { return nil }
@@ -114,18 +116,21 @@ extension RaftInstance {
             leadership?.followers[position].measureCatchUp(last: last, limit: limit, at: now)
         }
         revertJointIfStuck(at: now, into: &directives)
-        // A replica that returned under a new id replaces the voter that its node had before. The
-        // configuration alone tells every leader what is left to do.
+        // A node that has lost its disk returns as a learner with a new replica id. That learner
+        // now replaces the node's old voter. The configuration shows this, so any leader can do it.
         for learner in configuration.learners where configuration.voter(on: learner.node) != nil {
             let outcome = begin(.promote(learner.node), at: now, into: &directives)
             if case .accepted = outcome { return }
         }
     }
 
-    /// Reverts a joint phase that this leader has begun and cannot commit. This is safe because the
-    /// incoming voters decided nothing alone: a leader elected in the joint phase also needs the
-    /// outgoing majority, and that majority commits the way back. Such a leader ends the joint
-    /// phase only after it has committed an entry of its own term.
+    /// Returns to the old voters if the joint configuration that this leader has appended is not
+    /// committed in time. Otherwise new voters that fail would block the group for good.
+    ///
+    /// This is safe because the incoming voters cannot have decided anything alone. A leader that
+    /// is elected in the joint phase also needs a majority of the outgoing voters, and such a
+    /// majority commits the return. That leader would end the joint phase only after committing an
+    /// entry of its own term.
     ///
     /// A later leader has no `jointDeadline`, and must not revert. Its predecessor may have ended
     /// the joint phase on some incoming voters, which could then elect a second leader.
@@ -169,12 +174,14 @@ extension RaftInstance {
         sendToVoters(.announcement(.init(term: term)), into: &directives)
     }
 
-    /// A node reports the replica that it has now.
+    /// Handles a node's report of its present replica id. If the configuration has another id for
+    /// that node, the node has lost its old replica, and the leader adds the new one as a learner.
     mutating func receiveAnnouncement(
         from sender: RaftMember, at now: Instant, into directives: inout [RaftDirective]
     ) {
         guard role == .leader, sender.replica != .none else { return }
-        // Ignore delayed messages from this node's previous replica.
+        // If another replica of that node still responds, the announcement is a delayed message
+        // from the node's previous replica. Ignore it.
         let others = electorate.members.indices.filter {
             electorate.members[$0].node == sender.node && electorate.members[$0] != sender
         }
@@ -209,13 +216,16 @@ extension RaftInstance {
         directives.append(.send(.removalNotice(notice), to: member))
     }
 
-    /// Accepts the notice only if it proves the removal. A deposed leader may not know yet that
-    /// this replica was added, and notices can be delayed. A replica that no configuration contains
-    /// has nothing to lose: if a leader adds it in this moment, its node creates another one.
+    /// Accepts the notice only if it proves that this replica was removed. A notice can be
+    /// outdated: it may be delayed, or come from a deposed leader that never saw this replica being
+    /// added.
     ///
     /// A removed id is never added again. So this replica is removed if a configuration without it
     /// was committed after the last one that contains it. It is also removed if a leader of a later
-    /// term has an older configuration: then the one here was never committed.
+    /// term has an older configuration, because then the configuration here was never committed.
+    ///
+    /// A replica that is in no configuration accepts every notice. It has nothing to lose: if a
+    /// leader is just adding it, its node creates another replica.
     mutating func receiveRemovalNotice(
         _ notice: RaftMessage.RemovalNotice, at now: Instant,
         into directives: inout [RaftDirective]

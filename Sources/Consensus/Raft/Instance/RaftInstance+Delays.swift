@@ -1,7 +1,8 @@
 import Base
 import Settings
 
-// Time-outs that grow with the measured delays. The article SlowVoters argues their safety.
+// Time-outs that grow with the measured delays of disks and links. `SlowVoters.md` explains why
+// that is safe.
 extension RaftInstance {
     /// Replaces the measured delays. They also apply to an election that is running.
     public mutating func setDelays(_ delays: RaftDelays) { self.delays = delays }
@@ -12,7 +13,8 @@ extension RaftInstance {
     /// Another campaign would only abort it.
     func awaitsElection(at now: Instant) -> Bool {
         guard let electionAwaitedSince else { return false }
-        // A refusal suggests a split vote, which a fast majority should repeat soon.
+        // A refusal suggests a split vote. The election should then be repeated soon, so wait only
+        // as long as the fastest majority needs.
         let isUnopposed = role == .candidate && ballot?.refused == 0
         let delay = isUnopposed ? delays.slowest : delays.quorum
         return now - electionAwaitedSince < delay.writeAllowance
@@ -21,8 +23,8 @@ extension RaftInstance {
     /// This replica has granted `rival` a pre-vote, and leaves it the time to request votes. Of two
     /// pre-candidates with equal logs, the one with the higher id yields.
     ///
-    /// It yields only once until the term or the leader changes. Otherwise a rival that sends but
-    /// does not receive would prevent all elections.
+    /// A replica yields only once until the term or the leader changes. Otherwise a rival that
+    /// sends but does not receive would prevent all elections.
     mutating func yield(to rival: RaftMember, _ request: RaftMessage.VoteRequest, at now: Instant) {
         guard yieldedTerm != term else { return }
         let hasEqualLog = (request.lastTerm, request.lastIndex) == (log.lastTerm, log.lastIndex)
@@ -48,9 +50,9 @@ extension RaftInstance {
         settings.electionTimeoutMinimum + delays.slowest.writeAllowance
     }
 
-    /// Steps down because the links to a quorum fail, and campaigns only after the others could
-    /// have. Their time-outs begin when the last heartbeat arrives, so this replica would otherwise
-    /// be the first, and might win again.
+    /// Steps down because this leader's links to a quorum fail, and delays its next campaign. The
+    /// followers' election time-outs begin only when the last heartbeat reaches them. Without the
+    /// delay, this replica would campaign first, and might win again.
     mutating func makeWay(
         because reason: StepDownReason, at now: Instant, into directives: inout [RaftDirective]
     ) {
@@ -58,14 +60,17 @@ extension RaftInstance {
         electionDeadline = electionDeadline + settings.electionTimeoutMaximum
     }
 
-    /// If a slow election has succeeded, no other voter was much faster. Reports that say otherwise
-    /// are probably outdated, and new ones take about five round trips to be measured and sent.
+    /// How long a new leader stays in office although its heartbeats are confirmed late.
+    ///
+    /// If this replica has won a slow election, no other voter was much faster. Measurements that
+    /// say otherwise are probably outdated, and new ones take about five round trips to arrive.
     static func lateRoundsGrace(afterElectionOf time: Duration) -> Duration {
         min(time * 5, RaftDelays.Delay.allowanceMaximum)
     }
 
-    /// Whether this leader's messages are so late that the other voters do better without it. A
-    /// queue on its link delays heartbeats without a gap, so no follower would campaign.
+    /// Whether this leader's messages are so late that the other voters would do better without it.
+    /// The leader must notice that itself: a congested link delays all heartbeats alike, so the
+    /// followers see no pause and never campaign.
     func isTooLateToLead(at now: Instant) -> Bool {
         guard let limit = delays.roundMaximum, let timed = leadership?.timedRound,
             now - timed.began > limit, confirmedRound < timed.round, let leadership,
@@ -83,7 +88,8 @@ extension RaftInstance {
         return electorate.hasQuorum(able)
     }
 
-    /// Begins to time the newest round, unless an earlier one is still being timed.
+    /// Starts measuring how long a quorum takes to confirm the newest round of heartbeats, unless
+    /// an earlier round is still being measured.
     mutating func timeNewestRound(at now: Instant) {
         guard let round = leadership?.round, leadership?.timedRound?.round ?? 0 <= confirmedRound
         else { return }

@@ -89,10 +89,11 @@ extension RaftInstance {
 
     // MARK: Campaigning
 
-    /// The replica was just made from a snapshot, and its group has had no leader before. It has
-    /// promised nothing, so it votes at once.
+    /// Prepares the first election of a group that was just made from a snapshot, as in a split.
+    /// The group has never had a leader, so this replica has promised nothing and may vote at once.
     ///
-    /// - Parameter campaigns: whether it asks for votes at once, and until the others are there.
+    /// - Parameter campaigns: whether this replica asks for votes at once, and again after each
+    ///   heartbeat interval, because the other replicas may not exist yet.
     public mutating func beginGroup(campaigns: Bool, at now: Instant) {
         (votesWithheldUntil, mayBeRestored) = (now, false)
         if campaigns { (eagerTerm, electionDeadline) = (term, now) }
@@ -169,8 +170,9 @@ extension RaftInstance {
         if isPlanted(.candidateAsksBeforePersist) { requestVotes(into: &directives) }
     }
 
-    // Deviates: Raft §5.2 — the term may rise by more than one, see
-    // `termsSkippedMaximum`.
+    // Deviates: Raft §5.2 — the term may rise by more than one. If this disk is an old copy, the
+    // next terms may have had leaders already, and no term may have two. So a restarted voter that
+    // has not heard from a leader yet skips a random number of terms.
     private mutating func takeCampaignTerm() -> Term {
         defer { mayBeRestored = false }
         let half = settings.termsSkippedMaximum / 2
@@ -243,7 +245,8 @@ extension RaftInstance {
         sendWhenDurable(.voteResponse(response), to: sender, into: &directives)
     }
 
-    /// Only a granted and durable vote postpones this node's own election (RATIS-980).
+    /// Postpones this node's own election, now that its vote for another candidate is durable. A
+    /// request that it refuses postpones nothing (Apache Ratis, RATIS-980).
     mutating func voteDidPersist(at now: Instant) {
         guard role == .follower, leaderMember == nil else { return }
         electionAwaitedSince = now
@@ -265,7 +268,8 @@ extension RaftInstance {
     private func isVoteWithheld(
         for request: RaftMessage.VoteRequest, of candidate: RaftMember, at now: Instant
     ) -> Bool {
-        // The leader that holds the vote lease has released it, or is the candidate itself.
+        // A vote lease protects a leader. It does not apply if that leader has asked for this
+        // election, or is the candidate itself.
         if request.isTransfer { return false }
         if now < votesWithheldUntil { return true }
         if role == .leader {
@@ -343,8 +347,8 @@ extension RaftInstance {
     mutating func drawElectionTimeout() {
         electionTimeout = drawDuration(
             from: settings.electionTimeoutMinimum, to: settings.electionTimeoutMaximum)
-        // A lower priority adds up to the whole spread to the timeout, so that such a node
-        // campaigns first only if the others are silent.
+        // A lower priority lengthens the timeout, by at most the difference between the longest and
+        // the shortest timeout. Such a node then usually campaigns only if the others do not.
         let spread = settings.electionTimeoutMaximum - settings.electionTimeoutMinimum
         electionTimeout += spread * Int(UInt8.max - priority) / Int(UInt8.max)
     }

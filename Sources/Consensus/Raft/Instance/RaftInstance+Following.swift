@@ -8,8 +8,9 @@ extension RaftInstance {
         into directives: inout [RaftDirective]
     ) {
         guard request.term == term else {
-            // The response makes a deposed leader step down. It also brings back a voter whose term
-            // is higher because it lost elections: the leader moves to that term.
+            // The rejection carries this replica's higher term, so a deposed leader steps down.
+            // That also lets a voter rejoin whose term rose in lost elections: the group moves to
+            // its term.
             reject(request, to: sender, into: &directives)
             return
         }
@@ -35,7 +36,7 @@ extension RaftInstance {
             directives.append(.observe(.nonsense(from: sender.node)))
             return
         }
-        // If all entries are new, the same array goes to the disk.
+        // If all entries are new, the write reuses the request's array instead of copying it.
         if isAtEnd, committed == 0 { recentEntries = (request.previousIndex.next, request.entries) }
         if isPlanted(.commitBeyondVerifiedMatch) {
             commit(through: min(request.commit, log.lastIndex))
@@ -49,8 +50,9 @@ extension RaftInstance {
         into directives: inout [RaftDirective]
     ) {
         guard heartbeat.term == term else {
-            // Rounds are numbered anew in each term. If the sender has come to lead this term when
-            // the response arrives, the old number would confirm a round that was never received.
+            // Confirm no round, because rounds are numbered anew in each term. The sender may lead
+            // the present term when the response arrives. It would then take the old number for the
+            // confirmation of a new round that this replica never received.
             let response = RaftMessage.HeartbeatResponse(term: term, round: 0)
             sendWhenDurable(.heartbeatResponse(response), to: sender, into: &directives)
             return
@@ -85,8 +87,8 @@ extension RaftInstance {
         return nil
     }
 
-    /// Whether this log has another entry there. Of dropped entries it knows that terms never fall
-    /// along a log.
+    /// Whether this log's entry at `index` has another term. For a compacted entry, this is certain
+    /// only if `term` is above the term of the log's base, since terms never fall along a log.
     private func differs(_ term: Term, at index: LogIndex) -> Bool {
         log.term(at: index).map { $0 != term } ?? (index < log.base.index && term > log.base.term)
     }
@@ -131,7 +133,8 @@ extension RaftInstance {
         _ request: RaftMessage.AppendRequest, to sender: RaftMember,
         into directives: inout [RaftDirective]
     ) {
-        // The leader cannot have entries with terms above the one that it asked for.
+        // The hint skips all entries with a term above `previousTerm`. The leader has no such entry
+        // up to `previousIndex`, so they cannot match.
         let hint = log.lastPosition(
             upTo: request.previousIndex, termAtMost: request.previousTerm)
         respond(

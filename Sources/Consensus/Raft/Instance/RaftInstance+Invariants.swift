@@ -1,8 +1,9 @@
 import Base
 
-// Rules that hold between two steps:
+// Rules that hold between two calls of the instance (steps):
 //
-// - dropped <= snapshot, applied == commit <= last, durable <= last.
+// - Of the log indexes: compacted <= snapshot, compacted <= applied <= commit <= last, and durable
+//   <= last. Applied is below commit only while a further batch is due.
 // - No entry has a term above the current one.
 // - A leader tracks the progress of each voter, a candidate counts votes, a follower does neither.
 // - A leader voted for itself, and its log has the first entry of its term.

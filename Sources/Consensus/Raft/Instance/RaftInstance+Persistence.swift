@@ -1,7 +1,8 @@
 public import Base
 import Settings
 
-// What must wait for the disk, and what completed writes release (consensus pitfalls 1 to 9).
+// Holds back votes and acknowledgements until their state is on disk, and releases them when the
+// write completes. See lines 1 to 9 of `Pitfalls.md`.
 extension RaftInstance {
     /// All writes up to `token` are durable. Tokens may be skipped but must be reported in order.
     public mutating func writeDidPersist(
@@ -31,7 +32,9 @@ extension RaftInstance {
         }
     }
 
-    /// - Precondition: this node's vote of this term is not written yet.
+    /// Makes this candidate wait with its vote requests until its own vote is durable.
+    ///
+    /// - Precondition: that vote is not written yet.
     mutating func holdCandidacy() {
         barrier.hold(.candidacy(term), until: tokenOfChanges)
     }
@@ -70,7 +73,8 @@ extension RaftInstance {
         return log.takeUnwritten()
     }
 
-    /// `now` is nil in the step that created the message.
+    /// Sends a message, or starts a candidacy, whose state is durable. `now` is nil if the message
+    /// did not have to wait.
     private mutating func release(
         _ held: WriteBarrier.Held, at now: Instant?, into directives: inout [RaftDirective]
     ) {

@@ -17,7 +17,8 @@ extension RaftInstance {
         finishStep(at: now, into: &directives)
     }
 
-    /// Begins a round for the waiting reads, unless enough rounds are in flight.
+    /// Begins a round of heartbeats for the waiting reads, unless `ReadQueue.roundsMaximum` rounds
+    /// are in flight.
     mutating func beginReadRound(at now: Instant, into directives: inout [RaftDirective]) {
         guard leadership?.reads.mayBeginRound == true, knowsCommitIndex else { return }
         beginRound(at: now, into: &directives)
@@ -35,8 +36,8 @@ extension RaftInstance {
         return hasCommittedInTerm
     }
 
-    /// Asks the followers to confirm that this node leads. Any response to this round, or to a
-    /// later one, was sent after the round began.
+    /// Begins a round: sends numbered heartbeats, which ask the followers to confirm that this node
+    /// still leads. Any response to this round, or to a later one, was sent after the round began.
     mutating func beginRound(at now: Instant, into directives: inout [RaftDirective]) {
         guard let round = leadership.map({ $0.round + 1 }) else { return }
         leadership?.round = round
@@ -56,7 +57,8 @@ extension RaftInstance {
     }
 
     /// Whether the round that begins now also goes to the learners. No quorum counts their
-    /// responses, so many learners get only enough heartbeats to keep following this leader.
+    /// responses. So if there are many learners, they get only enough heartbeats to keep following
+    /// this leader.
     private mutating func takeLearnersTurn(at now: Instant) -> Bool {
         let learnersCount = electorate.members.count - electorate.votersCount
         guard learnersCount > Limits.smallClusterNodesMaximum else { return true }

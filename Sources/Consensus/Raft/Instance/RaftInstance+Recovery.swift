@@ -1,20 +1,21 @@
 public import Base
 import Settings
 
-// Recovery of a group that has lost its majority for good; not in the paper.
+// Recovery of a group that has lost its majority for good. The paper does not cover it.
 //
-// One replica goes on alone with its log, in a new era. It is the only voter, so it alone decides.
-// The other replicas of the old configuration know only terms of earlier eras. Whatever they send
-// is void, and the first answer from the new era tells them that they are removed. So their votes
-// and acknowledgements never count, and they return as new replicas.
+// One surviving replica goes on with its log as the only voter. The old replicas might return, and
+// must then have no say. So the survivor begins a new era: it raises the upper half of its term,
+// which makes the term higher than any that the old replicas can know. It ignores their votes and
+// acknowledgements, and answers their requests by telling them that they are removed. Their nodes
+// then join the group with new replicas.
 //
-// Two of them could still form a majority of the old configuration before they hear of that. So
-// their nodes tell them of a recovery that they know of (`groupDidRecover`), and let no replica
-// lead before they know of all recoveries (`setMayLead`).
+// Two old replicas could still form a majority of the old configuration before they hear of the new
+// era. So a node tells its replicas of each recovery that it learns of (`groupDidRecover`), and
+// lets none of them lead until it knows of all recoveries (`setMayLead`).
 extension RaftInstance {
     public var era: Era { term.era }
 
-    /// The group goes on in a later era than this replica's.
+    /// True if another replica has recovered the group, which now goes on without this one.
     public var isSuperseded: Bool { !isPassive && newestEra > era }
 
     /// Goes on as the only voter. Every entry in the log is committed, whether it was before or
@@ -38,7 +39,8 @@ extension RaftInstance {
         finishStep(at: now, into: &directives)
     }
 
-    /// Another replica has recovered the group. This one stands still until it is removed.
+    /// Another replica has recovered the group. This replica stops campaigning, and waits to be
+    /// removed.
     public mutating func groupDidRecover(
         in era: Era, at now: Instant, into directives: inout [RaftDirective]
     ) {
@@ -57,13 +59,14 @@ extension RaftInstance {
         guard mayLead != self.mayLead else { return }
         self.mayLead = mayLead
         if mayLead, leaderMember == nil {
-            // Replicas of one group may lead from about the same moment on. Those with a lower
-            // priority leave the others the time to win.
+            // The replicas of a group often get this permission at about the same moment. Those
+            // with a lower priority wait longer, so that the others can win.
             let spread = settings.electionTimeoutMaximum - settings.electionTimeoutMinimum
             let delay =
                 drawDuration(from: .zero, to: settings.heartbeatInterval * 3)
                 + spread * Int(UInt8.max - priority) / Int(UInt8.max)
-            // A campaign includes the own vote, which a restarted voter withholds like any other.
+            // A candidate votes for itself, and a restarted voter may not vote before
+            // `votesWithheldUntil`.
             let earliest = electorate.isOwnOnlyVoter ? now : max(now, votesWithheldUntil)
             electionDeadline = min(electionDeadline, earliest + delay)
         } else if !mayLead, role != .follower {
@@ -72,9 +75,9 @@ extension RaftInstance {
         finishStep(at: now, into: &directives)
     }
 
-    /// Handles a message between replicas of different eras. Returns false if it is to be handled
-    /// like any other: a replica without a configuration can join any era, and questions about a
-    /// node's replica have no term.
+    /// Handles a message from a replica of another era, that is, from before or after a recovery.
+    /// Returns false if the message needs no special treatment: a replica without a configuration
+    /// can join any era, and announcements and bootstrap probes are valid in all eras.
     mutating func receiveFromOtherEra(
         _ message: RaftMessage, from sender: RaftMember, at now: Instant,
         into directives: inout [RaftDirective]

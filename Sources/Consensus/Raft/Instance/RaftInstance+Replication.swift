@@ -40,8 +40,8 @@ extension RaftInstance {
 
     mutating func heartbeatIfDue(at now: Instant, into directives: inout [RaftDirective]) {
         guard let due = leadership?.heartbeatDeadline, now >= due else { return }
-        // A process that was suspended has not read its messages either. It judges its followers at
-        // the next heartbeat, after reading them.
+        // If this process was suspended, its followers' responses are still unread. So it checks
+        // for a silent quorum only at the next heartbeat, after it has read them.
         let overslept = now - due >= durations.suspension
         guard overslept || isQuorumResponding(within: responseTimeout, at: now) else {
             return makeWay(because: .quorumSilent, at: now, into: &directives)
@@ -261,8 +261,9 @@ extension RaftInstance {
         leadership?.commitNoticeDeadline = isSent ? nil : deadline
     }
 
-    /// Emits committed entries for the state machine. After a restart there can be hundreds of
-    /// thousands: each call of `timeDidAdvance` emits one more batch, and others get their turn.
+    /// Emits one batch of committed entries for the state machine. After a restart, hundreds of
+    /// thousands may be due. Each call of `timeDidAdvance` emits only one more batch, so that the
+    /// node can serve its other groups in between.
     mutating func applyCommitted(at now: Instant, into directives: inout [RaftDirective]) {
         guard appliedIndex < commitIndex, appliesSince == nil else { return }
         let entries = log.entries(

@@ -18,7 +18,8 @@ extension RaftInstance {
     }
 
     /// Drops the entries up to `index` from memory, but only those that a snapshot covers. Freeing
-    /// many takes long, so each further step drops some of them.
+    /// many entries at once would stall the node, so this and each later call of the instance drop
+    /// at most 1,024.
     public mutating func compact(through index: LogIndex) {
         compactsThrough = max(compactsThrough, min(index, snapshotPosition?.index ?? .zero))
         dropCovered()

@@ -1,16 +1,16 @@
 import Base
 import Settings
 
-// A leader with a stalled disk makes way for a voter with a faster one.
+// A leader whose disk has stalled steps down, so that a voter with a faster disk can take over.
 extension RaftInstance {
     private func isDiskStalled(at now: Instant) -> Bool {
         guard let since = barrier.waitingSince else { return false }
         return now - since > durations.diskStall
     }
 
-    /// Whether a quorum of other voters has stored the oldest incomplete write several times as
-    /// fast. Among equally slow disks the leader is often the last, and no successor would do
-    /// better.
+    /// Whether this leader's oldest incomplete write has taken over four times as long as a quorum
+    /// of other voters needed for the same entries. If all disks are equally slow, the leader is
+    /// often the last to finish, but no successor would do better.
     private func areOtherDisksFaster(at now: Instant) -> Bool {
         guard let since = barrier.waitingSince, let others = barrier.othersTook else {
             return false
@@ -23,10 +23,11 @@ extension RaftInstance {
     mutating func diskAllowsHeartbeat(
         at now: Instant, into directives: inout [RaftDirective]
     ) -> Bool {
-        // The only voter has no successor to make way for.
+        // A sole voter has no successor.
         guard isDiskStalled(at: now), !electorate.isOwnOnlyVoter, areOtherDisksFaster(at: now)
         else { return true }
-        // No successor may revert this leader's joint phase, and that may need this disk.
+        // Revert an uncommitted joint phase now. Its majorities may need the stalled disk, and a
+        // later leader is not allowed to revert it.
         if leadership?.jointDeadline != nil { leadership?.jointDeadline = now }
         revertJointIfStuck(at: now, into: &directives)
         if let since = barrier.waitingSince, now - since >= settings.diskStallTimeout {

@@ -75,8 +75,9 @@ extension RaftInstance {
         _ order: RaftMessage.TimeoutNow, from sender: RaftMember, at now: Instant,
         into directives: inout [RaftDirective]
     ) {
-        // Ignore a request that is older than a round confirmed here: the leader has cancelled it.
-        // After a restart, this node does not know which rounds it confirmed.
+        // Ignore a request that is older than a round of heartbeats that this replica has
+        // confirmed: the leader may have given up the transfer since. A replica that has just
+        // restarted does not know which rounds it confirmed, so it ignores all requests.
         guard order.term == term, role == .follower, leaderMember == sender,
             order.round >= leaderRound, electorate.isOwnVoter, canCampaign,
             now >= votesWithheldUntil

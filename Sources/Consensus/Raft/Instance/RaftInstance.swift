@@ -3,10 +3,24 @@ public import Settings
 
 /// One replica of a replicated log, as a value that receives events and returns directives.
 ///
-/// Implements Raft by Ongaro and Ousterhout (extended version, and the thesis), with pre-vote,
-/// check-quorum, ReadIndex, joint consensus, learners and leadership transfer. It has no clock,
-/// disk or network: time and randomness are arguments, and a directive appears only when it is safe
-/// to carry out. `RaftInstance+Invariants.swift` lists the rules that always hold.
+/// The replicas of a group must agree on one order of commands, although nodes crash and messages
+/// get lost. Raft (Ongaro and Ousterhout) elects a leader, which appends each command to its log.
+/// The entry is committed once a majority of the voters has it on disk. Every later leader then has
+/// it too, because it needs the votes of a majority.
+///
+/// The instance has no clock, disk or network. Time and randomness are arguments, and it returns
+/// directives: things for the caller to do. A directive appears only when it is safe to carry out.
+/// For example, n1 leads n1, n2 and n3, and its log ends at index 41:
+///
+/// - `propose` on n1 appends entry 42. It returns `persist`, and a `send` for n2 and for n3.
+/// - `receive` on n2 returns `persist`, but no acknowledgement yet.
+/// - `writeDidPersist` on n2 reports the sync, and returns the `send` of the acknowledgement.
+/// - When n1 has that acknowledgement and its own write is durable, two of three voters have entry
+///   42. So n1 returns `apply`, without waiting for n3.
+///
+/// The thesis adds pre-vote, check-quorum, ReadIndex, joint consensus, learners and leadership
+/// transfer. Each topic has an extension, such as `RaftInstance+Election.swift`.
+/// `RaftInstance+Invariants.swift` lists the rules that always hold.
 public struct RaftInstance: Sendable {
     public let identity: RaftIdentity
     public let settings: RaftSettings
@@ -18,7 +32,7 @@ public struct RaftInstance: Sendable {
     public internal(set) var commitIndex: LogIndex
     /// All entries up to this index were emitted by `apply` or are in the state machine's snapshot.
     public internal(set) var appliedIndex: LogIndex
-    /// Since when committed entries wait for the next batch; nil if all were emitted.
+    /// The time since which committed entries have waited for the next `apply`; nil if none wait.
     var appliesSince: Instant?
     /// The state machine's newest durable snapshot.
     public internal(set) var snapshotPosition: SnapshotPosition?
@@ -35,7 +49,8 @@ public struct RaftInstance: Sendable {
     public internal(set) var wasInConfiguration: Bool
     /// This replica knows that it was removed from the group.
     var isRemoved = false
-    /// The latest era of the group that this node knows of.
+    /// The latest era of the group that this node knows of. Each recovery from a lost majority
+    /// begins a new era.
     var newestEra = Era.first
     /// Whether the node lets this replica lead.
     var mayLead = true
@@ -62,25 +77,29 @@ public struct RaftInstance: Sendable {
 
     /// The leader of this term, if known.
     var leaderMember: RaftMember?
-    /// The newest confirmation round of this term's leader.
+    /// The newest round of heartbeats that this replica has received from this term's leader.
     var leaderRound: UInt64 = 0
     var electionTimeout: Duration
     var electionDeadline: Instant
     var delays = RaftDelays()
-    /// When this replica last requested votes, gave its vote, yielded to a rival or learnt of a new
-    /// term. Nil once it knows a leader.
+    /// When this replica last requested votes, gave its vote, granted a rival's pre-vote or learnt
+    /// of a new term. It then gives that election time to finish. Nil once it knows a leader.
     var electionAwaitedSince: Instant?
-    /// The term in which it has yielded since it last heard from a leader.
+    /// The term in which this replica has delayed its own campaign for a rival; nil if it has not
+    /// done so since it last heard from a leader.
     var yieldedTerm: Term?
-    /// Until this time the node votes for no candidate but `leader`. That protects a working leader
-    /// from disruption. The vote lease outlives the term in which it was given. Nil if the leader
-    /// has refused a connection.
+    /// Until this time the node votes for no candidate but `leader`, so that a node with a bad link
+    /// cannot depose a working leader. This vote lease outlives the term in which it was given. It
+    /// is dropped if the leader's port refuses a connection.
     var voteLease: (leader: RaftMember, until: Instant)?
-    /// Whether this replica knows its group only from its disk, which may be an old copy.
+    /// True from a restart until this replica hears from a leader or campaigns. Meanwhile it cannot
+    /// tell whether its disk is an old copy.
     var mayBeRestored: Bool
-    /// After a restart, a voter refuses all candidates until its forgotten vote lease must be over.
+    /// A restarted voter has forgotten its vote lease. So it refuses all candidates until this
+    /// time, at which any such lease has expired.
     var votesWithheldUntil: Instant
-    /// While this is the term, the replica repeats its pre-vote with each heartbeat.
+    /// During this term, the replica repeats its pre-vote after each heartbeat interval instead of
+    /// each election timeout. `beginGroup` sets it.
     var eagerTerm: Term?
     /// The entries last read from the log, kept for the next follower that needs the same.
     var recentEntries: (first: LogIndex, entries: [LogEntry])?
@@ -112,8 +131,9 @@ public struct RaftInstance: Sendable {
             electorate = Electorate(configurations.committed.configuration, own: identity.member)
         }
         wasInConfiguration = recovery.configuration.contains(identity.member)
-        // The disk stores the node that got the vote, not its replica id. Take the id from the
-        // configuration if that node has a voter. Otherwise the vote is not given again.
+        // The disk stores the node that got the vote, but not the replica id. Take the id of that
+        // node's voter from the configuration. If there is none, a repeated request for this vote
+        // is refused.
         votedReplica =
             recovery.hardState.vote.flatMap { inForce.voter(on: $0) }?.replica ?? .none
         let isFirstStart = recovery.hardState.term == .zero
@@ -197,7 +217,8 @@ public struct RaftInstance: Sendable {
             } else if canCampaign {
                 electionTimeoutElapsed(at: now, into: &directives)
             } else {
-                // A voter forgets a silent leader when it campaigns. This replica cannot.
+                // Forget the silent leader. A voter does that when it campaigns, but this replica
+                // may not campaign.
                 leaderMember = nil
                 if electorate.ownPosition != nil { announceToVoters(at: now, into: &directives) }
             }
@@ -205,8 +226,8 @@ public struct RaftInstance: Sendable {
         finishStep(at: now, into: &directives)
     }
 
-    /// A message arrived for the replica `receiver` on this node, or for whichever it has if
-    /// `receiver` is `.none`.
+    /// Handles a message from another replica. `receiver` is the replica id to which it was sent;
+    /// `.none` means whichever replica this node has.
     public mutating func receive(
         _ message: RaftMessage, from sender: RaftMember, to receiver: ReplicaID, at now: Instant,
         into directives: inout [RaftDirective]
@@ -301,7 +322,8 @@ public struct RaftInstance: Sendable {
         electorate.members[position].node == node && position != electorate.ownPosition
     }
 
-    /// Ends every step: writes changes, applies committed entries and informs followers.
+    /// Ends every call that changes the instance: writes the changes, applies committed entries and
+    /// informs followers.
     mutating func finishStep(at now: Instant, into directives: inout [RaftDirective]) {
         // The group exists, so this node must not bootstrap it.
         if bootstrap != nil, hasGroupData { bootstrap = nil }

@@ -1,6 +1,6 @@
 import Base
 
-/// The responses to one request for votes, by the voters' bits.
+/// The responses in one election or pre-vote, as masks with a bit for each voter.
 struct Ballot: Sendable {
     private(set) var granted: Electorate.Voters = 0
     private(set) var refused: Electorate.Voters = 0
@@ -20,7 +20,7 @@ struct Ballot: Sendable {
     /// Voters that refused are asked again.
     mutating func forgetRefusals() { refused = 0 }
 
-    /// The same responses, by the bits of another configuration.
+    /// The same responses after a change of the configuration, which gives the voters other bits.
     func moved(from old: Electorate, to new: Electorate) -> Ballot {
         var moved = Ballot(began: began)
         for (position, member) in old.members.enumerated() {

@@ -43,7 +43,7 @@ struct FollowerProgress: Sendable {
     private(set) var window = InFlightWindow()
     /// The greatest commit index that was sent to the follower.
     private(set) var commitSent = LogIndex.zero
-    /// The newest round that the follower confirmed.
+    /// The newest round of heartbeats that the follower has confirmed.
     var round: UInt64 = 0
     /// The time of its last response; until the first one, the time when its tracking began.
     var lastResponseAt: Instant
@@ -51,14 +51,15 @@ struct FollowerProgress: Sendable {
     var hasResponded = false
     /// No heartbeat response has arrived since the last timed heartbeat.
     private var awaitsHeartbeatResponse = true
-    /// `match` at the last response that ended this wait.
+    /// `match` at the first response after the previous timed heartbeat. If `match` has not moved
+    /// since, appends may have been lost.
     private var matchAtHeartbeat = LogIndex.zero
-    /// A follower catches up in rounds, each up to the end of the log when the round began (thesis
-    /// §4.2.1).
+    /// The end of the leader's log when the present catch-up round began. A round ends when the
+    /// follower has reached this index (thesis §4.2.1).
     private var catchUpTarget: LogIndex
     private var catchUpBegan: Instant
-    /// The last round was not longer than an election timeout, and neither is the current one so
-    /// far.
+    /// Whether the last catch-up round took at most about an election timeout, and the present one
+    /// has not taken longer so far. Only then may a learner become a voter.
     private(set) var isCaughtUp = false
 
     init(next: LogIndex, now: Instant) {
@@ -159,16 +160,17 @@ struct FollowerProgress: Sendable {
     ///
     /// - Parameter last: the end of the leader's log.
     mutating func didRespondToHeartbeat(last: LogIndex) -> Bool {
-        // Rounds for reads follow each other faster than a disk syncs, so only the first response
-        // after each timed heartbeat counts.
+        // Heartbeats for reads follow each other faster than a disk syncs, so appends would seem to
+        // be lost. Only the first response after each timed heartbeat counts.
         guard awaitsHeartbeatResponse else { return false }
         awaitsHeartbeatResponse = false
         defer { matchAtHeartbeat = match }
         isPaused = false
-        // The follower has the whole log, so no probe would ever be sent. Without this, a replica
-        // that was briefly unreachable would seem to lag for ever.
+        // A follower that has the whole log gets no append whose acknowledgement would end probe
+        // mode. Without this, a replica that was briefly unreachable would seem to lag for ever.
         if mode == .probe, match == last { becomeReplicate() }
-        // Nor would one follow a snapshot of the whole log, whose acknowledgement may be missing.
+        // After a snapshot of the whole log, there is no entry to probe with either, and the
+        // snapshot's acknowledgement may be lost. An empty append asks for it again.
         if mode == .probe { return next > last }
         return mode == .replicate && match < next.previous && match == matchAtHeartbeat
     }

@@ -8,8 +8,9 @@ struct LeaderDurations: Sendable {
     let diskStall: Duration
     /// A heartbeat that is this late shows that the process was suspended.
     let suspension: Duration
-    /// The interval between heartbeats to many learners, a multiple of the voters' interval. It is
-    /// less than half of the time after which a learner or its leader takes the other for silent.
+    /// The interval between heartbeats to the learners of a group that has many. It is a multiple
+    /// of the voters' interval, and less than half of the time after which a learner or its leader
+    /// considers the other one silent.
     let learnerHeartbeat: Duration
 
     init(_ settings: RaftSettings) {

@@ -6,17 +6,19 @@ struct Leadership: Sendable {
     var followers: [FollowerProgress]
     /// The leader's first entry. Only entries from here on are committed by counting replicas.
     let firstIndex: LogIndex
-    /// Until then, late rounds do not depose this leader.
+    /// Until this time, the new leader does not step down because its heartbeats are confirmed
+    /// late.
     let lateRoundsAllowedUntil: Instant
-    /// The newest confirmation round.
+    /// The number of the newest round of heartbeats. Followers repeat it to confirm that this node
+    /// still leads.
     var round: UInt64 = 0
-    /// One round at a time is timed until a quorum has confirmed it.
+    /// The round for which the leader is measuring how long a quorum takes to confirm it.
     var timedRound: (round: UInt64, began: Instant)?
     var reads = ReadQueue()
     var heartbeatDeadline: Instant
     /// In a group with many learners, rounds before this time go only to the voters.
     var learnersDeadline: Instant?
-    /// Payload bytes above `firstIndex` that are not committed.
+    /// The payload bytes of the uncommitted entries after `firstIndex`.
     var uncommittedBytes = 0
     /// The commit index has grown, and followers may not know it yet.
     var hasNewCommit = false

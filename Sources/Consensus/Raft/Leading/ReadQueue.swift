@@ -3,8 +3,9 @@ import Base
 /// Reads that wait until a quorum has confirmed that this node still led after they arrived (thesis
 /// §6.4).
 ///
-/// A confirmation round counts only for reads that arrived before it began. A few rounds may be in
-/// flight at a time. Reads that arrive meanwhile share the next one.
+/// The leader asks for that by a round of heartbeats. A round counts only for reads that arrived
+/// before it began. A few rounds may be in flight at a time. Reads that arrive meanwhile share the
+/// next one.
 struct ReadQueue: Sendable {
     struct Batch: Sendable {
         let round: UInt64
@@ -17,7 +18,7 @@ struct ReadQueue: Sendable {
 
     /// In the order of their rounds.
     private var batches: [Batch] = []
-    /// Reads without a round.
+    /// Reads that arrived after the newest round began.
     private(set) var waiting: [RequestID] = []
     private(set) var count = 0
 

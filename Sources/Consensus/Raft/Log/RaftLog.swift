@@ -2,12 +2,13 @@ import Base
 
 /// The entries of one replica after `base`, all in memory.
 ///
-/// - `base` is the last dropped entry. Its term is kept (consensus pitfall 26).
+/// - `base` is the last entry that compaction has dropped. Its term is kept, because an append of
+///   the next entry must name it.
 /// - `durableIndex` is the last entry that was reported durable and not replaced since.
 /// - Entries from `unwrittenFrom` on have not been handed to the disk yet.
 struct RaftLog: Sendable {
     private(set) var base: SnapshotPosition
-    /// Elements before `head` are dropped, but not removed yet.
+    /// The elements before `head` are dropped entries, whose chunk is not freed yet.
     private var storage = ChunkedArray<LogEntry>()
     private var head = 0
     private var runs = TermRuns()
@@ -34,8 +35,8 @@ struct RaftLog: Sendable {
         return index == base.index ? base.term : runs.term(at: index)
     }
 
-    /// The greatest index up to `index` whose term is at most `term`, with its term; just below
-    /// `base` if this log knows none.
+    /// The last entry up to `index` whose term is at most `term`. After a rejected append, the two
+    /// logs cannot match beyond it. If there is no such entry, the result lies before `base`.
     func lastPosition(upTo index: LogIndex, termAtMost term: Term) -> SnapshotPosition {
         let end = min(index, lastIndex)
         if end > base.index, let found = runs.lastIndex(upTo: end, termAtMost: term) {

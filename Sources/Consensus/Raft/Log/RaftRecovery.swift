@@ -7,8 +7,8 @@ public struct RaftRecovery: Sendable {
     public var snapshot: SnapshotPosition?
     /// The configuration at the snapshot; empty without one.
     public var configuration: RaftConfiguration
-    /// Contiguous. Entries up to the snapshot are ignored. The first one after it is
-    /// `snapshot.index + 1`, or 1 without a snapshot.
+    /// The log, without gaps. Entries up to the snapshot are ignored. The first one after the
+    /// snapshot has the index `snapshot.index + 1`, or 1 if there is no snapshot.
     public var entries: [LogEntry]
 
     public init(

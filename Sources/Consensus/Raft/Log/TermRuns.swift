@@ -1,9 +1,9 @@
 import Base
 
-/// The terms of a range of the log, one element per run of equal terms.
+/// The terms of the log's entries, run-length encoded: one element for each stretch of equal terms.
 ///
-/// A log of millions of entries has as many runs as it had leaders. So finding a term or a conflict
-/// takes a step or two and never reads the entries.
+/// A log of millions of entries has only as many elements here as it had leaders. So finding a term
+/// or a conflict takes a step or two and never reads the entries.
 struct TermRuns: Sendable {
     private struct Run: Sendable {
         var first: LogIndex

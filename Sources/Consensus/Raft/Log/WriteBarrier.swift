@@ -2,8 +2,9 @@ import Base
 
 /// Holds back messages until the state that they depend on is durable.
 ///
-/// Writes of one instance complete in order. A write whose entries were replaced by a later one
-/// still completes, but for fewer entries (consensus pitfall 9).
+/// Writes of one instance complete in order. A new leader may replace entries while their write is
+/// in flight. If a write has entries 5 to 8, and 7 and 8 are replaced meanwhile, its completion
+/// makes the log durable only through 6.
 struct WriteBarrier: Sendable {
     enum Held: Sendable {
         case message(RaftMessage, to: RaftMember)
@@ -16,7 +17,8 @@ struct WriteBarrier: Sendable {
         /// The last entry that this write makes durable; zero if none.
         var last: LogIndex
         let issuedAt: Instant
-        /// On a leader: how long the other voters took to commit its entries without it.
+        /// On a leader: how long the other voters took to commit this write's entries without the
+        /// leader's disk.
         var othersTook: Duration?
     }
 
@@ -106,7 +108,7 @@ struct WriteBarrier: Sendable {
         }
     }
 
-    /// One acknowledgement can replace two to the same leader.
+    /// Merges two acknowledgements to the same leader into one; nil for any other pair.
     private static func merge(_ first: Held, _ second: Held) -> Held? {
         guard case .message(.appendResponse(let early), to: let node) = first,
             case .message(.appendResponse(let late), to: node) = second,

@@ -59,7 +59,8 @@ public enum RaftMessage: Hashable, Sendable {
         public let previousIndex: LogIndex
         public let previousTerm: Term
         public let commit: LogIndex
-        /// The newest confirmation round that the leader had begun when it sent this.
+        /// The newest round of heartbeats that the leader had begun when it sent this. The response
+        /// repeats the number, and so confirms that the sender still leads.
         public let round: UInt64
         /// Contiguous from `previousIndex + 1`. Terms never decrease and never exceed `term`.
         public let entries: [LogEntry]
@@ -81,8 +82,9 @@ public enum RaftMessage: Hashable, Sendable {
         public enum Outcome: Hashable, Sendable {
             /// All entries up to this index equal the leader's and are durable.
             case matched(LogIndex)
-            /// The log has no entry like `previous`. No index above `hint.index` can match, and
-            /// neither can an entry there with a term above `hint.term`.
+            /// The follower has no entry with the requested term at `previous`. No index above
+            /// `hint.index` can match, and neither can a leader's entry up to there with a term
+            /// above `hint.term`.
             case rejected(previous: LogIndex, hint: SnapshotPosition)
         }
 
@@ -102,7 +104,8 @@ public enum RaftMessage: Hashable, Sendable {
         public let term: Term
         /// At most the index up to which the receiver's log is known to match.
         public let commit: LogIndex
-        /// 0 asks for no response.
+        /// Numbers the leader's rounds of heartbeats; the response repeats it. 0 asks for no
+        /// response.
         public let round: UInt64
 
         public init(term: Term, commit: LogIndex, round: UInt64) {
@@ -125,8 +128,9 @@ public enum RaftMessage: Hashable, Sendable {
     public struct TimeoutNow: Hashable, Sendable {
         /// The leader's term.
         public let term: Term
-        /// A receiver that has confirmed a later round of this term must ignore the message: the
-        /// leader has cancelled the transfer.
+        /// The leader's newest round of heartbeats. A receiver that has confirmed a later round of
+        /// this term must ignore the message, because the leader may have given up the transfer
+        /// since.
         public let round: UInt64
 
         public init(term: Term, round: UInt64) {
