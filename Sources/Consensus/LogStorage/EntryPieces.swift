@@ -1,10 +1,11 @@
 import Base
 
 extension [LogEntry] {
-    /// The oldest format that can express all of them.
+    /// The oldest cluster format that can express all these entries.
     var format: ClusterFormat { reduce(.first) { Swift.max($0, $1.format) } }
 
-    /// The entries in pieces that each take at most `bytes` as a record, but for a piece of one.
+    /// Splits the entries into slices whose records take at most `bytes` each. An entry that is
+    /// larger gets a slice of its own.
     func pieces(of bytes: Int) -> [ArraySlice<LogEntry>] {
         var pieces: [ArraySlice<LogEntry>] = []
         var start = startIndex

@@ -1,7 +1,7 @@
 import Base
 
-/// The beginning of every segment, snapshot and run. These 20 bytes mean the same in all formats,
-/// so a program can tell a newer file from a damaged one.
+/// The beginning of every log segment, snapshot and history file. These 20 bytes mean the same in
+/// all formats, so a program can tell a newer file from a damaged one.
 ///
 ///     0  magic  8  version  12  checksum of the header  16  header's length
 ///
@@ -10,9 +10,9 @@ package struct FileHeader {
     static let bytesMinimum = 20
     private static let checksumOffset = 12
 
-    /// The cluster format as a plain number: it may be none that this program knows.
+    /// The cluster format as a plain number, because a newer program may have written it.
     let format: Int
-    /// Of the whole header.
+    /// The length of the whole header, including the fields that follow these 20 bytes.
     let bytes: Int
 
     /// - Throws: if `file` does not begin with a whole header.
@@ -55,7 +55,8 @@ package struct FileHeader {
         writer.write(UInt32(0))
     }
 
-    /// The header that begins at `start` ends here. Answers how many bytes it takes.
+    /// Fills in the length and checksum of the header that reaches from `start` to the writer's
+    /// end. Returns the length.
     package static func finish(from start: Int, in writer: inout ByteWriter) -> Int {
         let count = writer.count - start
         writer.overwrite(UInt32(count), at: start + 16)
@@ -66,7 +67,7 @@ package struct FileHeader {
         return count
     }
 
-    /// Over all of the header but the checksum itself.
+    /// The checksum covers the whole header except its own field.
     private static func checksum(_ header: UnsafeRawBufferPointer) -> UInt32 {
         let before = CRC32C.checksum(
             of: UnsafeRawBufferPointer(rebasing: header[..<checksumOffset]))
@@ -78,10 +79,10 @@ package struct FileHeader {
 extension WriteAheadLog {
     /// The newest format of the log's files; `first` without any.
     ///
-    /// Looks at every file before anything is changed: another program may be able to read what
-    /// this one cannot.
+    /// Recovery calls this before it changes anything, so that files of a newer program stay intact
+    /// for that program.
     ///
-    /// - Throws: `otherFormat` for a file that is whole and in none of `formats`.
+    /// - Throws: `otherFormat` for a file that is intact but in none of `formats`.
     static func newestFormat(
         of files: SortedMap<FileName, Bytes>, among formats: ClosedRange<ClusterFormat>
     ) throws(LogStorageFailure) -> ClusterFormat {

@@ -1,7 +1,7 @@
 import Base
 import Settings
 
-/// One batch as it lies in a segment: an atomic unit, there whole or not at all.
+/// One batch of records as it is stored in a segment. A crash keeps all of it or nothing.
 ///
 /// Little-endian, at a multiple of 8:
 ///
@@ -30,22 +30,23 @@ struct Frame {
 
     var end: Int { offset + Self.paddedBytes(ofPayload: payload.count) }
 
-    /// Whether it stands where `position` says.
+    /// Whether this frame has the sequence number and the predecessor's hash that `position`
+    /// expects.
     func follows(_ position: ChainPosition) -> Bool {
         sequence == position.next && previous == position.hash
     }
 
-    /// Before it.
+    /// The position in the log before this frame.
     var position: ChainPosition { ChainPosition(next: sequence, hash: previous) }
 
-    /// Behind it.
+    /// The position in the log after this frame.
     var endPosition: ChainPosition { ChainPosition(next: sequence + 1, hash: hash) }
 
     static func paddedBytes(ofPayload count: Int) -> Int { (headerBytes + count + 7) & ~7 }
 
     // MARK: Writing
 
-    /// What stands in a frame besides its records.
+    /// The fields of a frame's header that the log chooses.
     struct Preamble {
         let sequence: UInt64
         let durable: UInt64
@@ -53,7 +54,7 @@ struct Frame {
         let previous: UInt64
     }
 
-    /// Writes the frame of `records` at the end of `writer`; answers the frame's hash.
+    /// Writes the frame of `records` at the end of `writer`; returns the frame's hash.
     ///
     /// `fileOffset` is where the writer's end will lie in the segment.
     static func write(
@@ -86,7 +87,8 @@ struct Frame {
 
     // MARK: Reading
 
-    /// The frame at `offset` of a segment's bytes; nil if none that was written there is.
+    /// The frame at `offset` of a segment's bytes. Nil if the bytes there are no valid frame, or a
+    /// frame that was written for another offset or segment.
     static func read(from file: Bytes, at offset: Int, nonce: UInt64) -> Frame? {
         guard offset + headerBytes <= file.count else { return nil }
         return file.withUnsafeBytes { bytes -> Frame? in
@@ -110,8 +112,9 @@ struct Frame {
 
     /// All valid frames at any multiple of 8 from `offset` on, whatever lies between them.
     ///
-    /// - Parameter sequences: only these are checked. A recycled segment is full of old frames, and
-    ///   of bytes that look like the start of a long one.
+    /// - Parameter sequences: only frames with these sequence numbers are checked, which saves
+    ///   time. A recycled segment is full of old frames, and of bytes that look like the start of a
+    ///   long one.
     static func search(
         in file: Bytes, from offset: Int, nonce: UInt64, sequences: Range<UInt64> = 0..<UInt64.max
     ) -> [Frame] {
@@ -130,8 +133,8 @@ struct Frame {
         return frames
     }
 
-    /// The end that the frame at `offset` claims, if it is within the file: what a torn write may
-    /// have touched.
+    /// Where the frame at `offset` ends according to its unchecked length field, but at most the
+    /// file's end. A torn write may have touched the bytes up to there.
     static func claimedEnd(in file: Bytes, at offset: Int) -> Int {
         let headerEnd = min(offset + headerBytes, file.count)
         guard headerEnd - offset == headerBytes else { return headerEnd }
@@ -139,7 +142,8 @@ struct Frame {
         return min(file.count, offset + paddedBytes(ofPayload: length))
     }
 
-    /// The sequence that bytes at `offset` would have if they were a frame; nil at the file's end.
+    /// The sequence field of the frame at `offset`, without checking that there is a frame; nil at
+    /// the file's end.
     static func claimedSequence(in file: Bytes, at offset: Int) -> UInt64? {
         guard offset + headerBytes <= file.count else { return nil }
         return file.withUnsafeBytes { word64($0, offset + 16) }

@@ -1,22 +1,23 @@
 import Base
 
-/// One group's state at the beginning of a segment, as its header repeats it.
+/// One group's state without its entries. Each segment's header has one for every group.
 struct GroupSummary: Hashable, Sendable {
-    /// The replica that all of this belongs to.
+    /// The id of this node's replica of the group.
     var replica = ReplicaID.none
-    /// The last frame with a record of the group: whether a hole in the log concerns it.
+    /// The last frame with a record of the group. Recovery uses it to tell whether the group wrote
+    /// anything into frames that are lost.
     var lastFrame: UInt64 = 0
     var term = Term.zero
     var vote: NodeID?
     var snapshot: SnapshotReference?
-    /// Entries up to here are gone; the term is that of the entry here.
+    /// Entries up to this index are compacted. `baseTerm` is the term of the entry at this index.
     var baseIndex = LogIndex.zero
     var baseTerm = Term.zero
     /// The last entry's index; `baseIndex` if there is none.
     var lastIndex = LogIndex.zero
 
-    /// Whether nothing was written of the group between the two. How far it is compacted may
-    /// differ: entries also go with their segments.
+    /// Whether the group wrote nothing between the two summaries. `baseIndex` is not compared,
+    /// because removing old segments also drops entries, without any record.
     func isSame(as other: GroupSummary) -> Bool {
         replica == other.replica && lastFrame == other.lastFrame && term == other.term
             && vote == other.vote && snapshot == other.snapshot && lastIndex == other.lastIndex
@@ -59,19 +60,19 @@ struct GroupSummary: Hashable, Sendable {
     }
 }
 
-/// Where a record stands.
+/// The segment and frame that contain a record.
 struct RecordPlace {
     let segment: UInt64
     let frame: UInt64
 }
 
-/// What the log remembers of one group without its entries: which terms they have and in which
-/// segments they lie.
+/// What the log remembers of one group without keeping its entries: which terms they have and in
+/// which segments they lie. Both are run-length encoded.
 ///
-/// - Runs are ordered by first index; a run reaches to the next one, the last to `lastIndex`.
-/// - Segments rise along the runs: an entry is never older than the one before it.
-/// - Term runs cover `baseIndex + 1 ... lastIndex`, segment runs at least what lies behind the
-///   snapshot.
+/// - Runs are ordered by their first index. Each reaches to the next one, the last to `lastIndex`.
+/// - A later entry never lies in an earlier segment.
+/// - Term runs cover `baseIndex + 1 ... lastIndex`. Segment runs cover at least the entries after
+///   the snapshot.
 struct GroupLedger: Hashable, Sendable {
     struct TermRun: Hashable, Sendable {
         var first: LogIndex
@@ -90,7 +91,8 @@ struct GroupLedger: Hashable, Sendable {
 
     var snapshotIndex: LogIndex { summary.snapshot?.index ?? .zero }
 
-    /// The oldest segment with an entry that nothing else stands for; nil if there is none.
+    /// The oldest segment with an entry that the group's snapshot does not cover; nil if there is
+    /// none.
     var oldestSegment: UInt64? {
         summary.lastIndex > snapshotIndex ? segmentRuns.first?.segment : nil
     }
@@ -102,7 +104,7 @@ struct GroupLedger: Hashable, Sendable {
         return termRuns.last { $0.first <= index }?.term
     }
 
-    /// What keeps `entries` from being appended; nil if nothing does.
+    /// Why entries that begin at `first` cannot be appended; nil if they can.
     func objection(toFirst first: LogIndex) -> String? {
         let last = summary.lastIndex
         if first > last.next { return "entries from \(first) after \(last)" }
@@ -151,9 +153,10 @@ struct GroupLedger: Hashable, Sendable {
         }
     }
 
-    // MARK: From what a group wants to what is stored
+    // MARK: Applying records
 
-    /// Carries `record` out and answers it as it is to be stored; nil if it changes nothing.
+    /// Updates the ledger with `record`, and returns the record's stored form; nil if it changes
+    /// nothing.
     mutating func apply(_ record: WriteAheadLogRecord, at place: RecordPlace) -> StoredRecord? {
         let stored = stored(record, in: place.segment)
         if stored != nil { summary.lastFrame = place.frame }

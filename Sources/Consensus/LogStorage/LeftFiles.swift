@@ -1,23 +1,27 @@
 import Base
 
-/// Files of an earlier log of this node, which was left because the disk had been rolled back,
-/// and segments and snapshots that damage has made unusable. They are kept until the node has new
-/// replicas of everything.
+/// Names the files that a node has stopped using but must not delete yet, because they may have the
+/// last copy of some data. The names begin with `left-`. There are two kinds:
+///
+/// - The whole log that a node has abandoned (left) because its disk was rolled back.
+/// - Segments and snapshots that cannot be replayed because of damage.
+///
+/// The node keeps them until it has new replicas of all its groups.
 public enum LeftFiles {
     private static let prefix = "left-"
     private static let markerPrefix = "left-through-"
 
     public static func contains(_ name: FileName) -> Bool { name.text.hasPrefix(prefix) }
 
-    /// Whether the file belongs to the log that was left under `number`.
+    /// Whether the file belongs to the abandoned log with this number.
     public static func contains(_ name: FileName, under number: UInt64) -> Bool {
         name.text.hasPrefix(prefix(of: number))
     }
 
     fileprivate static func prefix(of number: UInt64) -> String { "\(prefix)\(number)-" }
 
-    /// The name of a file that is kept after damage. It has no number, because such files are no
-    /// whole log that could be put back.
+    /// The name of a file that is kept after damage. It has no log number, because such files do
+    /// not make a whole log that could be put back.
     public static func name(keeping file: FileName) -> FileName {
         FileName(made: prefix + file.text)
     }
@@ -31,14 +35,14 @@ public enum LeftFiles {
         name.text.hasPrefix(markerPrefix) ? UInt64(name.text.dropFirst(markerPrefix.count)) : nil
     }
 
-    /// Gives the files of a log other names. A start in between finds a log that has lost its
-    /// beginning, and leaves the rest as well.
+    /// Abandons a log by renaming its files. If the node crashes halfway, the next start finds a
+    /// log without its beginning, and abandons the rest as well.
     ///
-    /// - Parameter number: never used before on this disk.
+    /// - Parameter number: goes into the new names. It must not have been used on this disk before.
     public static func leave(
         _ files: [FileName], number: UInt64, into directives: inout [StorageDirective]
     ) {
-        // Snapshots first: without a log they would keep the node from starting.
+        // Snapshots go first, because a node refuses to start if it finds snapshots but no log.
         let snapshots = files.filter { SnapshotFile.identify($0) != nil }.sorted()
         let segments = files.filter { SegmentNames.sequence(ofSegment: $0) != nil }.sorted()
         for file in snapshots + segments {
@@ -50,10 +54,12 @@ public enum LeftFiles {
 }
 
 extension Recovery {
-    /// Makes the log keep the segments from before damage, as left files. Entries that follow a
-    /// hole or a lost snapshot cannot be replayed, but no other node may have them.
+    /// After damage, makes the log rename its old segments to `left-…` instead of recycling them.
+    /// Entries that follow a hole or a lost snapshot cannot be replayed, but they may be the last
+    /// copy in the cluster.
     ///
-    /// Later starts find no damage, so a marker file tells them. It is added to `files` at once.
+    /// Later starts find no damage, so a marker file tells them which segments to keep. The marker
+    /// is added to `files` at once.
     ///
     /// - Returns: what must be carried out before `directives`.
     public mutating func keepSegmentsAfterDamage(in files: inout StoredFiles) -> [StorageDirective]
@@ -72,14 +78,14 @@ extension Recovery {
 }
 
 extension StoredFiles {
-    /// Puts back the log that was left under `number`, and leaves the present one instead. These
-    /// files change at once, and the directives do the same on the disk.
+    /// Takes the abandoned log with this `number` into use again, and abandons the present log
+    /// instead. This value changes at once, and the directives do the same on the disk.
     ///
-    /// A marker file says that the present log has been left. So a repeat after a crash does not
-    /// take files that are back already for the present log.
+    /// A marker file records that the present log has been renamed. Without it, a second attempt
+    /// after a crash would take the files that are back already for the present log.
     ///
-    /// - Parameter present: the number under which the present log is left.
-    /// - Returns: no directives if no log was left under `number`.
+    /// - Parameter present: the number under which the present log is kept.
+    /// - Returns: no directives if there is no abandoned log with this `number`.
     public mutating func putBackLog(_ number: UInt64, leaving present: UInt64) -> [StorageDirective]
     {
         let prefix = LeftFiles.prefix(of: number)

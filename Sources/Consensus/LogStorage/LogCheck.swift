@@ -1,7 +1,7 @@
 public import Base
 
-/// Finds damage in the log, the snapshots and the marks of a running node, before a start needs
-/// them.
+/// A scrub of a running node's log segments, snapshots and `marks` file. It finds damage while the
+/// node still has the data in memory, before a restart needs these files.
 ///
 /// A file may be replaced while it is read. So a finding counts only if the node still uses the
 /// file afterwards.
@@ -56,17 +56,17 @@ public struct LogCheck: Sendable {
 }
 
 extension WriteAheadLog {
-    /// A check of the durable segments, and of these snapshots and marks.
+    /// A check of the durable segments and of `others`, which are snapshots or the `marks` file.
     public func check(with others: [FileName]) -> LogCheck {
-        // A batch in flight may begin the last segment, which has no name before.
+        // Skip the last segment if the batch in flight is creating it: its file has no name yet.
         let isBeingBorn = flight?.beginsSegment == true
         return LogCheck(
             identity: identity, segments: segments.dropLast(isBeingBorn ? 1 : 0).map(\.sequence),
             durableFrame: durableFrame, others: others)
     }
 
-    /// Goes on in a new segment. The damaged one is recycled when its groups have saved snapshots,
-    /// see `groupsToSnapshot`.
+    /// Stops writing to a damaged segment, and continues in a new one. The damaged segment is
+    /// recycled once the groups that need it have saved snapshots, see `groupsToSnapshot`.
     public mutating func leave(damaged file: FileName) {
         guard let sequence = SegmentNames.sequence(ofSegment: file) else { return }
         damagedThrough = max(damagedThrough, sequence)

@@ -1,15 +1,15 @@
 public import Base
 
-/// Bytes of the data directory that had been synced and are not what was written.
+/// Damage in the data directory: bytes that were synced, but now differ from what was written.
 public struct LogDamage: Hashable, Sendable {
-    /// The damaged file, or the one that is not there.
+    /// The damaged or missing file.
     public let file: FileName
-    /// Where the first byte stands that is not believed.
+    /// The offset of the first byte that cannot be trusted.
     public let offset: Int
     public let what: String
-    /// The groups whose replicas may have forgotten a vote or an acknowledgement: each came back
-    /// under a new id, with what could be saved. Ascending. A group of which nothing at all was
-    /// found is not named here, nor among the recovered ones.
+    /// The groups whose replicas may have forgotten a vote or an acknowledgement, ascending. Each
+    /// continues under a new replica id, with what could be saved. A group of which no trace is
+    /// left appears neither here nor among the recovered groups.
     public internal(set) var affected: [ReplicaGroupID] = []
 
     init(_ file: FileName, offset: Int, _ what: String) {

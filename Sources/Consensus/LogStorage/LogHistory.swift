@@ -1,6 +1,6 @@
 import Base
 
-/// What the pieces of a log add up to.
+/// The result of replaying the log at a start: the state of each group, and any damage.
 struct LogHistory {
     struct Batch {
         let records: [StoredRecord]
@@ -10,9 +10,9 @@ struct LogHistory {
     private(set) var groups = SortedMap<ReplicaGroupID, RecoveredGroup>()
     private(set) var ledgers = SortedMap<ReplicaGroupID, GroupLedger>()
     private(set) var affected = SortedMap<ReplicaGroupID, ReplayedGroup>()
-    /// Empty for a log that is what was written.
+    /// Empty if the log is intact.
     private(set) var damage: [LogDamage]
-    /// The last batches, those that may never have been synced.
+    /// The last batches, which may never have been synced.
     private(set) var tail: [Batch] = []
     private var ledgersBeforeTail: SortedMap<ReplicaGroupID, GroupLedger>?
     private var replay: Replay
@@ -56,7 +56,8 @@ struct LogHistory {
         }
     }
 
-    /// A frame that is whole and says what cannot be.
+    /// Reports a frame whose checksum is right, but whose records cannot be decoded or contradict
+    /// earlier ones. It counts as a hole in the log.
     private mutating func recordObjection(_ objection: String, _ frame: Frame, _ home: UInt64) {
         damage.append(
             LogDamage(SegmentNames.segment(home), offset: frame.offset, objection))

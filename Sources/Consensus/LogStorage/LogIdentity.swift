@@ -1,11 +1,12 @@
 public import Base
 
-/// The cluster and node that a log belongs to. Bytes of another one are refused.
+/// The cluster and node that a log belongs to. Files of another cluster or node are refused.
 public struct LogIdentity: Hashable, Sendable {
     /// A hash of the cluster's name, see `LogIdentity.hash(ofClusterName:)`.
     public let cluster: UInt64
     public let node: NodeID
-    /// A number that the shell hopes to be new; recovery takes a larger one if it must.
+    /// Identifies this run of the node's process. The caller proposes a number, and recovery raises
+    /// it if the log has seen that number or a higher one.
     public let incarnation: Incarnation
 
     public init(cluster: UInt64, node: NodeID, incarnation: Incarnation) {
@@ -16,8 +17,8 @@ public struct LogIdentity: Hashable, Sendable {
 
     public static func hash(ofClusterName name: String) -> UInt64 { XXH64.hash(Bytes(name)) }
 
-    /// What makes the checksums of one segment differ from those of every other use of the same
-    /// bytes: no two segments of all incarnations of a node share (incarnation, sequence).
+    /// The seed of the checksums in one segment. With it, old frames in a recycled file fail their
+    /// check, because no two segments of a node have the same incarnation and sequence.
     func nonce(ofSegment sequence: UInt64) -> UInt64 {
         var writer = ByteWriter(reserving: 32)
         writer.write(cluster)

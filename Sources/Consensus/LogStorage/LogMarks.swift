@@ -1,9 +1,10 @@
 public import Base
 
-/// How far a node's write-ahead log reaches.
+/// How far a node's write-ahead log reaches. Peers remember this mark, so they can tell when the
+/// node's disk has been rolled back to an older copy.
 ///
-/// An empty data directory begins a new log, which gets the next number. So a node's mark only goes
-/// back if its disk does.
+/// An empty data directory begins a new log, which gets the next number. So only a rollback makes a
+/// node's mark go back.
 public struct LogMark: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// How many logs the node has had, this one included.
     public var log: UInt32
@@ -34,7 +35,7 @@ extension LogMark: ByteCodable {
     }
 }
 
-/// How far a log reached, and the process that said so.
+/// A peer's mark, and the incarnation of the peer that reported it.
 public struct ReportedMark: Hashable, Sendable {
     public var mark: LogMark
     public var incarnation: Incarnation
@@ -59,8 +60,10 @@ extension ReportedMark: ByteCodable {
 
 /// The finding that a node's disk was rolled back: a peer remembers more of its log than it has.
 public struct RollbackVerdict: Hashable, Sendable, ByteCodable {
-    /// Operators name the finding by this number, so that their order cannot apply to a later one.
+    /// Identifies the finding. An operator's command names this number, so that it cannot apply to
+    /// a later finding.
     public let number: UInt64
+    /// The peer that remembers more.
     public var witness: NodeID
     public var remembered: LogMark
 
@@ -94,15 +97,19 @@ public struct LogMarks: Equatable, Sendable {
     private static let unfinished = FileName(made: "marks.unfinished")
 
     public var log: UInt32
-    /// The cluster went on with older copies of other disks: this log must not be used again.
+    /// The node has abandoned this log and must not use it again, because the cluster went on from
+    /// older copies of the other nodes' disks.
     public var isLeft: Bool
     public var peers: SortedMap<NodeID, ReportedMark>
-    /// The node's copy of the roster, which it needs to find its peers. Empty before format 3.
+    /// The node's copy of the roster, the list of the cluster's nodes. The node needs it to find
+    /// its peers. Empty before format 3.
     public var roster = Bytes()
-    /// A copy of the id in the log, for a node that has set its log aside.
+    /// A copy of the cluster id in the log's segments, so that a node still knows the id after it
+    /// has abandoned its log.
     public var clusterID = ClusterID.unknown
-    /// While there is one, the log must not be used, also if its witness is away. Together with
-    /// `isLeft`, it says that the witness belongs to an older cluster that had this node.
+    /// While there is a verdict, the log must not be used, even if the witness is unreachable. If
+    /// `isLeft` is set as well, the witness belongs to an older cluster of which this node was a
+    /// member.
     public var verdict: RollbackVerdict?
 
     public init(
@@ -134,14 +141,14 @@ public struct LogMarks: Equatable, Sendable {
         try reader.expectEnd()
     }
 
-    /// The file does not decode. No group depends on it.
+    /// Reports a `marks` file that cannot be decoded. No group is affected by that.
     public static func damage(_ failure: DecodeFailure) -> LogDamage {
         LogDamage(file, offset: 0, "\(failure)")
     }
 
     public func encoded() -> Bytes {
         var writer = ByteWriter(reserving: 32 + peers.count * 24)
-        // The oldest format that can express the file, so that going back stays possible.
+        // Use the oldest format that can express the file, so that a downgrade stays possible.
         var format: ClusterFormat = roster.isEmpty ? .first : Feature.roster.format
         if clusterID.mustBeStored { format = Feature.clusterID.format }
         FileHeader.begin(magic: Self.magic, format: format, into: &writer)

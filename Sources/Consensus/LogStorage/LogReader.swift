@@ -1,15 +1,16 @@
 import Base
 import Settings
 
-/// Reads the segments of a data directory, newest first, joins them into one chain, and tells a
-/// torn tail from damage.
+/// Reads the segments of a data directory, newest first, and joins their frames into one hash
+/// chain. It distinguishes a torn tail, which is a last write that a crash interrupted, from damage
+/// of data that was synced.
 struct LogReader {
-    /// The log in the order in which it was written.
+    /// One element of the log. `pieces` has them in the order in which they were written.
     enum Piece {
-        /// What every group's state was here.
+        /// A segment's header, with the state of every group at this point.
         case header(SegmentHeader)
         case frame(Frame, in: UInt64)
-        /// Frames are missing here, by the damage of this number.
+        /// Frames are missing here. The number is the index of the cause in `damage`.
         case hole(Int)
     }
 
@@ -18,14 +19,14 @@ struct LogReader {
     let formats: ClosedRange<ClusterFormat>
     private(set) var pieces: [Piece] = []
     private(set) var damage: [LogDamage] = []
-    /// What makes the torn tail unreadable for ever.
+    /// The directives that overwrite the torn tail with zeros, so that no later start reads it.
     private(set) var cut: [StorageDirective] = []
     private(set) var tornTail: Recovery.TornTail?
-    /// From the oldest that is needed up to the newest.
+    /// The segments, from the oldest that is needed up to the newest.
     private(set) var scans: [SegmentScan] = []
-    /// Behind the last piece; nil where that cannot be told.
+    /// The position after the last piece; nil after a hole, where it is unknown.
     private var position: ChainPosition?
-    /// Where the next frame should stand.
+    /// The file and offset at which the next frame is expected.
     private var place: (file: FileName, offset: Int)
 
     init(
@@ -40,11 +41,11 @@ struct LogReader {
 
     var newest: SegmentScan { scans[scans.count - 1] }
 
-    /// The id in the newest header that could be read.
+    /// The cluster id in the newest header that could be read.
     var clusterID: ClusterID { scans.last { $0.header != nil }?.header?.clusterID ?? .unknown }
 
-    /// - Parameter sequences: of the segments that there are; not empty, rising.
-    /// - Throws: whose log it is, if not this node's.
+    /// - Parameter sequences: the numbers of the existing segments, ascending and not empty.
+    /// - Throws: if a segment belongs to another cluster or node, or has an unknown format.
     mutating func read(
         _ files: StoredFiles, sequences: [UInt64]
     ) throws(LogStorageFailure) {
@@ -66,11 +67,11 @@ struct LogReader {
         join(oldest: oldest ?? scans[0].sequence)
     }
 
-    /// With an incarnation that no earlier process of this node had.
+    /// The log's identity with an incarnation that no earlier process of this node had.
     ///
-    /// Where the hoped number is too small, because the clock is behind, its lower bits make the
-    /// step over the greatest one in the log. A step of 1 would repeat a number if the disk was
-    /// rolled back, and peers tell processes apart by it.
+    /// If the clock is behind, the proposed incarnation is not above the greatest one in the log.
+    /// That one is then raised by a step taken from the low bits of the proposal. A step of 1 would
+    /// repeat a number after a rollback of the disk, and peers tell processes apart by this number.
     var nextIdentity: LogIdentity {
         let greatest =
             scans.compactMap { scan in
@@ -84,7 +85,7 @@ struct LogReader {
         return LogIdentity(cluster: identity.cluster, node: identity.node, incarnation: incarnation)
     }
 
-    /// Behind every frame of which anything is known.
+    /// A position after every frame that is known to have existed, even if it is lost.
     var lastPosition: ChainPosition {
         var last = ChainPosition.start
         for scan in scans {
@@ -128,7 +129,8 @@ struct LogReader {
 
     private mutating func joinBeginning(of scan: SegmentScan) {
         if let header = scan.header {
-            // What may not have been durable was written again behind this header.
+            // A start copies the frames that may not have been synced into its new segment. Drop
+            // the originals.
             dropFrames(from: header.firstFrame)
             if isPlanted(.chainNotChecked) { position = nil }
             if let position, position != header.position {
@@ -156,7 +158,8 @@ struct LogReader {
         place = (scan.name, frame.end)
     }
 
-    /// Everything in a segment was durable before the next one got its name.
+    /// Joins the valid frames that follow an unreadable place in an older segment. That place
+    /// cannot be a torn tail, because a segment is durable before the next one gets its name.
     private mutating func joinBehindEnd(of scan: SegmentScan, before next: SegmentScan) {
         guard let header = next.header else {
             guard next.frames.first.map({ $0.sequence > scan.position.next }) ?? true else {
@@ -171,7 +174,7 @@ struct LogReader {
         }
     }
 
-    /// The end of the newest segment.
+    /// Decides whether the newest segment ends in a torn tail, which is cut off, or in damage.
     private mutating func joinTail(of scan: SegmentScan) {
         let behindEnd = scan.framesBehindEnd()
         var isLost = scan.provesDamage(behindEnd)
@@ -198,16 +201,17 @@ struct LogReader {
         position = nil
     }
 
-    /// Something was found that does not follow what is there.
+    /// Records a hole, because the next readable frame or header does not follow the last one.
     private mutating func breakChain(before found: ChainPosition) {
         guard let position else { return }
         if place.offset == 0, damage.last?.file == place.file {
-            // Nothing of that segment could be read, as has been said.
+            // Nothing of that segment could be read, which has been reported already.
             breakChain(damage.count - 1)
             return
         }
         if found.next == position.next, case .frame(let last, _) = pieces.last {
-            // As many frames as there should be: the last one is not what was written.
+            // No frame is missing, but the hash differs. So the last frame is not the one that was
+            // written.
             pieces.removeLast()
             damage.append(
                 LogDamage(
@@ -222,7 +226,7 @@ struct LogReader {
         breakChain(damage.count - 1)
     }
 
-    /// Takes back what a later segment repeats.
+    /// Drops the frames from `sequence` on, because a later segment has copies of them.
     private mutating func dropFrames(from sequence: UInt64) {
         while case .frame(let frame, _) = pieces.last, frame.sequence >= sequence {
             pieces.removeLast()
@@ -232,9 +236,10 @@ struct LogReader {
 
     // MARK: The torn tail
 
-    /// Zeros over what was being written when the node stopped.
+    /// Overwrites with zeros what was being written when the node stopped.
     ///
-    /// In a recycled segment old bytes lie behind the end: those are zeroed too, but are no tail.
+    /// A recycled segment has old bytes after its last frame. These may be zeroed too, but are not
+    /// reported as a torn tail.
     private mutating func cutTail(of scan: SegmentScan, behindEnd: [Frame]) {
         let end = max(
             Frame.claimedEnd(in: scan.file, at: scan.end), behindEnd.last?.end ?? scan.end)

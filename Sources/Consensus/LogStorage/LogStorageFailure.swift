@@ -1,6 +1,6 @@
 public import Base
 
-/// Why stored bytes are not used.
+/// Why stored files cannot be used.
 public enum LogStorageFailure: Error, Hashable, Sendable {
     /// Bytes that were durable are not what was written.
     case damaged(segment: FileName, offset: Int, what: String)
@@ -8,8 +8,8 @@ public enum LogStorageFailure: Error, Hashable, Sendable {
     case missingSegment(FileName)
     case otherCluster(file: FileName, found: UInt64, expected: UInt64)
     case otherNode(file: FileName, found: NodeID, expected: NodeID)
-    /// The file is whole and in a format that this program does not read. `found` is a plain
-    /// number, since it may be none of a `ClusterFormat`.
+    /// The file is intact, but in a format that this program does not read. `found` is a plain
+    /// number, because a newer program may have written it.
     case otherFormat(file: FileName, found: Int, supported: ClosedRange<ClusterFormat>)
     /// A snapshot's file is not what was written.
     case damagedSnapshot(file: FileName, what: String)

@@ -1,6 +1,6 @@
 public import Base
 
-/// What the log says of one group.
+/// One group's Raft state, as recovery has read it from the log.
 public struct RecoveredGroup: Hashable, Sendable {
     /// The replica's id; `.none` if none was ever created.
     public var replica: ReplicaID
@@ -8,13 +8,14 @@ public struct RecoveredGroup: Hashable, Sendable {
     public var vote: NodeID?
     /// The newest durable snapshot.
     public var snapshot: SnapshotReference?
-    /// Without a gap, from behind the snapshot (or from index 1) on.
+    /// The entries after the snapshot, or from index 1 on, without a gap.
     public var entries: [LogEntry]
-    /// Entries up to the snapshot's that the log happens to have still, without a gap, the last
-    /// one at the snapshot's index; for followers that are a little behind.
+    /// Entries that the snapshot covers but that are still in the log, without a gap and ending at
+    /// the snapshot's index. A follower that is a little behind can get them instead of the
+    /// snapshot.
     public var retained: [LogEntry]
-    /// The index before `retained`, and the term of its entry. The snapshot's own if nothing is
-    /// retained; zero without a snapshot.
+    /// The index before `retained`; `baseTerm` is the term of its entry. It is the snapshot's index
+    /// if nothing is retained, and zero without a snapshot.
     public var baseIndex: LogIndex
     public var baseTerm: Term
 

@@ -1,14 +1,14 @@
 public import Base
 
 extension Recovery {
-    /// Gives up what the log says of `group`, because the file of its snapshot is damaged or
-    /// missing: without it the entries that follow mean nothing. The group goes on as a new and
-    /// empty copy, with the term that it had. No other group is concerned.
+    /// Replaces this node's replica of `group` by a new, empty one that keeps only the term. This
+    /// is needed if the snapshot's file is damaged or missing, because the entries after a snapshot
+    /// are useless without it. No other group is affected.
     ///
     /// To be called before anything is appended to the log.
     ///
     /// - Parameters:
-    ///   - file: the snapshot's, for the report.
+    ///   - file: the snapshot's file, which the report of the damage names.
     ///   - random: for the new replica's id.
     /// - Returns: the new replica, as `groups` has it from now on.
     @discardableResult

@@ -1,11 +1,13 @@
 import Base
 import Settings
 
-/// Carries stored records out again, one group at a time, across holes if it must.
+/// Replays the stored records, and keeps the state of each group. It continues after a hole, which
+/// is a place where frames are missing.
 struct Replay {
     private var groups = SortedMap<ReplicaGroupID, ReplayedGroup>()
     private let settings: LogStorageSettings
-    /// The hole since which no header has told every group's state.
+    /// The last hole, as an index into the list of damage. Nil again once a segment's header has
+    /// given the state of every group.
     private var hole: Int?
     private var isAtStart = true
 
@@ -17,8 +19,8 @@ struct Replay {
         return ledgers
     }
 
-    /// What every group's state was, as a segment's header repeats it: news at the start and behind
-    /// a hole.
+    /// Takes the groups' states from a segment's header. They are needed only at the start and
+    /// after a hole. Otherwise the replayed records have led to the same states.
     mutating func meet(_ summaries: SortedMap<ReplicaGroupID, GroupSummary>) {
         guard isAtStart || hole != nil else { return }
         isAtStart = false
@@ -39,7 +41,7 @@ struct Replay {
         for group in groups.keys { groups[group]?.meet(hole: number) }
     }
 
-    /// - Returns: what contradicts the records before; nil if nothing does.
+    /// - Returns: how the record contradicts earlier ones; nil if it does not.
     mutating func apply(_ record: StoredRecord, at place: RecordPlace) -> String? {
         guard let group = record.group else { return nil }
         switch record {
@@ -60,8 +62,8 @@ struct Replay {
         }
     }
 
-    /// The groups as they were when the last record was written, and those of which that cannot be
-    /// told.
+    /// Divides the groups into those whose last state is certain (`whole`), and those that may have
+    /// lost records (`affected`).
     consuming func finish() -> Outcome {
         var outcome = Outcome()
         for (group, state) in groups {
@@ -81,7 +83,7 @@ struct Replay {
 }
 
 extension StoredRecord {
-    /// nil for what is not a group's.
+    /// Nil for a record that belongs to no group.
     var group: ReplicaGroupID? {
         switch self {
         case .entries(let group, _), .hardState(let group, _, _), .snapshot(let group, _, _),

@@ -1,31 +1,36 @@
 import Base
 
-/// One group while its records are carried out again.
+/// The state of one group while recovery replays its records.
 ///
-/// Behind a hole nothing is certain of it, until a segment's header repeats its state: what was
-/// written in the hole may be a vote, or entries that replaced others.
+/// A hole is a place where frames of the log are missing. It may have had a vote, or entries that
+/// replaced others. So after a hole the group's state is uncertain (`isLoose`), until a segment's
+/// header repeats it.
 struct ReplayedGroup {
-    /// Behind a hole: only what the records since then say.
+    /// While the state is uncertain, this has only what the records since the hole say.
     var ledger = GroupLedger()
-    /// Without a gap up to the ledger's last index; older ones may have gone with segments.
+    /// The entries up to the ledger's last index, without a gap. Older ones may have been removed
+    /// with their segments.
     private var entries: [LogEntry] = []
-    /// The greatest term that any intact byte says this replica knew.
+    /// The greatest term of this replica in any intact record or header.
     private var greatestTerm = Term.zero
-    /// The hole that is to blame if something is missing.
+    /// The hole to report as the cause if something is missing, as an index into the list of
+    /// damage.
     private(set) var hole: Int?
     private var isLoose = false
-    /// Whether there was another hole since the last loose record.
+    /// Whether another hole has followed, so that `entries` may be outdated.
     private var isStale = false
     /// The state before the hole.
     private var known: Known?
-    /// A whole log that the group had once: its snapshot, and what followed it without a gap.
+    /// The last complete log that the group is known to have had: a snapshot, and the entries after
+    /// it without a gap.
     private var earlier: Known?
 
     private struct Known {
         let ledger: GroupLedger
         let entries: [LogEntry]
 
-        /// What followed `snapshot` in this log; nil if that cannot be told.
+        /// The entries that follow `snapshot` in this log; nil if the log cannot be shown to
+        /// continue that snapshot.
         func entries(behind snapshot: SnapshotReference?) -> [LogEntry]? {
             guard let snapshot else {
                 return entries.first?.index == LogIndex(1) ? entries : nil
@@ -40,7 +45,7 @@ struct ReplayedGroup {
         }
     }
 
-    /// - Parameter hole: the hole that the group is first met behind; nil if none is.
+    /// - Parameter hole: the hole after which the group first appears; nil if there is none.
     init(hole: Int? = nil) {
         self.hole = hole
         isLoose = hole != nil
@@ -61,17 +66,18 @@ struct ReplayedGroup {
         entries = []
     }
 
-    /// A segment's header says what the group's state is.
+    /// Takes the group's state from a segment's header, which ends the uncertainty after a hole.
     mutating func meet(_ summary: GroupSummary) {
         if let known, known.ledger.summary.isSame(as: summary) {
-            // The same last record: whatever the hole held, it was not this group's.
+            // The group's last record is the same as before the hole, so the hole had none of its
+            // records.
             ledger = known.ledger
             entries = known.entries
             if isWhole { hole = nil }
         } else {
             let isSameCopy = known.map { $0.ledger.summary.replica == summary.replica } ?? true
             if !isSameCopy { self = ReplayedGroup(hole: hole) }
-            // What was found since the hole is the log's end, if nothing was written after it.
+            // Keep the entries found since the hole only if they are the end of the group's log.
             if entries.last?.index != summary.lastIndex
                 || ledger.summary.lastFrame != summary.lastFrame
             {
@@ -85,7 +91,7 @@ struct ReplayedGroup {
         isStale = false
     }
 
-    /// Whether all entries behind the snapshot are here.
+    /// Whether all entries after the snapshot are here.
     private var isWhole: Bool {
         guard !isLoose else { return false }
         let summary = ledger.summary
@@ -97,7 +103,7 @@ struct ReplayedGroup {
 
     // MARK: Records
 
-    /// - Returns: what contradicts the records before; nil if nothing does.
+    /// - Returns: how the record contradicts earlier ones; nil if it does not.
     mutating func apply(_ record: StoredRecord, at place: RecordPlace) -> String? {
         let objection = isLoose ? applyLoosely(record) : applyStrictly(record, in: place.segment)
         ledger.summary.lastFrame = place.frame
@@ -146,7 +152,7 @@ struct ReplayedGroup {
         return nil
     }
 
-    /// Replaces what is there from the first of `new` on.
+    /// Appends `new`, which replaces all entries from its first index on.
     private mutating func join(_ new: [LogEntry]) {
         greatestTerm = max(greatestTerm, new[new.count - 1].term)
         let first = new[0].index
@@ -183,14 +189,14 @@ struct ReplayedGroup {
 
     // MARK: The end
 
-    /// The group as it was when its last record was written; nil if that cannot be told.
+    /// The group's state after its last record; nil if records or entries may be missing.
     func finish() -> (group: RecoveredGroup, ledger: GroupLedger)? {
         guard isWhole else { return nil }
         var (ledger, entries) = (ledger, entries)
         let summary = ledger.summary
         if entries.first?.index != summary.baseIndex.next, let snapshot = summary.snapshot {
-            // The oldest entries went with their segments. The oldest one that is left tells the
-            // term that the others follow.
+            // The oldest entries were removed with their segments. The oldest remaining entry
+            // becomes the log's base, because the term of the base must be known.
             if let oldest = entries.first, oldest.index <= snapshot.index {
                 ledger.compact(through: oldest.index, term: oldest.term)
                 entries.removeFirst()
@@ -215,15 +221,15 @@ struct ReplayedGroup {
 // MARK: What can be saved
 
 extension ReplayedGroup {
-    /// The last id that the replica was seen under.
+    /// The last replica id that is known for the group.
     var lastKnownReplica: ReplicaID {
         [known, earlier].compactMap { $0?.ledger.summary.replica }
             .reduce(ledger.summary.replica) { $0 == .none ? $1 : $0 }
     }
 
-    /// A log that another copy may begin with: the newest snapshot, the entries that provably
-    /// followed it once, and a term that is not below any that this copy knew. No vote: another
-    /// copy has not voted yet.
+    /// The state with which a new replica can begin after damage: the newest snapshot, the entries
+    /// that provably followed it, and the greatest term that the old replica is known to have had.
+    /// It has no vote, because the new replica has not voted yet.
     func salvage(as replica: ReplicaID) -> RecoveredGroup {
         let snapshot = [earlier, known].compactMap { $0?.ledger.summary.snapshot }
             .reduce(ledger.summary.snapshot) { newest, other in

@@ -1,11 +1,11 @@
 import Base
 import Settings
 
-/// What is left of a damaged log, about to be written again.
+/// What recovery can save of a damaged log. All of it is written again into a new segment.
 struct Salvage {
     private(set) var groups: SortedMap<ReplicaGroupID, RecoveredGroup>
     private(set) var ledgers = SortedMap<ReplicaGroupID, GroupLedger>()
-    /// Every group's state before its entries.
+    /// The state of each group before its entries, for the new segment's header.
     private(set) var summaries = SortedMap<ReplicaGroupID, GroupSummary>()
     let damage: [LogDamage]
     private let settings: LogStorageSettings
@@ -15,7 +15,8 @@ struct Salvage {
         self.settings = settings
         damage = history.damage
         groups = history.groups
-        // What was kept below a snapshot only spared others a transfer.
+        // Drop the entries that a snapshot covers. They only served followers that are a little
+        // behind.
         for group in groups.keys {
             guard let whole = groups[group] else { continue }
             groups[group] = RecoveredGroup(
@@ -39,7 +40,7 @@ struct Salvage {
         return saved
     }
 
-    /// The batches that make the saved groups again, in one new segment.
+    /// The batches that write the entries of all saved groups into one new segment.
     ///
     /// - Parameter first: the sequence of the first frame.
     mutating func rewrite(into segment: UInt64, from first: UInt64) -> [LogHistory.Batch] {

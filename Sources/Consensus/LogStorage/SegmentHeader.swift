@@ -1,7 +1,8 @@
 import Base
 
-/// The beginning of a segment: whose it is, where it stands in the chain, and what every group's
-/// state was when it was begun, so that older segments are needed for entries only.
+/// The header of a segment, which is one file of the log. It names the cluster and the node, and
+/// the segment's place in the hash chain of frames. It also repeats every group's term, vote and
+/// snapshot, so that older segments are needed only for their entries.
 ///
 ///     0  magic   8  version  12  checksum  16  length  20  node  24  cluster  32  incarnation
 ///    40  sequence  48  nonce  56  capacity  64  first frame  72  chain  80  oldest
@@ -20,7 +21,7 @@ struct SegmentHeader {
     let capacity: Int
     /// The sequence of the segment's first frame.
     let firstFrame: UInt64
-    /// The hash of the frame before.
+    /// The hash of the last frame before this segment.
     let chain: UInt64
     /// The oldest segment that recovery needs.
     let oldest: UInt64
@@ -29,10 +30,10 @@ struct SegmentHeader {
     let groups: SortedMap<ReplicaGroupID, GroupSummary>
     var clusterID = ClusterID.unknown
 
-    /// Before its first frame.
+    /// The position in the log before the segment's first frame.
     var position: ChainPosition { ChainPosition(next: firstFrame, hash: chain) }
 
-    /// The incarnation that stands where a header has it, whatever became of the rest.
+    /// The incarnation field of a header, read without the checksum, so also from a damaged header.
     static func claimedIncarnation(in file: Bytes) -> Incarnation? {
         guard word(in: file, at: 0) == magic, let claimed = word(in: file, at: 32),
             claimed < LogLimits.numbersEnd / 2
@@ -47,7 +48,7 @@ struct SegmentHeader {
         }
     }
 
-    /// Answers how many bytes it took, a multiple of 8.
+    /// Returns the header's length, a multiple of 8.
     func write(into writer: inout ByteWriter) -> Int {
         let start = writer.count
         FileHeader.begin(magic: Self.magic, format: format, into: &writer)
@@ -72,7 +73,8 @@ struct SegmentHeader {
 
     /// The header and how many bytes it takes.
     ///
-    /// A segment gets its name only after its header is durable: one that cannot be read is damage.
+    /// A segment gets its name only after its header is durable. So an unreadable header is damage,
+    /// and never a torn write.
     static func read(
         from file: Bytes, name: FileName, formats: ClosedRange<ClusterFormat>
     ) throws(LogStorageFailure) -> (header: SegmentHeader, bytes: Int) {

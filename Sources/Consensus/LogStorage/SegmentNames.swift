@@ -1,17 +1,19 @@
-/// How the log's files are called: `wal-` and `spare-` with sixteen hexadecimal digits, and
-/// `damaged-<n>-wal-…` for segments that were set aside.
+/// The names of the log's files. Segments are `wal-` with sixteen hexadecimal digits, and the files
+/// prepared for future segments are `spare-` likewise. A damaged segment is set aside as
+/// `damaged-<n>-wal-…`.
 public enum SegmentNames {
-    /// Whether recovery wants to be given this file's bytes.
+    /// Whether the file is a segment or a spare one.
     public static func isLogFile(_ name: FileName) -> Bool {
         sequence(ofSegment: name) != nil || number(ofSpare: name) != nil
     }
 
-    /// Whether a file was set aside under this name. Recovery looks at the name only.
+    /// Whether the file was set aside, as damaged or as one of `LeftFiles`. Recovery needs only its
+    /// name.
     public static func isSetAside(_ name: FileName) -> Bool {
         number(ofSetAside: name) != nil || LeftFiles.contains(name)
     }
 
-    /// Recovery looks at the size of a spare segment only.
+    /// Whether the file is a spare segment. Recovery needs only its size.
     public static func isSpare(_ name: FileName) -> Bool { number(ofSpare: name) != nil }
 
     static func segment(_ sequence: UInt64) -> FileName {
@@ -54,7 +56,7 @@ public enum SegmentNames {
 }
 
 enum LogLimits {
-    /// Sequences, indices and incarnations that are read lie below, so that no later step can
-    /// overflow. Reached after a billion writes a second for a century.
+    /// Recovery accepts only sequence numbers, indexes and incarnations below this, so that later
+    /// arithmetic cannot overflow. A billion writes a second would reach it after a century.
     static let numbersEnd: UInt64 = 1 << 62
 }

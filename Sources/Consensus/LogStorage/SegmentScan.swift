@@ -1,22 +1,23 @@
 import Base
 
-/// What is left of one segment: its header, and the frames that follow one another from there.
+/// The readable content of one segment: its header, and the unbroken chain of frames after it.
 struct SegmentScan {
     let name: FileName
     let sequence: UInt64
     let file: Bytes
-    /// nil if it cannot be read: a segment gets its name only after its header is durable.
+    /// Nil if the header cannot be read. That is damage, because a segment gets its name only after
+    /// its header is durable.
     let header: SegmentHeader?
-    /// What is wrong with the file as a whole, whatever its frames say.
+    /// Damage of the file as a whole: a bad header, a read error or a wrong size.
     let objection: LogDamage?
-    /// Without a header: all frames that can still be told.
+    /// If the header is unreadable, these are the frames that `searchFrames` has found.
     private(set) var frames: [Frame] = []
-    /// Where the first frame would stand that is not there.
+    /// The offset after the last of `frames`.
     private(set) var end = 0
-    /// Behind the last frame.
+    /// The position in the log after the last frame.
     private(set) var position: ChainPosition
 
-    /// - Throws: whose segment it is, if not `identity`'s.
+    /// - Throws: if the segment belongs to another cluster or node, or has an unknown format.
     static func read(
         _ file: Bytes, of sequence: UInt64, failure: ReadFailure?, identity: LogIdentity,
         formats: ClosedRange<ClusterFormat>
@@ -94,8 +95,9 @@ struct SegmentScan {
         return scan
     }
 
-    /// The frames of a segment whose header cannot be read, by any of the nonces that it may have.
-    /// Those of another segment that was copied over it have none of these.
+    /// Searches a segment with an unreadable header for frames. Their checksums depend on the
+    /// header's nonce, so this tries the nonce of each known incarnation. Frames that were copied
+    /// here from another segment match none of them.
     mutating func searchFrames(incarnations: [Incarnation], identity: LogIdentity) {
         guard header == nil else { return }
         let claimed = SegmentHeader.claimedIncarnation(in: file)
@@ -113,8 +115,8 @@ struct SegmentScan {
         min(position.next - 1, frames.reduce(header?.durable ?? 0) { max($0, $1.durable) })
     }
 
-    /// The same, if the directory may not have been synced since the segment got its name. Only a
-    /// frame that was added later proves that sync.
+    /// Like `durableFrame`, but allows for a power cut that undoes the segment's renaming. Only a
+    /// frame that was appended later proves that the directory was synced.
     var lastingFrame: UInt64 {
         guard let header, position.next - 1 <= header.durable else { return durableFrame }
         return max(header.firstFrame, 1) - 1
@@ -127,8 +129,8 @@ struct SegmentScan {
         return ChainPosition(next: durable + 1, hash: last?.hash ?? header?.chain ?? 0)
     }
 
-    /// The oldest segment that recovery needs, as this one says; nil if it says nothing that can
-    /// be.
+    /// The oldest segment that recovery needs, according to this segment; nil if that is unreadable
+    /// or impossible.
     var oldest: UInt64? {
         guard let oldest = frames.last?.oldest ?? header?.oldest, oldest <= sequence else {
             return nil
@@ -136,7 +138,8 @@ struct SegmentScan {
         return oldest
     }
 
-    /// Valid frames behind a place where none is: of a batch torn before them, or behind damage.
+    /// The valid frames after the first unreadable place. They follow either a torn write or
+    /// damage.
     func framesBehindEnd() -> [Frame] {
         guard let header else { return [] }
         // A segment has fewer frames than bytes.
@@ -145,8 +148,8 @@ struct SegmentScan {
             sequences: position.next..<position.next + UInt64(file.count))
     }
 
-    /// Whether the frame that should stand at the end was acknowledged: what is there instead is
-    /// damage, not a torn write.
+    /// Whether the frame that is missing at `end` is known to have been durable. If so, the bytes
+    /// there are damage and not a torn write.
     func provesDamage(_ behindEnd: [Frame]) -> Bool {
         guard let header else { return true }
         return header.durable >= position.next

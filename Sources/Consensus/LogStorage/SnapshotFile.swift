@@ -1,6 +1,6 @@
 public import Base
 
-/// One snapshot of one group's machine as a file: a checked header, then the machine's own bytes.
+/// The file of one group's snapshot: a header with a checksum, then the encoded state (the body).
 ///
 ///    20  group  24  cluster  32  index  40  term  48  body's length  56  body's CRC-32C
 ///    60  configuration
@@ -16,7 +16,7 @@ public struct SnapshotFile: Hashable, Sendable {
     public let term: Term
     /// The group's configuration as of `index`, as `Raft` encodes it.
     public let configuration: Bytes
-    /// The machine's state, in pieces as they were encoded.
+    /// The encoded state, in the pieces in which it was produced.
     public let body: [Bytes]
     private let bodyChecksum: UInt32
 
@@ -73,9 +73,9 @@ public struct SnapshotFile: Hashable, Sendable {
 
     // MARK: Saving
 
-    /// Writes the file under another name, syncs it, then gives it its own.
+    /// Writes the file under a temporary name, syncs it, and renames it.
     ///
-    /// Only after `token` may the log be told that the snapshot is installed.
+    /// The log may record the snapshot only after `token` has completed.
     public func save(reporting token: StorageToken, into directives: inout [StorageDirective]) {
         let unfinished = FileName(made: name.text + Self.unfinishedSuffix)
         directives.append(.create(unfinished, zeroFilledBytes: 0))

@@ -1,13 +1,17 @@
 public import Base
 
-/// Something to do to a file of the data directory. Carried out strictly in array order per lane.
+/// An operation on a file of the data directory. The node has two queues for them, called lanes:
+/// the log lane for the write-ahead log, and the bulk lane for large files. Each lane carries out
+/// its directives strictly in order.
 ///
-/// If one fails, nothing after it may be carried out, and it may not be tried again: what is on the
-/// disk is unknown until the next start reads it (`consensus.md` 5.2: a failed sync marks the
-/// kernel's pages clean). Only a lack of space on the bulk lane is survived. A file that was being
-/// written is then given up, and all other directives are repeated.
+/// If a directive fails, it must not be retried, and no later one may run. After a failed sync the
+/// kernel marks the pages as clean, so nobody knows what is on the disk until the next start reads
+/// it.
+///
+/// The node survives only one failure, a lack of space on the bulk lane. It then gives up the file
+/// that was being written, and repeats all other directives.
 public enum StorageDirective: Hashable, Sendable {
-    /// Create the file, or cut it to nothing; write that many zeros; sync it.
+    /// Create or truncate the file, fill it with that many zeros, and sync it.
     case create(FileName, zeroFilledBytes: Int)
     /// Write at `offset`; all of it, or fail.
     case write(FileName, offset: Int, Bytes)
@@ -15,10 +19,10 @@ public enum StorageDirective: Hashable, Sendable {
     case synchronize(FileName)
     /// Replaces `to` if it exists.
     case rename(FileName, to: FileName)
-    /// Done as well if there is no such file.
+    /// Succeeds also if there is no such file.
     case remove(FileName)
     /// Make creations, renames and removals durable.
     case synchronizeDirectory
-    /// Everything before is done: report the token.
+    /// Report the token, which says that all earlier directives are done.
     case complete(StorageToken)
 }

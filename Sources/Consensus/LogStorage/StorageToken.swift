@@ -1,18 +1,18 @@
-/// Names a run of storage directives; reported when all of them are done.
+/// Identifies a sequence of storage directives, and is reported when all of them are done.
 ///
-/// Tokens of the log's purposes are completed in rising order. Tokens of different purposes say
-/// nothing about each other, although they compare.
+/// The log's tokens of one purpose complete in ascending order. Tokens of different purposes can be
+/// compared, but that says nothing about when they complete.
 public struct StorageToken: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// What the directives before the token were for.
     public enum Purpose: UInt8, Comparable, Sendable, CaseIterable {
         /// A batch of the write-ahead log: carried out on the log lane.
         case log = 0
-        /// Spare segments made, old ones recycled: carried out on the bulk lane.
+        /// Creating spare segments and recycling old ones: carried out on the bulk lane.
         case maintenance = 1
         /// A snapshot's file: carried out on the bulk lane, numbered by the component that saves
         /// snapshots.
         case snapshot = 2
-        /// A piece of a run: carried out on the bulk lane, numbered by `HistoryStorage`.
+        /// A piece of a history file: carried out on the bulk lane, numbered by `HistoryStorage`.
         case history = 3
 
         public static func < (left: Purpose, right: Purpose) -> Bool {

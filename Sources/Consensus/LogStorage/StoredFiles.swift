@@ -1,15 +1,15 @@
 public import Base
 
-/// What a data directory holds, as recovery wants to be given it.
+/// The content of a data directory, as the input of recovery.
 public struct StoredFiles: Sendable {
     /// The files' bytes, zeros where they cannot be read. Of segments that were set aside, and of
     /// files that are neither the log's nor snapshots, only the names count.
     public var contents: SortedMap<FileName, Bytes>
-    /// The sizes of files whose bytes were not read: spare segments and runs.
+    /// The sizes of files whose bytes were not read: spare segments and history files.
     public var unreadBytes: SortedMap<FileName, Int> = SortedMap()
-    /// What the system refused to read.
+    /// The files for which a read failed.
     public var unreadable: SortedMap<FileName, ReadFailure>
-    /// What the disk has left beside them; nil if that is not known.
+    /// The disk's free space; nil if it is unknown.
     public var freeBytes: Int?
 
     public init(

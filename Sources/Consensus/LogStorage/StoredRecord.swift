@@ -1,7 +1,8 @@
 import Base
 
-/// A record as it lies in a batch: what the writer knew is spelled out, so that reading needs no
-/// entry that has gone meanwhile.
+/// A record as it is stored in a frame. It has more fields than a `WriteAheadLogRecord`, such as
+/// the term of a compacted entry, so that replay never needs an entry whose segment has been
+/// removed.
 enum StoredRecord: Hashable {
     case entries(ReplicaGroupID, [LogEntry])
     case hardState(ReplicaGroupID, term: Term, vote: NodeID?)
@@ -9,7 +10,8 @@ enum StoredRecord: Hashable {
     case compacted(ReplicaGroupID, through: LogIndex, term: Term)
     case created(ReplicaGroupID, ReplicaID)
     case removed(ReplicaGroupID)
-    /// Says nothing; its batch carries the durable watermark.
+    /// Fills a frame that has no other record. Such a frame is written because its header confirms
+    /// that the earlier frames are durable.
     case confirmation
 
     private enum Kind: UInt8 {

@@ -3,18 +3,18 @@ import Settings
 
 /// What recovery found, and what must be done before the node takes part.
 public struct Recovery: Sendable {
-    /// A last batch that was being written when the node stopped; cut off.
+    /// A last batch that was being written when the node stopped. Recovery cuts it off.
     public struct TornTail: Hashable, Sendable {
         public let segment: FileName
         public let offset: Int
     }
 
-    /// Takes appends at once; flushes only after `token` has been completed.
+    /// The log takes appends at once, but flushes only after `token` has completed.
     public internal(set) var log: WriteAheadLog
     public internal(set) var groups: SortedMap<ReplicaGroupID, RecoveredGroup>
     /// To be carried out on the log lane, before anything else and before the node answers anyone.
     public let directives: [StorageDirective]
-    /// Ends `directives`.
+    /// Completes when `directives` are done.
     public let token: StorageToken
     /// Whether there was no log.
     public let isNew: Bool
@@ -24,17 +24,17 @@ public struct Recovery: Sendable {
 }
 
 extension WriteAheadLog {
-    /// Reads what the files of a data directory say.
+    /// Reads the log from the files of a data directory, and returns the state of each group.
     ///
-    /// Damage stops nothing: it is reported, with the groups that it may have made forget
-    /// something. Each of these comes back under a new id, with a log that a learner may begin
-    /// with. The damaged segments are set aside.
+    /// Damage does not stop the node. It is reported, with the groups that may have lost a vote or
+    /// an acknowledged entry. Each of these gets a new replica id, so it rejoins its group as a
+    /// learner, with what could be saved of its log. The damaged segments are set aside.
     ///
     /// - Parameters:
-    ///   - stored: with the bytes of all those for which `SegmentNames.isLogFile` holds. Of others
-    ///     only the names count: snapshots without a log are refused.
-    ///   - formats: those that this program reads. A file in another one is refused before anything
-    ///     is changed.
+    ///   - stored: must have the bytes of all segments. Of snapshots only the names count:
+    ///     snapshots without a log are refused.
+    ///   - formats: those that this program reads. A file in another format is refused before
+    ///     anything is changed.
     ///   - random: for the ids of new replicas; not to be used for anything else.
     /// - Throws: why the node must not start with these files.
     public static func recover(
@@ -71,7 +71,7 @@ extension WriteAheadLog {
         return resume(history, reader: reader, stored, format)
     }
 
-    /// A log in an empty directory.
+    /// Begins a new log in a directory that has none.
     public static func begin(
         _ stored: StoredFiles, identity: LogIdentity, settings: LogStorageSettings,
         format: ClusterFormat = .first, clusterID: ClusterID = .unknown
@@ -89,7 +89,7 @@ extension WriteAheadLog {
             tornTail: nil, damage: [])
     }
 
-    /// Goes on with the whole log.
+    /// Continues an undamaged log.
     private static func resume(
         _ history: LogHistory, reader: LogReader, _ stored: StoredFiles, _ format: ClusterFormat
     ) -> Recovery {
@@ -101,8 +101,8 @@ extension WriteAheadLog {
         log.freeBytes = stored.freeBytes ?? .max
         log.segments = segments(among: stored.contents)
         log.ledgers = history.ledgers
-        // The last incarnation may have ended between a segment's new name and its sync: what is
-        // named next must not outlive it.
+        // The previous process may have ended after it renamed a segment, but before it synced the
+        // directory. Sync now, or a power cut could keep the next segment and lose that one.
         var directives = reader.cut + [.synchronizeDirectory]
         log.adoptSpares(of: stored, into: &directives)
         let token = log.beginSegment(
@@ -113,7 +113,8 @@ extension WriteAheadLog {
             tornTail: reader.tornTail, damage: [])
     }
 
-    /// Goes on with what could be saved: all of it is written again, so that nothing old is needed.
+    /// Continues a damaged log. All that could be saved is written into a new segment, so that no
+    /// old segment is needed any more.
     private static func goOn(
         _ history: LogHistory, reader: LogReader, _ stored: StoredFiles, _ format: ClusterFormat,
         random: SeededRandom
@@ -153,7 +154,8 @@ extension WriteAheadLog {
         }
     }
 
-    /// Gives damaged segments other names, and removes what has been lying aside for longest.
+    /// Renames the damaged segments to `damaged-…`, and removes the oldest of such files beyond
+    /// `count`.
     private static func setAside(
         _ damaged: [FileName], of files: SortedMap<FileName, Bytes>, keeping count: Int
     ) -> [StorageDirective] {
@@ -167,7 +169,8 @@ extension WriteAheadLog {
             aside.append((number, SegmentNames.setAside(number, name)))
             directives.append(.rename(name, to: aside[aside.count - 1].name))
         }
-        // Only segments whose damage the other nodes have repaired may go.
+        // While there are `LeftFiles`, the other nodes have not repaired earlier damage yet, and an
+        // old damaged segment may have the last copy of some entries.
         if !files.keys.contains(where: LeftFiles.contains) {
             directives += aside.dropLast(max(count, damaged.count)).map { .remove($0.name) }
         }
@@ -195,7 +198,8 @@ extension WriteAheadLog {
         nextSpare = 1
     }
 
-    /// Keeps spares of the right size, and a remnant while space is short. Removes the others.
+    /// Keeps the spare files of the right size, and removes the others. While space is short, it
+    /// also keeps one smaller file as `remnant`.
     private mutating func adoptSpares(
         of stored: StoredFiles, into directives: inout [StorageDirective]
     ) {
@@ -218,13 +222,13 @@ extension WriteAheadLog {
     /// durable, whatever the kernel had kept in memory.
     ///
     /// - Parameters:
-    ///   - groups: their state before the tail; the ledgers are those after it.
-    ///   - last: what may be done once the segment has its name.
+    ///   - groups: the groups' states before the tail. `ledgers` has those after the tail.
+    ///   - last: directives that may run only once the segment has its name.
     private mutating func beginSegment(
         tail: [LogHistory.Batch], groups: SortedMap<ReplicaGroupID, GroupSummary>,
         releasing last: [StorageDirective], into directives: inout [StorageDirective]
     ) -> StorageToken {
-        // The header of the segment that they come from may be lost.
+        // Derive the format from the records, because the header of their old segment may be lost.
         for record in tail.flatMap(\.records) { raiseFormat(to: record.format) }
         let bytes = tail.reduce(0) { $0 + Frame.paddedBytes(ofPayload: $1.payloadBytes) }
         let (header, headerBytes) = nextHeader(

@@ -1,7 +1,7 @@
 import Settings
 
 extension WriteAheadLog {
-    /// Of its segments, with those that are prepared in advance.
+    /// The disk space of the log's segments, including the spare ones.
     public var fileBytes: Int {
         segments.reduce(spares.count * settings.segmentBytes) { $0 + $1.capacity }
     }

@@ -1,48 +1,56 @@
 public import Base
 import Settings
 
-// Space: which segments are needed, who keeps them, and what becomes of the others.
+// The log's disk space: which segments are still needed, and how the others are recycled.
 //
-// Spares are also the reserve for a full disk: the log goes on in them when it can create no file.
+// Spares are files that wait to become segments. They are also the reserve for a full disk: the log
+// continues in them when it cannot create a file.
 extension WriteAheadLog {
     enum SegmentSize {
         /// `LogStorageSettings.segmentBytes`.
         case ordinary
-        /// Little more than the first frames: restarts on a full disk must not use up the reserve.
+        /// Little more than the segment's first frames. Each start begins a segment, and restarts
+        /// on a full disk must not use up the reserve.
         case scarce
     }
 
-    /// Beyond the first frames of a scarce segment: some hundred votes and terms.
+    /// The room that a scarce segment has after its first frames, enough for some hundred votes and
+    /// terms.
     var scarceRoomBytes: Int { min(32 << 10, settings.segmentBytes / 8) }
 
     private var remnantBytesMaximum: Int { min(settings.segmentBytes / 2, 2 << 20) }
 
     mutating func debit(_ bytes: Int) { freeBytes = max(0, freeBytes - bytes) }
 
-    /// No new spare is made: one more segment must remain for snapshots, which let old segments go.
+    /// Whether the disk has too little space for a new spare. One segment's worth must stay free
+    /// for snapshots, because only snapshots let old segments be recycled.
     var isShortOfSpace: Bool { freeBytes < 2 * settings.segmentBytes }
 
-    /// The disk has no space for another spare, and one of the reserve is being used. What is left
-    /// is for records that are in flight, and for terms and votes: take no more entries.
+    /// Whether the disk is full: the log has used a spare, and has no space to replace it. The
+    /// caller must then append no more entries. The remaining room is for records that are in
+    /// flight, and for terms and votes.
     public var isReserveInUse: Bool {
         isShortOfSpace && spares.count < max(1, settings.spareSegments)
     }
 
-    /// Even the reserve is nearly used up: take nothing that can be refused.
+    /// Whether even the reserve is nearly used up. The caller must then append nothing that it can
+    /// refuse.
     ///
     /// Only the log's own files count. Snapshots and other programs may take free space at any
-    /// time, and a segment that finds none ends the node.
+    /// time, and the node stops if it cannot create a segment.
     public var isReserveSpent: Bool {
         let unwritten = segments[segments.count - 1].capacity - offset
         let left = unwritten + spares.count * settings.segmentBytes
         guard isReserveInUse, left - queuedBytes < settings.segmentBytes / 4 else { return false }
-        // A start may have turned the last spare into a remnant. The node must still register.
+        // A start may have turned the last spare into `remnant`. That counts too, because the node
+        // must still write the entries with which it registers.
         let margin = max(min(settings.segmentBytes / 4, 1 << 20), 4 * scarceRoomBytes)
         return (remnant?.bytes ?? 0) - queuedBytes <= margin
     }
 
-    /// Makes space for a file that must be written. A remnant keeps enough of the rest for dozens
-    /// of starts: whatever has filled the disk takes all that is set free.
+    /// Frees space for a segment that must be written, by removing `remnant` and, if need be, a
+    /// spare. Whatever has filled the disk would take the rest of the freed space. So a new
+    /// `remnant` keeps enough of it for dozens of starts.
     mutating func releaseReserve(for bytes: Int, into directives: inout [StorageDirective]) {
         var freed = 0
         if let old = remnant.take() {
@@ -56,8 +64,8 @@ extension WriteAheadLog {
         createRemnant(upTo: freed - bytes, into: &directives)
     }
 
-    /// Lets a node that starts without a reserve register. Only a start may rely on `freeBytes`,
-    /// which has just been measured.
+    /// Moves free space into `remnant`, so that a node that starts without a reserve can still
+    /// register. Only a start may rely on `freeBytes`, which has just been measured then.
     mutating func enlargeRemnant(into directives: inout [StorageDirective]) {
         let old = remnant
         guard min(freeBytes / 2, remnantBytesMaximum) >= (old?.bytes ?? 0) + 4_096 else { return }
@@ -76,7 +84,7 @@ extension WriteAheadLog {
         remnant = (name, kept)
     }
 
-    /// The oldest segment with an entry that no snapshot stands for; `newest` if none has.
+    /// The oldest segment with an entry that no snapshot covers; `newest` if there is none.
     func oldestNeeded(orElse newest: UInt64) -> UInt64 {
         var oldest = newest
         for ledger in ledgers.values {
@@ -88,7 +96,7 @@ extension WriteAheadLog {
     /// Segment files that hold the log, those about to be recycled included.
     public var segmentsCount: Int { segments.count }
 
-    /// Whether one of them is known to be damaged.
+    /// Whether a segment of the log is known to be damaged.
     public var hasDamage: Bool { segments[0].sequence <= damagedThrough }
 
     /// The groups that should make a snapshot so that the log needs no more than its `count` newest
@@ -102,18 +110,19 @@ extension WriteAheadLog {
         return ledgers.filter { ($0.value.oldestSegment ?? .max) < oldestKept }.map(\.key)
     }
 
-    /// Segments become free in bursts, and a new spare must be filled with zeros. So a disk with
-    /// much space keeps some more than the reserve.
+    /// Segments become free in bursts, and recycling one is cheaper than filling a new spare with
+    /// zeros. So a disk with much space keeps up to four spares more than the reserve.
     private var surplusSparesMaximum: Int {
         settings.spareSegments > 0 && freeBytes / 16 >= settings.segmentBytes ? 4 : 0
     }
 
     var sparesMaximum: Int { max(1, settings.spareSegments) + surplusSparesMaximum }
 
-    /// Recycles segments that nothing needs and keeps spares ready. For the bulk lane.
+    /// Recycles segments that nothing needs and keeps spares ready. The directives belong on the
+    /// bulk lane.
     ///
-    /// - Returns: the token that reports the end; nil if there is nothing to do or upkeep is under
-    ///   way.
+    /// - Returns: the token that reports the end; nil if there is nothing to do or the last
+    ///   maintenance is still running.
     public mutating func maintain(into directives: inout [StorageDirective]) -> StorageToken? {
         guard maintenance == nil else { return nil }
         var made = Maintenance(token: StorageToken(.maintenance, number: nextMaintenanceToken))
@@ -151,7 +160,8 @@ extension WriteAheadLog {
         return made.token
     }
 
-    /// Replaces all files of the log, because they may still have texts that were purged.
+    /// Begins to replace all files of the log, because they may still contain the texts of purged
+    /// messages.
     public mutating func renewFiles() { renewal = .replaceSpares }
 
     /// The spares come first, so that the next segment begins in one without old bytes.
@@ -175,8 +185,8 @@ extension WriteAheadLog {
         self.maintenance = maintenance
     }
 
-    /// The disk had no space for the spares that `token` stands for. Gives back what they took; for
-    /// the bulk lane.
+    /// Removes the new spares of the maintenance `token`, for which the disk had no space. The
+    /// directives belong on the bulk lane.
     public mutating func didRunOutOfSpace(
         _ token: StorageToken, into directives: inout [StorageDirective]
     ) {

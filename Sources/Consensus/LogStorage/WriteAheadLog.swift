@@ -1,19 +1,27 @@
 public import Base
 import Settings
 
-/// One write-ahead log per node, for all replica groups.
+/// The write-ahead log of a node, which all its replica groups share.
 ///
-/// Never opens a file: it emits directives on files named here, to be carried out in order. What
-/// it emits through `flush` and recovery belongs on the log lane, what it emits through
-/// `maintain` on the bulk lane.
+/// Raft needs each vote and entry on disk before it is acknowledged. A sync costs about the same
+/// for one record as for a thousand, so a log for each group would waste most of the disk's time.
+/// Here `append` only queues a record, and `flush` writes the queued records of all groups as one
+/// batch with one sync. For example, `g100` appends three entries and `g101` a vote. Both get the
+/// same token, and may acknowledge once it completes. If `g102` appends while that sync runs, its
+/// record waits for the next batch.
 ///
-/// - One flush is in flight at most, so every batch but the last is known to be durable.
+/// The log is a sequence of files, called segments, of 32 MiB by default. A batch is stored as one
+/// `Frame`. The log opens no file itself, but returns directives. Those of `flush` and of recovery
+/// belong on the log lane, and those of `maintain` on the bulk lane, so that slow work never queues
+/// in front of a sync.
+///
+/// - At most one flush is in flight, so every batch but the last is known to be durable.
 /// - A batch is atomic: after a crash all of its records are there, or none.
-/// - A segment gets its name only when its header and its first batch are durable, and everything
-///   in the segments before it is.
-/// - A segment goes only after a durable batch has said that recovery does not need it.
-/// - What an older format cannot express begins a new segment, in a newer one: a program that does
-///   not know it refuses the whole log by that segment's header.
+/// - A segment gets its name only when its header, its first batch and all earlier segments are
+///   durable.
+/// - A segment is removed only after a durable batch has said that recovery does not need it.
+/// - A record that the segment's format cannot express begins a new segment in a newer format. An
+///   older program sees that in the header, and refuses the whole log.
 public struct WriteAheadLog: Sendable {
     /// Appended records that will share a batch.
     struct QueuedBatch: Sendable {
@@ -34,6 +42,7 @@ public struct WriteAheadLog: Sendable {
         }
     }
 
+    /// The batch that is being written and synced.
     struct Flight: Sendable {
         let token: StorageToken
         /// The last frame in it.
@@ -42,7 +51,7 @@ public struct WriteAheadLog: Sendable {
         var beginsSegment = false
     }
 
-    /// Spares that will be ready when `token` is completed.
+    /// The spare files that will be ready when `token` completes.
     struct Maintenance: Sendable {
         let token: StorageToken
         /// Old segments under new names.
@@ -55,40 +64,42 @@ public struct WriteAheadLog: Sendable {
     enum Renewal: Sendable { case replaceSpares, leaveSegments }
 
     let settings: LogStorageSettings
-    /// What is appended from now on is written in this format. Never goes back.
+    /// The format in which new records are written. It never goes back.
     public internal(set) var format: ClusterFormat
-    /// Of the last segment.
+    /// The format of the last segment.
     var segmentFormat: ClusterFormat
-    /// As far as the node knows it. It stands in the header of each segment.
+    /// The cluster's id, as far as the node knows it. Each new segment has it in its header.
     public internal(set) var clusterID = ClusterID.unknown
     /// The id in the header of the last segment.
     var segmentClusterID = ClusterID.unknown
-    /// With the present incarnation.
+    /// The cluster, the node and the incarnation of this process.
     let identity: LogIdentity
     var ledgers: SortedMap<ReplicaGroupID, GroupLedger>
-    /// The oldest segment that a ledger needs, and `.max` if none needs one. Nil until the next
-    /// batch looks for it: few batches change it, and they should not cost more with more groups.
+    /// Caches the oldest segment that any group needs, which is `.max` if no group needs one. Nil
+    /// if the next batch must compute it again. Without the cache, each batch would visit all
+    /// groups.
     private var oldestOfLedgers: UInt64?
-    /// Rising; the last one is written to.
+    /// Ascending. The log writes to the last one.
     var segments: [Segment]
-    /// Of the last segment.
+    /// The seed of the checksums in the last segment.
     private var nonce: UInt64 = 0
     /// Where the next frame goes in the last segment.
     var offset: Int
     var position: ChainPosition
     /// The last frame that is known to be durable.
     public internal(set) var durableFrame: UInt64
-    /// The last frame that a power cut cannot take, until the directives of the recovery are done.
+    /// Stands in for `lastingFrame` until the directives of the recovery are done.
     var lastingFrameAtStart: UInt64?
-    /// The last frame that bytes in the log say is durable.
+    /// The last frame whose durability a later frame or a header records. Damage up to there cannot
+    /// be mistaken for a torn tail.
     var confirmedFrame: UInt64
     /// Whether the current segment got a frame that no directive has synced.
     var hasUnsyncedFrame = false
-    /// Segments below are not needed, durably.
+    /// A durable frame says that recovery needs no segment before this one.
     var released: UInt64
     /// The newest segment in which a scrub has found damage.
     var damagedThrough: UInt64 = 0
-    /// Segments up to this one have deleted texts, so they become no spares.
+    /// Segments up to this one may contain purged texts, so they are removed instead of recycled.
     var discardedThrough: UInt64 = 0
     /// Segments up to this one become `LeftFiles` when the log no longer needs them; 0 for none.
     public var keptThrough: UInt64 = 0
@@ -98,23 +109,25 @@ public struct WriteAheadLog: Sendable {
     var nextToken: UInt64
 
     var spares: [FileName]
-    /// A small file that holds space for small segments, such as the rest of a deleted spare.
+    /// A small file that reserves space on a full disk. It is given up for the small segments that
+    /// restarts begin.
     var remnant: (name: FileName, bytes: Int)?
     var nextSpare: UInt64
     var maintenance: Maintenance?
     var nextMaintenanceToken: UInt64 = 1
-    /// What the disk had left when it was measured, less the log's new files since. No new spare
-    /// may use up the last of it.
+    /// The disk's free space at the last measurement, less the files that the log has created
+    /// since.
     public var freeBytes = Int.max
 
-    /// Every record whose `append` answered this token or an earlier one is durable.
+    /// Every record for which `append` returned this token or an earlier one is durable.
     public internal(set) var durableToken = StorageToken(.log, number: 0)
 
     /// Larger than any earlier incarnation that left a log here.
     public var incarnation: Incarnation { identity.incarnation }
 
-    /// The last frame that the next start will find, whatever happens now. Peers remember it. It is
-    /// below `durableFrame` while the name of a recovered segment may not be durable.
+    /// The last frame that the next start will find, even after a power cut. Peers remember it, to
+    /// detect a rollback of this disk. It is below `durableFrame` while the name of a recovered
+    /// segment may not be durable.
     public var lastingFrame: UInt64 { lastingFrameAtStart ?? durableFrame }
     /// The last frame, durable or not.
     public var lastFrame: UInt64 { position.next - 1 }
@@ -161,11 +174,12 @@ public struct WriteAheadLog: Sendable {
         return token
     }
 
-    /// Later records, such as the name of a snapshot in `wanted`, need a program that reads it.
+    /// Writes later records in at least the format `wanted`, so that older programs refuse the log.
+    /// That is needed, for example, before a record that names a snapshot in that format.
     public mutating func raiseFormat(to wanted: ClusterFormat) { format = max(format, wanted) }
 
-    /// The node has learnt more of its cluster's id. The next flush begins a segment with it, so
-    /// the id is durable before any record that follows.
+    /// Stores the cluster's id, or a part of it that the node has just learnt. The next flush
+    /// begins a segment with it, so the id is durable before any record that follows.
     public mutating func identify(as id: ClusterID) {
         invariant(
             id.completed(by: clusterID) == id && id.fits(clusterID), "\(id) after \(clusterID)")
@@ -251,7 +265,8 @@ public struct WriteAheadLog: Sendable {
             invariant(
                 maintenance.token == token, "\(token) completed, \(maintenance.token) under way")
             spares += maintenance.recycled + maintenance.created
-            // Not earlier: the disk would count as full while its last spare is being made.
+            // Subtract the space only now. Otherwise the disk would count as full while its last
+            // spare is being made.
             debit(maintenance.created.count * settings.segmentBytes)
             self.maintenance = nil
         case .snapshot, .history:
@@ -259,11 +274,11 @@ public struct WriteAheadLog: Sendable {
         }
     }
 
-    /// Writes, without a sync, that everything so far is durable.
+    /// Appends an empty frame, without a sync, which records that all earlier frames are durable.
     ///
-    /// From then on damage of the last batch is told from a torn tail. Does nothing if there is
-    /// nothing to say. Only for a graceful stop or a finished restore: the write has no token, so a
-    /// later batch could overtake it. An idle log gets `requestBatch` instead.
+    /// Recovery can then tell damage of the last batch from a torn write. Call this only for a
+    /// graceful stop or a finished restore: the write has no token, so a later batch could overtake
+    /// it. For an idle log, call `requestBatch` instead.
     public mutating func confirm(into directives: inout [StorageDirective]) {
         guard flight == nil, queue.isEmpty, durableFrame > confirmedFrame else { return }
         let current = segments[segments.count - 1]
@@ -277,7 +292,8 @@ public struct WriteAheadLog: Sendable {
         hasUnsyncedFrame = true
     }
 
-    /// Applies and writes the records of one batch; answers the oldest segment it declares needed.
+    /// Applies the records of one batch to the ledgers and encodes their frame. Returns the oldest
+    /// segment that recovery needs once this frame is durable.
     private mutating func writeBatch(
         _ records: [WriteAheadLogRecord], at fileOffset: Int, into writer: inout ByteWriter
     ) -> UInt64 {
@@ -314,14 +330,15 @@ public struct WriteAheadLog: Sendable {
 
     // MARK: Rotating
 
-    /// Goes on in a new segment, which `batch` begins.
+    /// Begins a new segment, with `batch` as its first frame.
     private mutating func rotate(
         to batch: QueuedBatch, bytes: Int, into directives: inout [StorageDirective]
     ) -> UInt64 {
         if hasUnsyncedFrame {
             directives.append(.synchronize(segments[segments.count - 1].name))
         }
-        // On a full disk, a mere change of the header must not take the rest of the reserve.
+        // A new format or cluster id needs a new segment. On a full disk, that segment must be
+        // small, or it would take the rest of the reserve.
         let isHeaderNew = segmentFormat != format || segmentClusterID != clusterID
         let isScarce = isReserveInUse && (spares.isEmpty || isHeaderNew)
         let (header, headerBytes) = nextHeader(
@@ -331,14 +348,16 @@ public struct WriteAheadLog: Sendable {
         var writer = ByteWriter(reserving: headerBytes.count + bytes)
         writer.writeRaw(headerBytes)
         let oldest = writeBatch(batch.records, at: headerBytes.count, into: &writer)
-        // The header vouches for the frame that was born with it.
+        // The header records that the segment's first frame is durable, since both are synced
+        // before the segment gets its name.
         confirmedFrame = position.next - 1
         offset = writer.count
         appendBirth(of: header.sequence, from: spare, bytes: writer.take(), into: &directives)
         return oldest
     }
 
-    /// Writes a segment under its spare name, then names it: its content is durable before that.
+    /// Writes and syncs a new segment under its spare name, and then renames it. So a file with a
+    /// segment's name always has a durable header.
     func appendBirth(
         of sequence: UInt64, from spare: FileName, bytes: Bytes,
         into directives: inout [StorageDirective]
@@ -359,7 +378,7 @@ public struct WriteAheadLog: Sendable {
 
     /// The header of the next segment, grown beyond `segmentBytes` if its first frames need that.
     ///
-    /// - Parameter bytes: of those frames.
+    /// - Parameter bytes: the size of those frames.
     func nextHeader(
         framesBornWith frames: Int, bytes: Int, groups: SortedMap<ReplicaGroupID, GroupSummary>,
         _ size: SegmentSize
@@ -378,7 +397,8 @@ public struct WriteAheadLog: Sendable {
             let headerBytes = header.write(into: &writer)
             let needed = headerBytes + bytes + room
             if needed <= capacity { return (header, writer.take()) }
-            // Rare: a disk without space, very many groups, or an entry beyond every bound.
+            // Rare: the disk is full, the header lists very many groups, or an entry is larger than
+            // a segment.
             capacity = (needed + 511) & ~511
         }
     }
@@ -400,7 +420,8 @@ public struct WriteAheadLog: Sendable {
         bytes: Int, into directives: inout [StorageDirective]
     ) -> FileName {
         if bytes == settings.segmentBytes, !spares.isEmpty { return spares.removeFirst() }
-        // The remnant is certain, while others may have taken the free space.
+        // Prefer the space of `remnant`, because other programs may have taken the free space since
+        // it was measured.
         if remnant != nil || bytes > freeBytes { releaseReserve(for: bytes, into: &directives) }
         let spare = makeSpareName()
         directives.append(.create(spare, zeroFilledBytes: bytes))

@@ -1,22 +1,22 @@
 public import Base
 
-/// What a replica group wants to survive a crash.
+/// A change of one group's Raft state that must survive a crash.
 public enum WriteAheadLogRecord: Hashable, Sendable {
-    /// Entries that follow one another. The first may be at or before the last one appended
-    /// earlier: what was there from it on is replaced.
+    /// Consecutive entries. If the log has an entry at the first index already, they replace that
+    /// entry and all later ones.
     ///
     /// - Precondition: not empty, above the group's snapshot, no gap.
     case entries(ReplicaGroupID, [LogEntry])
     /// The group's term, and whom this node voted for in it.
     case hardState(ReplicaGroupID, term: Term, vote: NodeID?)
-    /// The state at `index` is durable in `file`, made here or received. Entries up to `index` may
-    /// go. If the entry at `index` is there and has that term the entries behind it stay; else
-    /// the group's log is reset to start behind `index`. One that is older than the group's
-    /// snapshot changes nothing.
+    /// A snapshot at `index`, made here or received, is durable in `file`. Entries up to `index`
+    /// are no longer needed. If the log has an entry of `term` at `index`, the later entries stay.
+    /// Otherwise the group's log is emptied, and starts after `index`. A snapshot that is older
+    /// than the group's present one changes nothing.
     case snapshotInstalled(ReplicaGroupID, index: LogIndex, term: Term, file: FileName)
     /// Entries up to `through` are not wanted any more.
     ///
-    /// - Precondition: a snapshot at or behind `through` has been recorded.
+    /// - Precondition: a snapshot at or after `through` has been recorded.
     case compacted(ReplicaGroupID, through: LogIndex)
     /// A new replica of the group begins: earlier records of the group are void.
     ///
@@ -39,7 +39,7 @@ public enum WriteAheadLogRecord: Hashable, Sendable {
 
 /// A snapshot that the log knows to be durable.
 public struct SnapshotReference: Hashable, Sendable {
-    /// The last entry that the snapshot stands for.
+    /// The last entry that the snapshot covers.
     public let index: LogIndex
     public let term: Term
     public let file: FileName
