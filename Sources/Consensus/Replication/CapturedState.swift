@@ -1,6 +1,6 @@
 public import Base
 
-/// References to a replica's state at one log index, for a backup. A worker encodes it.
+/// A copy-on-write view of a replica's state at one log index, for a backup. A worker encodes it.
 public struct CapturedState: MachineSnapshot {
     public let index: LogIndex
     public let flush: HistoryFlush
@@ -18,7 +18,7 @@ public struct CapturedState: MachineSnapshot {
         state = machine.snapshot
     }
 
-    /// The body of a snapshot, then its CRC-32C.
+    /// Writes the body of a snapshot, then its CRC-32C.
     public func encode(into writer: inout ByteWriter) {
         writer.writeChecked { writer in
             SnapshotBody.begin(time, rules, into: &writer)
@@ -27,7 +27,7 @@ public struct CapturedState: MachineSnapshot {
     }
 }
 
-/// A state that belongs to no replica, with the state machine's bytes left as they are.
+/// A group's state outside of any replica, as in a backup. The state machine's bytes stay encoded.
 public struct StateImage: Sendable {
     public var time: WallTime
     public var rules: MachineRules
@@ -62,7 +62,7 @@ public struct StateImage: Sendable {
 }
 
 extension ReplicaInstance {
-    /// Nil until the log has rules.
+    /// The present state for a backup; nil until the log has `MachineRules`.
     public var captured: CapturedState? {
         loggedRules.map { CapturedState(of: machine, at: applied, time: logTime, rules: $0) }
     }

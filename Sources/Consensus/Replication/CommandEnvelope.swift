@@ -1,6 +1,7 @@
 public import Base
 
-/// How a command stands in the log: the leader's log time, then the command.
+/// The payload of a command's log entry: the time that the leader gave it (log time), then the
+/// command.
 public enum CommandEnvelope {
     static func wrap(_ command: Bytes, at time: WallTime) -> Bytes {
         var writer = ByteWriter(reserving: 8 + command.count)
@@ -9,7 +10,7 @@ public enum CommandEnvelope {
         return writer.take()
     }
 
-    /// All commands of a turn in one buffer, which their entries share.
+    /// Wraps several commands in one buffer, which their entries share.
     static func wrap(_ commands: [QueuedRequest], at time: WallTime, into payloads: inout [Bytes]) {
         var writer = ByteWriter()
         writer.write(atMost: commands.reduce(0) { $0 + 8 + $1.payload.count }) { pen in

@@ -1,11 +1,12 @@
 public import Base
 
-/// What the wall clocks of a group's voters show, as far as its leader knows. If it knows fewer
-/// than three of them, the clocks of all nodes stand in (see `PeerClocks`).
+/// The time according to the wall clocks of a group's voters, as far as its leader knows them. If
+/// it knows fewer than three of them, it uses the clocks of all nodes (see `PeerClocks`).
 ///
-/// Log time normally never decreases. But if it ran ahead while most clocks were wrong, the group
-/// would live in the future until real time has caught up. So the leader sets it back with a log
-/// entry when it is more than a minute ahead of the clocks of a majority.
+/// The leader stamps each command with a time, the log time, which normally never decreases. But if
+/// most clocks were weeks ahead and are then corrected, log time would stand still for weeks. So
+/// the leader sets log time back, with a log entry, when it is more than a minute ahead of the
+/// clocks of a majority.
 public struct GroupClock: Hashable, Sendable {
     /// Log time that is further ahead of the voters' clocks than this is corrected.
     private static let aheadMillisecondsMaximum: Int64 = 60_000

@@ -1,15 +1,19 @@
 import Base
 
-/// Commands that wait for a lookup in sealed entries, or behind one of their chat.
+/// Commands that the leader cannot propose yet. Each waits for a lookup, which is a worker's read
+/// of the history files, or for an earlier command of its chat.
 ///
-/// After an overload, thousands of repeated messages need a lookup. So the end of a lookup costs
-/// only as much as the commands that waited for it, or the backlog would slow its own removal.
+/// After an overload, thousands of retried messages need a lookup. If the end of each lookup
+/// scanned all held commands, a long backlog would shrink ever more slowly. So it visits only the
+/// commands of its own chat.
+///
 /// Invariant: the first command of each chat waits for its lookup, or the chat is in `freedChats`.
 struct HeldCommands: Sendable {
     enum Lookup: Sendable {
         case unneeded
         case running(flush: UInt64)
-        /// The command with its findings, which hold until the next seal.
+        /// The command with the lookup's result added. The result is valid until the next history
+        /// flush.
         case done(Bytes, flush: UInt64)
     }
 
@@ -32,9 +36,9 @@ struct HeldCommands: Sendable {
     private var lastNumber: UInt64 = 0
 
     var count: Int { commands.count }
-    /// Whether some commands may be free to go.
+    /// Whether a lookup has ended since the last `takeFreed`.
     var hasNews: Bool { !freedChats.isEmpty || !freedCommands.isEmpty }
-    /// False also while the news of a failed lookup has not been taken.
+    /// After a failed lookup, this stays false until `takeFreed` is called, even without commands.
     var isEmpty: Bool { commands.isEmpty && !hasNews }
 
     func holds(_ chat: ChatID?) -> Bool { chat.map(queues.contains) ?? false }
@@ -49,7 +53,7 @@ struct HeldCommands: Sendable {
         if let chat = command.chat { queues[chat, default: []].append(command.number) }
     }
 
-    /// Removes the commands that may be free to go, and returns them in their order.
+    /// Removes the commands whose wait may be over, and returns them in order of arrival.
     mutating func takeFreed() -> [Command] {
         var numbers = freedCommands
         for chat in freedChats { numbers += queues.removeValue(forKey: chat) ?? [] }
@@ -66,7 +70,9 @@ struct HeldCommands: Sendable {
         numbers.compactMap { commands.removeValue(forKey: $0) }
     }
 
-    /// - Parameter completed: nil if the lookup has failed. Then the command is returned.
+    /// Ends a lookup. If it has failed, removes its command and returns it.
+    ///
+    /// - Parameter completed: the command with the lookup's result; nil if the lookup has failed.
     mutating func finish(_ number: RequestID, with completed: Bytes?) -> Command? {
         guard let command = commands[number], case .running(let flush) = command.lookup else {
             return nil

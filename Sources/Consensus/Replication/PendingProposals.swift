@@ -1,10 +1,10 @@
 import Base
 
-/// Commands that went into the log here and whose requesters wait, in the order they were proposed.
+/// The commands that this node has proposed and whose requesters wait for the result, in log order.
 ///
-/// An entry that another leader's took the place of on this node may still be committed: a third
-/// leader may have kept it (Raft §5.4.2, Figure 8). So nothing is said of it before something else
-/// is known to be committed in its place.
+/// If another leader replaces such an entry on this node, the entry may still be committed later,
+/// because a third leader may have kept it (Raft §5.4.2, Figure 8). So a command is reported as
+/// lost only when a committed entry rules it out.
 struct PendingProposals: Sendable {
     struct Pending: Sendable {
         var index: LogIndex
@@ -18,9 +18,9 @@ struct PendingProposals: Sendable {
 
     mutating func append(_ pending: Pending) { items.append(pending) }
 
-    /// The first that is decided by the commit of an entry of `term` at `index`: it is this one, or
-    /// can no longer be committed. That is so for all at or below `index`; and for all of an
-    /// earlier term, because no log holds them behind this entry.
+    /// Removes the first command if the commit of an entry of `term` at `index` decides its fate.
+    /// That is so for a command at or below `index`, which either is that entry or was replaced. It
+    /// is also so for a command of an earlier term, because terms never fall along a log.
     mutating func removeFirst(decidedAt index: LogIndex, _ term: Term) -> Pending? {
         guard head < items.count else { return nil }
         let first = items[head]
@@ -29,7 +29,7 @@ struct PendingProposals: Sendable {
         return first
     }
 
-    /// The first, decided or not.
+    /// Removes the first command, whether its fate is decided or not.
     mutating func removeFirst() -> Pending? {
         guard head < items.count else { return nil }
         defer { advance() }

@@ -1,8 +1,9 @@
 import Base
 
-/// Queries that wait for a confirmation of leadership, or for the machine to catch up with it.
+/// Queries that wait for a linearizable read: first for a quorum to confirm that this node leads,
+/// then for the state machine to apply the index that was committed by then.
 struct PendingReads: Sendable {
-    /// Queries of one turn share one confirmation.
+    /// The queries of one iteration of the event loop share one confirmation.
     private var batches: SortedMap<RequestID, [QueuedRequest]> = SortedMap()
     private var confirmed: [(index: LogIndex, queries: [QueuedRequest])] = []
     private var lastBatch: UInt64 = 0
@@ -28,7 +29,7 @@ struct PendingReads: Sendable {
         ids.flatMap { batches.removeValue(forKey: $0) ?? [] }
     }
 
-    /// All of them.
+    /// Removes all queries, confirmed or not.
     mutating func takeAll() -> [QueuedRequest] {
         defer {
             batches = SortedMap()

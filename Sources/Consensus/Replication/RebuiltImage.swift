@@ -1,19 +1,22 @@
 public import Base
 import Raft
 
-/// The first state of a group that has lost every replica, with one voter.
+/// The first state of a group that is rebuilt, from a backup or empty, because it has lost every
+/// replica. It has one voter.
 public struct RebuiltImage: Sendable {
     public typealias Outcome = Result<RebuiltImage, RebuildFailure>
 
     fileprivate let image: SuccessorImage
-    /// The era of the state's last timeline. The group must go on in a later one.
+    /// The era of the state's last timeline. An era counts the group's recoveries, so the rebuilt
+    /// group must continue in a later one.
     public let era: Era
     public let flush: HistoryFlush
     public let parts: [AttachmentPart]
     public let descent: Descent?
 
-    /// The replica's first term is of the new era, so it can never lead in an old one. The snapshot
-    /// keeps a term of the first era, so the next timeline shares all of it.
+    /// The image for a replica whose first term is in `era`, so that it can never lead in an older
+    /// era. The snapshot keeps a term of the first era. So the next timeline counts all of the
+    /// snapshot as history from before the loss.
     public func image(in era: Era) -> SuccessorImage {
         SuccessorImage(material: image.material, restored: image.restored, term: Term(firstOf: era))
     }
@@ -23,7 +26,7 @@ public struct RebuiltImage: Sendable {
 public enum RebuildFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case undecodable(DecodeFailure)
     case otherGroup
-    /// The state may have parts that some nodes cannot read.
+    /// Some nodes may be unable to read the state, because its format is newer than the cluster's.
     case newerFormat(ClusterFormat)
 
     public var description: String {
@@ -42,7 +45,7 @@ public struct RebuiltImageMaking<Machine: ReplicatedMachine>: MachineRestoration
     public enum Source: Sendable {
         /// The bytes of a `CapturedState`.
         case captured(Bytes, at: LogIndex)
-        /// The state of this group before any command, and its descent if it is a successor.
+        /// The state of this group before any command, with its ancestors if it came from a split.
         case empty(Machine, Descent?)
     }
 
@@ -96,7 +99,7 @@ public struct RebuiltImageMaking<Machine: ReplicatedMachine>: MachineRestoration
         }
     }
 
-    /// The replica gets the state from its bytes, as it will at each start.
+    /// Decodes the state machine from its bytes, as each later start of the replica will.
     private func image(
         of state: StateImage, at index: LogIndex
     ) throws(RebuildFailure) -> RebuiltImage {
@@ -104,7 +107,8 @@ public struct RebuiltImageMaking<Machine: ReplicatedMachine>: MachineRestoration
         var machine: Machine
         do throws(DecodeFailure) {
             machine = try Machine(group: share.group, restoring: state.machine)
-            // Objects may have been deleted since the backup, so all parts go onto the disk.
+            // Objects in the bucket may have been deleted since the backup. So the state forgets
+            // the bucket, and all attachment parts go onto the disk.
             if machine.replaceBucket(with: nil) {
                 state.machine = machine.snapshot.encode()
                 machine = try Machine(group: share.group, restoring: state.machine)

@@ -4,7 +4,8 @@ public import Base
 
 /// What a replica wants done, in array order.
 ///
-/// Large cases and those with existentials are indirect, so that the frequent ones move cheaply.
+/// A turn is one iteration of the node's event loop, and a worker is another thread. Large cases
+/// and those with existentials are indirect, so that the frequent ones move cheaply.
 public enum ReplicaDirective: Sendable {
     /// For the node's write-ahead log.
     case record(WriteAheadLogRecord)
@@ -12,39 +13,40 @@ public enum ReplicaDirective: Sendable {
     case awaitDurability(AwaitedRecords)
     /// A `ReplicaEnvelope` with a Raft message; may be lost.
     case send(Bytes, to: RaftMember)
-    /// A piece of a snapshot of so many bytes could leave; answer with `pieceAllowed` when it may.
+    /// Ask the node's rate limiter for permission to send so many bytes of a snapshot. Report it
+    /// with `pieceAllowed`.
     case wantPiece(bytes: Int, to: RaftMember)
-    /// A piece of a snapshot; in order, or the link breaks.
+    /// Send a piece of a snapshot. Pieces arrive in order, unless the link breaks.
     indirect case sendPiece(SnapshotPiece, to: RaftMember)
-    /// What the receiver says of pieces.
+    /// Send the answer to a piece of a snapshot.
     indirect case sendPieceResult(SnapshotPieceResult, to: RaftMember)
     case reply(Requester, RequestResult)
-    /// A worker answers a query. Its bytes are the reply.
+    /// A worker answers a query from the history files. Its result is the reply.
     indirect case read(any HistoryReading, for: Requester)
-    /// A worker completes a command; report with `lookedUp`.
+    /// A worker reads in the history files what a command needs; report with `lookedUp`.
     indirect case lookUp(RequestID, any HistoryReading)
-    /// Write the run of a seal; report with `historyFlushWritten`.
+    /// Write the history file of a flush; report with `historyFlushWritten`.
     indirect case flushHistory(any PendingFlush)
-    /// The durable snapshot reaches this seal.
+    /// The durable snapshot includes this flush, so the history files up to it must be kept.
     case keepRuns(through: HistoryFlush)
-    /// A received snapshot needs the runs up to this seal; report with `runsArrived` or
-    /// `runsOutdated`. Nil: no snapshot waits any more.
+    /// A received snapshot needs the history files up to this flush; report with `runsArrived` or
+    /// `runsOutdated`. Nil means that no snapshot waits any more.
     indirect case awaitRuns(through: HistoryFlush?, FlushedContents = FlushedContents())
     /// A worker encodes the state; the bytes come back with `snapshotEncoded`.
     indirect case encode(SnapshotPurpose, any MachineSnapshot)
     /// A worker restores a received state; it comes back with `snapshotRestored`.
     indirect case restore(SnapshotPosition, any MachineRestoration)
-    /// The group has ended, and this replica has written all its runs.
+    /// The group has ended in a split, and this replica has written all its history files.
     indirect case ended(GroupEnd)
-    /// This replica is a first voter of the successor. Unless the node has had that one before, a
-    /// worker makes its `SuccessorImage`.
+    /// This replica is an initial voter of a group that the split creates. A worker makes its
+    /// `SuccessorImage`, unless the node has had a replica of that group before.
     indirect case makeSuccessor(ReplicaGroupID, any MachineRestoration)
-    /// A worker lets go of a state. Freeing a large one takes longer than a turn may.
+    /// A worker frees this value. Freeing a large state would stall the event loop.
     indirect case release(any Sendable)
     /// Make a snapshot file; report with `snapshotSaved`.
     indirect case save(SnapshotMaterial)
     indirect case observe(RaftObservation)
-    /// A snapshot from a peer, or its pieces, made no sense.
+    /// A snapshot from a peer has a wrong checksum, or cannot be decoded.
     indirect case observeSnapshotFailure(from: RaftMember, DecodeFailure)
     /// Log time was ahead of the voters' clocks and has been set back.
     case observeCorrectedTime(from: WallTime, to: WallTime)
@@ -56,9 +58,9 @@ public enum ReplicaDirective: Sendable {
 /// What waits for records to be durable.
 public enum AwaitedRecords: Hashable, Sendable {
     case write(WriteToken)
-    /// This node's own snapshot is recorded.
+    /// The record of a snapshot that this node has made.
     case kept(SnapshotPosition)
-    /// A received one is, and may take the state's place.
+    /// The record of a received snapshot, which may then replace the state.
     case arrived(SnapshotPosition)
 }
 
@@ -78,7 +80,7 @@ public struct Requester: Hashable, Sendable {
 
 /// Why a state is being encoded.
 public enum SnapshotPurpose: Hashable, Sendable {
-    /// To keep it, so that the log before it may go.
+    /// To save it on this node, so that the log before it can be compacted.
     case keep(SnapshotPosition)
     /// For followers whose next entry is gone from the log.
     case transfer(SnapshotPosition)

@@ -3,8 +3,8 @@ public import Base
 
 /// A message between replicas of a group, with the ids of both.
 ///
-/// A node whose disk was lost has another replica. Messages name the replica that they are for, so
-/// that no other one answers them.
+/// A node that has lost its disk gets a new replica id. A message names the replica that it is for,
+/// so that the new replica does not answer in place of the old one.
 public struct ReplicaEnvelope<Content: ByteCodable>: ByteCodable {
     public var from: ReplicaID
     /// `.none` for any replica on that node.

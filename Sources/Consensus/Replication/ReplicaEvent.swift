@@ -8,17 +8,18 @@ public enum ReplicaEvent: Sendable {
     case received(RaftMessage, from: RaftMember, to: ReplicaID)
     case receivedPiece(SnapshotPiece, from: RaftMember, to: ReplicaID)
     case receivedPieceResult(SnapshotPieceResult, from: RaftMember, to: ReplicaID)
-    /// The piece that was wanted for the member may leave.
+    /// The rate limiter lets the next piece of the snapshot go to this follower.
     case pieceAllowed(to: RaftMember)
     case timeAdvanced
-    /// Deferrable requests wait for up to `deferral`, so that others can join them. It is positive.
+    /// An iteration of the node's event loop has ended. Deferrable requests may wait for up to
+    /// `deferral`, which is positive, to share a batch with later ones.
     case turnEnded(clock: GroupClock, deferral: Duration)
     case recordsPersisted(AwaitedRecords)
     case snapshotEncoded(Bytes, SnapshotPurpose)
     /// What a `MachineRestoration` returned.
     case snapshotRestored(any Sendable, SnapshotPosition)
     case snapshotSaved(SnapshotMaterial, as: FileName)
-    /// The replica's own snapshot had no space on the disk, which is there now.
+    /// The disk had no space for the replica's own snapshot, and now has space again.
     case snapshotPossible
     /// A received snapshot had no space on the disk.
     case arrivalDropped(SnapshotPosition)
@@ -28,12 +29,12 @@ public enum ReplicaEvent: Sendable {
     case lookedUp(RequestID, Bytes, isRefusal: Bool)
     case historyFlushWritten(HistoryFlush, rows: any Sendable)
     case runsArrived(through: HistoryFlush)
-    /// The runs of the received snapshot have been merged with later ones.
+    /// The history files that the received snapshot needs have been merged with later ones.
     case runsOutdated
     case peerUnreachable(NodeID)
     case peerRefused(NodeID)
     case bulkLinkLost(NodeID)
-    /// The write-ahead log would like to let go of what this replica holds on to.
+    /// The write-ahead log needs a snapshot of this replica, so that it can recycle old segments.
     case snapshotWanted
     /// Go on as the only voter of the group, which has lost its majority for good.
     case recoveryOrdered(in: Era)
@@ -47,9 +48,9 @@ public enum ReplicaEvent: Sendable {
     case leadershipAllowed(Bool)
     /// The cluster's tables ask for these rules.
     case rulesWanted(MachineRules)
-    /// The tables say that the group, which has these partitions, shall end.
+    /// The cluster's tables say that the group, which has these partitions, shall end in a split.
     case endWanted(GroupShare, successors: [GroupShare], clock: GroupClock)
-    /// This replica was just made from its parent's state.
+    /// This replica was just made by a split, from the state of the parent group.
     case succeeded(campaigns: Bool)
     /// The cluster no longer has the group.
     case retired

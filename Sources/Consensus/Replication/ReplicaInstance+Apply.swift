@@ -70,7 +70,8 @@ extension ReplicaInstance {
             applied = index
             if machine.lastFlush.number != lastFlush { recordFlush(of: entry, into: &directives) }
             snapshots.bytesSince += entry.payload.count
-            // A short entry can be much work after a crash: a new chat changes each member.
+            // Count an entry once for each effect, because a short entry can be much work to
+            // replay. For example, a new chat changes the account of each member.
             snapshots.entriesSince += max(1, effects.count - effectsCount)
             while let waiting = pending.removeFirst(decidedAt: index, entry.term) {
                 let isOurs = waiting.index == index && waiting.term == entry.term
@@ -83,7 +84,8 @@ extension ReplicaInstance {
         }
     }
 
-    /// It copies the rules, so entries share it until they change.
+    /// The index, time and rules for `apply`. Making it copies the rules, so the entries of a batch
+    /// share one until the rules change.
     private mutating func presentPosition() -> AppliedPosition {
         // The getter of `rules` copies the whole replica.
         var inForce = loggedRules ?? rules
@@ -91,7 +93,8 @@ extension ReplicaInstance {
         return AppliedPosition(index: applied, time: logTime, rules: inForce)
     }
 
-    /// Nil while the group serves. Mutating, so that the replica is not copied.
+    /// The result of all commands after the group has ended in a split; nil before. Mutating, so
+    /// that the replica is not copied.
     private mutating func resultOfEnd() -> RequestResult? {
         loggedRules?.end.map { .ended(successors: $0.successors) }
     }
@@ -126,13 +129,14 @@ extension ReplicaInstance {
         }
     }
 
-    /// Takes what the machine has noted while it served queries. `take` must not change replicated
-    /// state.
+    /// Takes what the state machine has recorded while it served queries. `take` must not change
+    /// replicated state.
     public mutating func takeFromMachine<Taken>(_ take: (inout Machine) -> Taken) -> Taken {
         take(&machine)
     }
 
-    /// A worker has made the answer for the directive `read`.
+    /// Shows the state machine the answer that a worker has made for the directive `read`, so that
+    /// it can cache it.
     public mutating func keep(_ answer: Bytes, of reading: any HistoryReading) {
         machine.keep(answer, of: reading)
     }

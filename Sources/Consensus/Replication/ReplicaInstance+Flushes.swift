@@ -2,9 +2,10 @@ import Base
 public import Raft
 import Settings
 
-/// What a replica knows of its seals.
+/// A replica's progress with its history flushes.
 struct FlushState: Sendable {
-    /// An applied seal without a run, with what a snapshot there needs.
+    /// A flush that is applied but whose history file is not written yet, with what a snapshot at
+    /// its index needs.
     struct Unwritten: Sendable {
         let flush: HistoryFlush
         let position: SnapshotPosition
@@ -13,28 +14,30 @@ struct FlushState: Sendable {
         let rules: MachineRules?
     }
 
-    /// The oldest first. The run of the first one is being written.
+    /// The oldest first. The file of the first one is being written.
     var unwritten: [Unwritten] = []
-    /// A leader proposes no command before it has applied this index: a seal or the end may
-    /// stand there.
+    /// A leader proposes no command before it has applied this index, because the entry there may
+    /// be a flush or the group's end.
     var barrier = LogIndex.zero
-    /// The end that this leader has proposed. Without history, commands wait only for that.
+    /// The index at which this leader has proposed the group's end. In a group without history,
+    /// commands wait for this instead of `barrier`.
     var proposedEnd = LogIndex.zero
-    /// The indexes of the last snapshots that were kept after a seal, the oldest first.
+    /// The indexes of the last few snapshots since the group's first flush, the oldest first.
     var recentSnapshots: [LogIndex] = []
 }
 
-/// Entries leave the state at a seal, which is a command, so all replicas make the same runs.
+/// History flushes, which move a message group's entries from memory into a history file. A flush
+/// is a command in the log, so all replicas flush at the same index and write the same file.
 extension ReplicaInstance {
-    /// A leader keeps its log behind this many snapshots for a follower that needs it.
+    /// For a follower that lags, a leader keeps its log back to the oldest of this many snapshots.
     private static var snapshotsBehindMaximum: Int { 3 }
 
-    /// Applied seals whose runs are not written yet. Each holds its entries in memory.
+    /// Applied flushes whose files are not written yet. Each holds its entries in memory.
     public var unwrittenFlushesCount: Int { flushes.unwritten.count }
 
     var isBackedUp: Bool { flushes.unwritten.count >= 3 }
 
-    /// The other replicas that have the runs which this one needs.
+    /// The other replicas from which this one can fetch history files.
     public var runSources: [RaftMember] {
         let arrival = snapshots.stalled?.arrival
         let members = arrival?.restored?.configuration.members ?? raft.configuration.members
@@ -42,13 +45,14 @@ extension ReplicaInstance {
         return (members + sender).filter { $0.node != raft.identity.member.node }
     }
 
-    /// Whether commands wait for a seal or an end in flight.
+    /// Whether commands must wait for an uncommitted flush, or for the group's end.
     var awaitsFlush: Bool {
         if isPlanted(.commandPassesSeal) { return false }
         return applied < (Machine.keepsHistory ? flushes.barrier : flushes.proposedEnd) && isLeader
     }
 
-    /// A seal waits for the rules, like any other command.
+    /// Proposes a flush if the entries in memory have reached `sealBytes`, or if the state machine
+    /// wants one. Like any other command, it waits until the log has rules.
     mutating func proposeFlushIfDue(at now: Instant, into directives: inout [ReplicaDirective]) {
         guard Machine.keepsHistory, machine.openBytes >= settings.sealBytes || machine.wantsFlush,
             isLeader, applied >= flushes.barrier, loggedRules != nil, end == nil, !awaitsTimeline,
@@ -64,7 +68,7 @@ extension ReplicaInstance {
         translate(at: now, into: &directives)
     }
 
-    /// The entry that was just applied is a seal.
+    /// Starts writing the history file for the flush that was just applied, or queues it.
     mutating func recordFlush(of entry: LogEntry, into directives: inout [ReplicaDirective]) {
         flushes.unwritten.append(
             FlushState.Unwritten(
@@ -77,7 +81,8 @@ extension ReplicaInstance {
         }
     }
 
-    /// The run is durable. The state at the seal has no entries, so it makes the smallest snapshot.
+    /// The flush's history file is durable. If a snapshot is due, it is taken of the state at the
+    /// flush, which has no entries and so is the smallest.
     mutating func historyFlushWritten(
         _ flush: HistoryFlush, rows: any Sendable, into directives: inout [ReplicaDirective]
     ) {
@@ -105,8 +110,9 @@ extension ReplicaInstance {
 
     /// How far the log may be cut after a snapshot at `index`, at most to `usual`.
     ///
-    /// Seals make snapshots frequent. A follower that is a moment behind, or that installs an
-    /// earlier snapshot, must not need a new one each time.
+    /// Flushes make snapshots frequent. A follower that is a moment behind, or that installs an
+    /// earlier snapshot, would need a new snapshot each time. So the leader keeps the entries that
+    /// such a follower lacks.
     mutating func compaction(after index: LogIndex, usually usual: LogIndex) -> LogIndex {
         guard machine.lastFlush.number > 0 else { return usual }
         defer {

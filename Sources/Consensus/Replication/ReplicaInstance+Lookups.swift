@@ -1,20 +1,22 @@
 import Base
 import Raft
 
-/// `apply` reads no sealed entries. The leader looks up what a command needs of them before it
-/// proposes the command.
+/// Some commands depend on old entries, such as an edit of a message that has been flushed to a
+/// history file. `apply` cannot wait for the disk. So the leader first has a worker read what the
+/// command needs (a lookup), and proposes the command together with the result.
 ///
-///     queued ──▶ lookup? no ──▶ an earlier command of the chat held? no ──▶ proposed
-///                   └─ held ◀──────────────┘ yes
-///
-/// No seal is in flight then, so the command is applied with the seals that the leader has seen.
+/// Meanwhile the command is held, and so are later commands of its chat, which keeps their order.
+/// The leader proposes nothing while a flush is uncommitted. So no flush can come between a lookup
+/// and its command, and make the result outdated.
 extension ReplicaInstance {
     /// Further commands are rejected while this many are held.
     private static var heldCommandsMaximum: Int { 8_192 }
-    /// A command is rejected if so many seals came between its lookups and its proposal.
+    /// Each flush makes a lookup's result outdated. A command that needs more lookups than this is
+    /// rejected.
     private static var lookupsMaximum: Int { 4 }
 
-    /// Leaves in `queued` what may go into the log now, held commands first.
+    /// Starts the lookups that the commands need. Afterwards `queued` has only the commands that
+    /// may be proposed now, those that were held first.
     mutating func passLookups(
         _ queued: inout [QueuedRequest], at time: WallTime,
         into directives: inout [ReplicaDirective]
@@ -58,7 +60,7 @@ extension ReplicaInstance {
         return false
     }
 
-    /// Nil while its lookup runs.
+    /// The bytes to propose; nil while the command's lookup runs.
     private func payload(of command: HeldCommands.Command) -> Bytes? {
         switch command.lookup {
         case .unneeded: command.request.payload

@@ -2,18 +2,21 @@ import Base
 import Raft
 import Settings
 
-/// Rules and log time, as far as they change by an entry: so all replicas follow the same ones at
-/// each index.
+/// Changes of the rules and corrections of log time.
+///
+/// The rules (`MachineRules`) are the version and the limits that `apply` follows. Replicas with
+/// different rules would diverge. So the rules change by a log entry, and all replicas switch at
+/// the same index.
 ///
 /// - Until the log has rules, each replica follows version 1 with the limits of its own
 ///   configuration file, as programs of format 1 do.
 /// - The node says which rules the cluster wants. A leader that has applied all entries of earlier
-///   terms proposes them once in its term if they supersede those in its log. The first commands of
-///   a new group wait for that.
+///   terms proposes them, if they supersede those in its log. The first commands of a new group
+///   wait for that.
 /// - A replica that does not know the rules at an index applies nothing from there on and neither
 ///   sends nor accepts anything, until a newer program opens its log.
 extension ReplicaInstance {
-    /// What `apply` follows at the next index.
+    /// The rules that `apply` follows at the next index.
     var rules: MachineRules {
         if isPlanted(.limitsTakenFromFile) { return MachineRules(limits: limits) }
         return loggedRules ?? MachineRules(limits: limits.withoutLoggedRules)
@@ -43,8 +46,8 @@ extension ReplicaInstance {
         proposeRulesIfDue(at: now, into: &directives)
     }
 
-    /// The wanted rules with all that is the group's own; nil unless they supersede those in the
-    /// log.
+    /// The cluster's wanted rules, completed with the group's own fields such as its timelines; nil
+    /// unless they supersede the rules in the log.
     var newerRules: MachineRules? {
         guard var next = wantedRules, loggedRules?.end == nil else { return nil }
         if let loggedRules {
@@ -68,8 +71,9 @@ extension ReplicaInstance {
             proposedRules?.term != term || proposedRules?.rules != next
         else { return }
         if awaitsTimeline, !isNew, term.era == .first, loggedRules?.has(.timelines) != true {
-            // An upgrade does not wait for a request: the seals of format 1 are due, and later on
-            // a group without commands would look like a new one.
+            // After an upgrade, begin the timeline without waiting for a request. Data of format 1
+            // is due for its first flush, and a group without commands would later look like a new
+            // one.
             let clock = GroupClock(time: stamped, majority: nil)
             return proposeTimeline(clock: clock, at: now, into: &directives)
         }
@@ -84,8 +88,8 @@ extension ReplicaInstance {
         translate(at: now, into: &directives)
     }
 
-    /// False if it was refused, for example while leadership is transferred. It is proposed again
-    /// later.
+    /// Returns false if Raft refuses the entry, for example during a leadership transfer. The
+    /// caller then proposes it again later.
     mutating func propose(_ entry: RulesEntry, at now: Instant) -> Bool {
         let outcome = raft.propose([entry.encoded()], as: .rules, at: now, into: &raftDirectives)
         if case .accepted = outcome { return true } else { return false }
@@ -99,7 +103,8 @@ extension ReplicaInstance {
             let next = try RulesEntry(decoding: entry.payload)
             guard loggedRules?.end == nil else { return true }
             if let end = next.rules.end {
-                // Rules that were in flight when the leader proposed it stay in force.
+                // Take only the end from this entry. Its other fields may be older than rules that
+                // were still uncommitted when the leader proposed the end.
                 loggedRules?.end = end
                 return true
             }
@@ -108,8 +113,8 @@ extension ReplicaInstance {
                 logTime = time
             }
             guard next.rules.supersede(loggedRules) else { return true }
-            // After a restart, entries before these rules would follow the file again, which may
-            // have changed. A snapshot makes that unnecessary.
+            // A restart would replay the earlier entries with the limits of the configuration file,
+            // which may have changed by then. A snapshot avoids that replay.
             if loggedRules == nil, hasFollowedFile { snapshots.isWanted = true }
             (loggedRules, hasWantedRules) = (next.rules, false)
             machine.follow(rules)
@@ -124,7 +129,8 @@ extension ReplicaInstance {
 
     // MARK: Log time
 
-    /// The time for the commands of this turn. It is never earlier than that of the entry before.
+    /// The log time for the commands that are proposed now. It is never earlier than the time of
+    /// the entry before.
     ///
     /// Log time that ran ahead while clocks were wrong would keep people from writing until the
     /// clocks have caught up. So an entry sets it back when the clocks of a majority are behind it.
@@ -138,7 +144,8 @@ extension ReplicaInstance {
         return max(stamped, clock.time)
     }
 
-    /// The time of the newest entry, applied or not. A new leader's stamps go on from it.
+    /// The time of the newest entry, applied or not. A new leader continues from it, so that a
+    /// slower clock does not set log time back.
     public func lastTimeInLog() -> WallTime {
         // A follower's log may begin after a snapshot that its state machine does not have yet.
         let known = max(applied, raft.firstIndex.previous)

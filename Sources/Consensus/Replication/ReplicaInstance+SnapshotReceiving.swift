@@ -3,10 +3,11 @@ import Raft
 import Base
 import Settings
 
-/// A snapshot that comes in pieces and takes the state's place.
+/// A follower receives a snapshot in pieces, and replaces its state with it.
 extension ReplicaInstance {
-    /// A buffer that grows is copied, so it has the snapshot's size from the start. A peer names
-    /// that size, so it has a bound: four times that at which a group splits by default.
+    /// The buffer for a snapshot is reserved in full, because growing would copy it. The size comes
+    /// from a peer, so the reservation has this limit: four times the size at which a group splits
+    /// by default.
     private static var reservedBytesMaximum: UInt64 { 1 << 30 }
 
     mutating func receive(
@@ -19,7 +20,8 @@ extension ReplicaInstance {
         if snapshots.arrival?.isWhole == true {
             return receiveWhileInstalling(piece, from: sender, into: &directives)
         }
-        // The sender is told when it is installed.
+        // This snapshot is complete and waits for its history files. The sender gets its answer
+        // when it is installed.
         if snapshots.stalled?.arrival.isOf(piece) == true {
             snapshots.stalled?.arrival.from = sender
             return
@@ -36,7 +38,7 @@ extension ReplicaInstance {
         }
         guard piece.offset == has(piece), var arrival = snapshots.arrival, arrival.isOf(piece)
         else {
-            // What is here already need not come again, and what is missing must come first.
+            // Tell the sender at which offset to continue.
             return answer(piece, .goOn, next: has(piece), to: sender, into: &directives)
         }
         snapshots.arrival = nil
@@ -79,7 +81,7 @@ extension ReplicaInstance {
                 to: sender))
     }
 
-    /// The whole snapshot is here: nothing of it is kept before a worker has found a state in it.
+    /// Checks the complete snapshot, and has a worker decode it. It is saved only if that succeeds.
     private mutating func finishArrival(
         _ arrival: inout SnapshotState<Machine>.Arrival, into directives: inout [ReplicaDirective]
     ) {
@@ -139,7 +141,8 @@ extension ReplicaInstance {
         return restored.contents.value
     }
 
-    /// A replica counts for a majority only with all its history, so the runs come first.
+    /// Saves the received snapshot, now that its history files are here. They must come first,
+    /// because a replica may count for a majority only with all its history.
     mutating func runsArrived(
         through flush: HistoryFlush, into directives: inout [ReplicaDirective]
     ) {
@@ -185,7 +188,7 @@ extension ReplicaInstance {
         giveUp(arrival, into: &directives)
     }
 
-    /// The snapshot is durable, recorded, and the record is durable: now it may take over.
+    /// Replaces the state with the received snapshot, whose file and log record are both durable.
     mutating func installArrival(
         _ position: SnapshotPosition, at now: Instant, into directives: inout [ReplicaDirective]
     ) {

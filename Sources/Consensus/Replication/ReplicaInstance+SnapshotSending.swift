@@ -2,20 +2,22 @@ import Raft
 import Base
 import Settings
 
-/// Snapshots on their way to followers that need what was cut from the log.
+/// A leader sends a snapshot to followers that need entries which it has compacted.
 ///
-/// One state is encoded for all followers that wait, and offered to each in pieces: the next leaves
-/// when the one before was answered and the node's pace allows it. A follower's answer says from
-/// where to go on, so one that has pieces already is sent only the rest.
+/// It encodes its state once for all followers that wait; this is the offer. Each follower gets it
+/// in pieces. The next piece is sent when the one before was answered and the node's rate limit
+/// allows it. The answer names the offset at which to continue, so an interrupted transfer resumes.
 extension ReplicaInstance {
-    /// A follower that asks for the same bytes so often is given up until Raft tries again.
+    /// If a follower asks this often in a row for bytes that it was sent, the transfer ends. Raft
+    /// starts another one later.
     private static var repeatsMaximum: Int { 8 }
 
     mutating func prepareTransfer(
         to member: RaftMember, at now: Instant, into directives: inout [ReplicaDirective]
     ) {
         if let offer = snapshots.offer {
-            // A follower refuses a snapshot whose runs have been merged with later ones.
+            // A follower refuses a snapshot whose history files have been merged with later ones,
+            // so a refused snapshot must be made anew.
             let isOutdated = offer.isRefused && machine.lastFlush.number > 0
             if leadsOn(from: offer.position), !isOutdated {
                 return begin(offer.position, to: member, at: now, into: &directives)
@@ -122,8 +124,8 @@ extension ReplicaInstance {
 
     // MARK: Ends
 
-    /// The bulk link to `node` broke. Raft asks for a snapshot again when the follower is heard of;
-    /// both sides keep what they have, and go on there.
+    /// The connection for large transfers to `node` broke. Raft asks for a snapshot again when the
+    /// follower responds. Both sides keep their bytes, so the transfer then resumes.
     mutating func bulkLinkLost(
         to node: NodeID, at now: Instant, into directives: inout [ReplicaDirective]
     ) {

@@ -3,12 +3,12 @@ import Raft
 import Base
 import Settings
 
-/// Snapshots that are kept, so that the log may be cut.
+/// A replica saves (keeps) snapshots of its own state, so that its log can be compacted.
 extension ReplicaInstance {
     // MARK: Keeping
 
-    /// Begins a snapshot once the log since the last has outgrown it: so the work spent on
-    /// snapshots stays in proportion to the work they stand for.
+    /// Begins a snapshot once the log since the last snapshot is larger than that snapshot. So the
+    /// cost of snapshots stays in proportion to the cost of the log.
     mutating func keepSnapshotIfDue(into directives: inout [ReplicaDirective]) {
         let isDue =
             snapshots.isWanted
@@ -17,10 +17,12 @@ extension ReplicaInstance {
         if isDue { keepSnapshot(into: &directives) }
     }
 
-    /// Begins one unless the log since the last is short, compared with the state that the next
-    /// start has to read in any case. A byte of the log costs several times as much there, and an
-    /// entry as much as several hundred bytes. If an older snapshot or the replay is under way, the
-    /// new snapshot follows it.
+    /// Begins a snapshot before a graceful stop, to shorten the next start. If an older snapshot or
+    /// the replay is under way, the new snapshot follows it.
+    ///
+    /// It is skipped if the log since the last snapshot is short compared with that snapshot, which
+    /// the start must read in any case. Replaying a byte of the log costs several times as much as
+    /// reading a byte of a snapshot, and an entry as much as several hundred bytes.
     mutating func keepSnapshotBeforeStop(into directives: inout [ReplicaDirective]) {
         guard
             snapshots.bytesSince > snapshots.lastBytes / 64
@@ -30,7 +32,8 @@ extension ReplicaInstance {
         keepSnapshot(into: &directives)
     }
 
-    /// Whether a snapshot is being encoded or written, or waits for a run or for committed entries.
+    /// Whether a snapshot is being encoded or written, or waits for a history file or for committed
+    /// entries.
     public var isKeepingSnapshot: Bool {
         snapshots.isKeeping
             || snapshots.isWanted && (!flushes.unwritten.isEmpty || applied < raft.commitIndex)
@@ -44,8 +47,8 @@ extension ReplicaInstance {
     /// uncommitted end of the old log does count, because a start cannot know where commits ended.
     var isReplaying: Bool { applied < min(snapshots.replayEnd, raft.lastIndex) }
 
-    /// Begins one if there is anything new to keep. A snapshot stands for its runs, so it waits for
-    /// them.
+    /// Begins a snapshot if anything was applied since the last one. A snapshot leaves out the
+    /// flushed entries, so it waits until their history files are written.
     mutating func keepSnapshot(into directives: inout [ReplicaDirective]) {
         guard canKeepSnapshot(at: applied) else { return }
         var hasAllRuns = flushes.unwritten.isEmpty
@@ -158,8 +161,9 @@ extension ReplicaInstance {
         raft.compact(through: min(index, transferredIndex ?? index))
     }
 
-    /// The index of the snapshot that followers are getting. They need the log behind it, or they
-    /// would begin again. Nil once that log is so long that a newer snapshot is the shorter way.
+    /// The index of the snapshot that followers are getting. They need the entries after it, or
+    /// they would need another snapshot at once. Nil when those entries are so many that a newer
+    /// snapshot would be less to send.
     private var transferredIndex: LogIndex? {
         if isPlanted(.logCutUnderTransfer) { return nil }
         guard isLeader else { return nil }
@@ -168,7 +172,8 @@ extension ReplicaInstance {
         return offer.position.index
     }
 
-    /// The entries after it are those that stay for followers which lag a little.
+    /// The index up to which the log is usually compacted after a snapshot at `index`. Some entries
+    /// before the snapshot stay, for followers that lag a little.
     private func lastDropped(before index: LogIndex) -> LogIndex {
         let floor = LogIndex(index.rawValue - min(UInt64(settings.keptEntries), index.rawValue))
         let first = max(floor.next, raft.firstIndex)

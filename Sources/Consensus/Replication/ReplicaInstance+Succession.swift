@@ -2,11 +2,12 @@ import Base
 import Raft
 import Settings
 
-/// Ends a group for a split, and begins its successors; `GroupEnd` explains why.
+/// A split ends a group, and creates two successors from its state; `GroupEnd` explains why.
 ///
-/// The end is an entry of rules, so every later snapshot has it too. The state and the rules stay
-/// as they are from there on, so each replica makes the same successors, whenever it does. Raft
-/// goes on, because a follower may not know yet that the end is committed.
+/// The end is logged as a change of the rules, so every later snapshot has it too. From that index
+/// on, the state and the rules no longer change. So each replica makes the same successors, however
+/// late it does so. Raft keeps running, because a follower may not know yet that the end is
+/// committed.
 extension ReplicaInstance {
     /// Nil while the group serves.
     public var end: GroupEnd? { loggedRules?.end }
@@ -14,8 +15,8 @@ extension ReplicaInstance {
     /// The result of each request after the end; nil before.
     var resultAfterEnd: RequestResult? { end.map { .ended(successors: $0.successors) } }
 
-    /// Proposes the end, unless a seal or a change of voters is under way: the end must name the
-    /// voters that are in force. The node asks again until the end is applied.
+    /// Proposes the end, unless a history flush or a change of voters is under way: the end must
+    /// name the voters that are in force. The node asks again until the end is applied.
     mutating func proposeEnd(
         of parent: GroupShare, for successors: [GroupShare], clock: GroupClock, at now: Instant,
         into directives: inout [ReplicaDirective]
@@ -33,12 +34,13 @@ extension ReplicaInstance {
             voters: raft.configuration.voters.map { .init(node: $0.node, replica: $0.replica) },
             index: index, term: term)
         guard propose(RulesEntry(next), at: now) else { return }
-        // Commands wait behind the end, as they do behind a seal.
+        // Commands wait until the end is applied, as they do for a flush.
         (flushes.barrier, flushes.proposedEnd) = (index, index)
         translate(at: now, into: &directives)
     }
 
-    /// Answers the commands that wait. Returns false if the group still serves.
+    /// Answers all waiting commands with `ended`. Returns false, and does nothing, if the group has
+    /// not ended.
     @discardableResult
     mutating func refuseCommandsIfEnded(into directives: inout [ReplicaDirective]) -> Bool {
         guard let result = resultAfterEnd else { return false }
@@ -49,8 +51,8 @@ extension ReplicaInstance {
         return true
     }
 
-    /// Reports the end once, and has a voter make its successors. It waits until all runs are
-    /// written, because the successors' snapshots leave out the entries of those runs.
+    /// Reports the end once, and has a voter make its successors. It waits until all history files
+    /// are written, because the successors' snapshots leave out the entries of those files.
     mutating func reportEndIfDue(into directives: inout [ReplicaDirective]) {
         guard !hasReportedEnd, loggedRules?.end?.index != nil, flushes.unwritten.isEmpty,
             var rules = loggedRules, let end = rules.end.take()

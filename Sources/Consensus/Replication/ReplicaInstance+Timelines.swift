@@ -2,11 +2,14 @@ import Base
 import Raft
 import Settings
 
-/// A group that is new, recovered or restored begins a timeline, with an entry of rules.
+/// A recovery or a restore can lose committed entries, and other groups and clients must be able to
+/// notice that. So the rules list a group's timelines: stretches of its history in which nothing
+/// committed was lost. A group that is new, recovered or restored begins a timeline, with a log
+/// entry that changes the rules.
 ///
-/// Its leader proposes no command and answers no query before it has applied that entry. The
-/// replicated state and the term alone say that one is due. So after a crash the next leader comes
-/// to the same conclusion.
+/// The leader proposes no command and answers no query before it has applied that entry. Whether a
+/// timeline is due follows from the replicated state and the term alone. So if the leader crashes,
+/// the next one comes to the same conclusion.
 extension ReplicaInstance {
     /// Whether commands and queries wait for a timeline.
     var awaitsTimeline: Bool {
@@ -15,8 +18,8 @@ extension ReplicaInstance {
         return (newerRules ?? loggedRules)?.has(.timelines) == true
     }
 
-    /// Whether the group has no past in an older format. Only commands move log time, so a log time
-    /// of 0 means that it has had none.
+    /// Whether the group is new, as opposed to upgraded from a format without timelines. Only
+    /// commands move log time, so a log time of 0 means that the group has had none.
     var isNew: Bool { logTime.milliseconds == 0 && loggedRules?.has(.timelines) != false }
 
     /// Whether this leader has proposed a timeline and not applied it yet.
@@ -55,12 +58,15 @@ extension ReplicaInstance {
     private func origin(after earlier: Timelines) -> (Timeline.Cause, shared: LogIndex) {
         if let index = earlier.restoredAt { return (.restore, index) }
         guard earlier.current == nil else { return (.recovery, lastIndexOfEarlierEras) }
-        // The recovery may be from format 2, or may have lost the first timeline. Both need repair.
+        // The group was recovered but has no timeline. Either the recovery happened in format 2, or
+        // it lost the first timeline. Both cases may have lost entries, so they count as a
+        // recovery.
         guard term.era == .first else { return (.recovery, raft.lastIndex) }
         return isNew ? (.creation, .zero) : (.upgrade, raft.lastIndex)
     }
 
-    /// This era has no commands yet, so the search is short.
+    /// The last index from before the recovery. No command has been logged since, so the search is
+    /// short.
     private var lastIndexOfEarlierEras: LogIndex {
         var index = raft.lastIndex
         while index > .zero, raft.term(at: index)?.era == term.era { index = index.previous }

@@ -4,34 +4,40 @@ public import Settings
 
 /// One replica of one state machine: Raft, the state machine, waiting requests and snapshots.
 ///
-/// It does not know which state machine or node it belongs to. Commands and queries of one turn are
-/// collected and go into the log, or to a round of confirmations, together when the turn ends.
-/// Only deferrable requests may wait for a later turn.
+/// An append and a sync for each single command would be slow. So the replica collects the requests
+/// of one turn, which is one iteration of the node's event loop, and `endTurn` hands them to Raft
+/// together. If 50 commands and 10 queries arrive in a turn, the commands share one write, and the
+/// queries share one round of heartbeats that confirms the leadership. A request that is marked as
+/// deferrable may also wait for a later turn, to join a larger batch.
 public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public let group: ReplicaGroupID
     public internal(set) var raft: RaftInstance
     public internal(set) var machine: Machine
     /// The last entry that the machine has seen.
     public internal(set) var applied: LogIndex
-    /// The group's log time there.
+    /// The log time at `applied`. The leader stamps each command with this time, so all replicas
+    /// see the same one.
     public internal(set) var logTime: WallTime
-    /// How often a snapshot replaced the state. Such a change has no effects.
+    /// How often a received snapshot has replaced the state. That produces no effects, so callers
+    /// watch this count.
     public internal(set) var installationsCount = 0
-    /// Of the state machine; the driver of the replica takes them.
+    /// The effects of applied commands, until the node calls `takeEffects`.
     var effects: [Machine.Effect] = []
-    /// Where it did, one for each.
+    /// For each of `effects`, the index of the entry that caused it.
     var effectIndexes: [LogIndex] = []
 
-    /// The rules of the last entry that changed them, or of the snapshot; nil before the first.
+    /// The version and limits that `apply` follows, from the last entry that changed them or from
+    /// the snapshot; nil before the first such entry.
     public internal(set) var loggedRules: MachineRules?
     /// The replica does nothing any more: it met rules that this program does not know, or its log
     /// has committed entries that its leader does not have.
     public internal(set) var isStopped = false
-    /// What the cluster's tables say, as far as this node knows; nil while it writes format 1.
+    /// The rules that the cluster's tables ask for, as far as this node knows; nil while the node
+    /// writes format 1.
     var wantedRules: MachineRules?
     /// The log has the wanted rules or newer ones, so a leader need not compare them again.
     var hasWantedRules = false
-    /// The last that this node has proposed as a leader.
+    /// The rules that this node has last proposed as a leader.
     var proposedRules: (term: Term, rules: MachineRules)?
     /// Whether a command was applied under the limits of the configuration file.
     var hasFollowedFile = false
@@ -39,32 +45,34 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     var hasReportedEnd = false
 
     let settings: ReplicaSettings
-    /// Of the configuration file: in force until the log has rules.
+    /// The limits from the configuration file. They apply until the log has rules.
     let limits: MachineLimits
     var raftDirectives: [RaftDirective] = []
     var raftBuffers = DoubleBuffer<RaftDirective>()
-    /// The last time that this node stamped as a leader.
+    /// The last log time that this node gave to a command as a leader.
     var stamped: WallTime
     var queuedCommands: [QueuedRequest] = []
     var queuedQueries: [QueuedRequest] = []
-    /// Until then deferrable commands wait for another one, whose append and sync they share.
+    /// Until this time, deferrable commands wait for an urgent command, whose append and sync they
+    /// can share.
     private var deferralEnd = Instant(nanoseconds: .min)
     /// Whether `queuedCommands` wait in this way.
     private var isDeferring = false
-    /// Until then deferrable queries wait for another one, whose round of confirmations they share.
+    /// Until this time, deferrable queries wait for an urgent query, whose round of heartbeats they
+    /// can share.
     private var readDeferralEnd = Instant(nanoseconds: .min)
-    /// Whether that time is still to come, and `queuedQueries` has only deferrable ones.
+    /// Whether `readDeferralEnd` is still to come, and all of `queuedQueries` are deferrable.
     private var isDeferringReads = false
-    /// Empty between turns.
+    /// A reused buffer for the payloads of a proposal.
     private var payloads: [Bytes] = []
-    /// For replies and small messages, which leave in the same turn.
+    /// Memory for replies and small messages, which are sent in the same turn.
     var arena = ByteArena()
     var held = HeldCommands()
     var flushes = FlushState()
     var pending = PendingProposals()
     var reads = PendingReads()
     var snapshots = SnapshotState<Machine>()
-    /// Only for a planted fault.
+    /// Used only by a planted fault, a deliberate bug for tests of the simulator.
     var hasRepeatedCommand = false
 
     /// - Throws: when the snapshot's bytes are no state of this machine.
@@ -117,9 +125,9 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     }
     public var isLeader: Bool { raft.role == .leader && !isStopped }
     public var leader: NodeID? { isStopped ? nil : raft.leader }
-    /// Of the last snapshot and the commands since.
+    /// An estimate of the state's size: the last snapshot, plus the commands since.
     public var stateBytes: Int { snapshots.lastBytes + snapshots.bytesSince }
-    /// Of the last snapshot.
+    /// The size of the last snapshot.
     public var snapshotBytes: Int { snapshots.lastBytes }
     public var term: Term { raft.term }
     /// The term of the last entry applied; nil before the first.
@@ -127,8 +135,9 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     /// Whether the state has all that earlier terms have committed.
     public var hasAppliedOwnTerm: Bool { appliedTerm == term }
 
-    /// What the node wants to know of every replica in every turn. Does not change the replica, but
-    /// borrows it mutably: a getter that does not may copy it, which costs more than the turn.
+    /// The facts that the node reads from every replica in every turn. The getter changes nothing.
+    /// It is mutating because the compiler might otherwise copy the replica, which costs more than
+    /// the turn.
     public var pulse: ReplicaPulse {
         mutating get {
             let deadline = Instant.earliest(
@@ -153,13 +162,13 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
             QueuedRequest(requester: requester, payload: command, needsReply: needsReply))
     }
 
-    /// Takes a question; its answer sees everything acknowledged before now.
+    /// Takes a query. Its answer reflects every command that was acknowledged before this call.
     public mutating func ask(_ query: Bytes, for requester: Requester) {
         if !requester.isDeferrable { isDeferringReads = false }
         queuedQueries.append(QueuedRequest(requester: requester, payload: query))
     }
 
-    /// Sends what the turn has collected on its way.
+    /// Hands the commands and queries of this turn to Raft.
     ///
     /// - Parameter clock: for log time.
     mutating func endTurn(
@@ -186,14 +195,16 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         guard !queuedQueries.isEmpty else { return }
         if isDeferringReads, now < readDeferralEnd, raft.role == .leader { return }
         askQueued(at: now, into: &directives)
-        // All groups of the node use the same multiples, so their rounds share frames.
+        // End the deferral at a multiple of the interval. All groups of the node do so, and their
+        // heartbeats then share network frames.
         let interval = deferral.nanoseconds
         readDeferralEnd = now + .nanoseconds(interval - abs(now.nanoseconds % interval))
         // A sole voter needs no round, and so has answered already.
         isDeferringReads = reads.hasUnconfirmed
     }
 
-    /// Commands that cannot be proposed yet have the same bounds as uncommitted ones.
+    /// Rejects the queued commands beyond Raft's limits for uncommitted entries, while none can be
+    /// proposed.
     private mutating func rejectExcess(into directives: inout [ReplicaDirective]) {
         var (kept, bytes) = (0, 0)
         while kept < min(queuedCommands.count, settings.raft.uncommittedEntriesMaximum),
@@ -259,14 +270,15 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         translate(at: now, into: &directives)
     }
 
-    // MARK: What happens to it
+    // MARK: Events
 
     mutating func receive(
         _ message: RaftMessage, from sender: RaftMember, to receiver: ReplicaID,
         at now: Instant, into directives: inout [ReplicaDirective]
     ) {
-        // The log on disk starts behind the snapshot already, this one does not yet: an entry
-        // accepted now could fall between. Whatever is dropped here comes again.
+        // Ignore messages while a received snapshot is being installed. The log on disk starts
+        // after that snapshot already, but Raft's log in memory does not, so an entry accepted now
+        // might not fit the log on disk. The leader sends dropped messages again.
         var isInstalling = snapshots.arrival?.isRecorded == true
         if isPlanted(.entriesTakenDuringInstallation) { isInstalling = false }
         guard !isInstalling else { return }
@@ -320,7 +332,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         return taken
     }
 
-    /// The same, appended to an array that the caller uses again.
+    /// Like `takeEffects()`, but appends to an array that the caller reuses.
     public mutating func takeEffects(into taken: inout [AppliedEffect<Machine.Effect>]) {
         guard !effects.isEmpty else { return }
         var moved = Drain(exchange(&effects, with: []))
@@ -331,7 +343,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         effectIndexes.removeAll(keepingCapacity: true)
     }
 
-    /// The same, for whom it does not matter which entries they are of.
+    /// Like `takeEffects()`, but without the log indexes.
     public mutating func takePlainEffects() -> [Machine.Effect] {
         guard !effects.isEmpty else { return [] }
         var taken: [Machine.Effect] = []
@@ -341,20 +353,22 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     }
 }
 
-/// Changes only when the replica handles an event or a change of its configuration.
+/// A summary of a replica for the node's event loop. It changes only when the replica handles an
+/// event or a change of its configuration.
 public struct ReplicaPulse: Sendable {
     public let isLeader: Bool
     public let leader: NodeID?
-    /// So many seals wait for the disk that the replica should get no more commands.
+    /// So many history flushes wait for the disk that the replica should get no more commands.
     public let isBackedUp: Bool
-    /// Something waits for the end of the turn. A new request does not change the pulse.
+    /// Whether requests wait for the end of the turn. `propose` and `ask` alone do not make the
+    /// node read this again.
     public let hasQueued: Bool
-    /// Nil while the group serves.
+    /// The index at which the group has ended in a split; nil while it serves.
     public let endIndex: LogIndex?
     public let nextDeadline: Instant?
 }
 
-/// What the disk still knows of a replica.
+/// What a replica finds on disk when it starts.
 public struct ReplicaRecovery: Sendable {
     public var raft: RaftRecovery
     /// The body of the snapshot at `raft.snapshot`.

@@ -1,9 +1,11 @@
 public import Base
 
-/// The payload of a log entry that changes what `apply` follows.
+/// The payload of a log entry that changes the rules, which are the version and limits that `apply`
+/// follows.
 public struct RulesEntry: Hashable, Sendable {
     public var rules: MachineRules
-    /// Log time goes on from here, although it was later before.
+    /// If set, the entry sets log time back to this value, because it had run ahead of the voters'
+    /// clocks.
     public var time: WallTime?
 
     public init(_ rules: MachineRules, time: WallTime? = nil) {

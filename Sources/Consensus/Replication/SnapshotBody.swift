@@ -10,7 +10,7 @@ import Base
 /// A log time is never negative, so the first number tells the formats apart.
 struct SnapshotBody {
     var time: WallTime
-    /// Nil while the log has none: then a program that only knows format 1 can read the snapshot.
+    /// Nil while the log has no rules. The snapshot then has format 1.
     var rules: MachineRules?
     /// The state machine's own bytes.
     var machine: Bytes

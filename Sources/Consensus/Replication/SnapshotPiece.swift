@@ -30,7 +30,7 @@ public struct SnapshotPiece: Hashable, Sendable, ByteCodable {
     /// Whether the bytes are those that were sent. A piece that is not is asked for again.
     public var isIntact: Bool { CRC32C.checksum(of: bytes) == pieceChecksum }
 
-    /// More than any memory holds. A piece of a larger snapshot makes no sense.
+    /// More than any memory holds, so a piece that claims a larger snapshot is invalid.
     public static let totalBytesMaximum: UInt64 = 1 << 44
 
     public func encode(into writer: inout ByteWriter) {
@@ -59,14 +59,15 @@ public struct SnapshotPiece: Hashable, Sendable, ByteCodable {
     }
 }
 
-/// What a follower says of a piece.
+/// A follower's answer to a piece of a snapshot.
 public struct SnapshotPieceResult: Hashable, Sendable, ByteCodable {
     public enum Outcome: UInt8, Hashable, Sendable {
         /// Everything before `nextOffset` is here: send what follows.
         case goOn = 0
         /// The snapshot is installed, or was not needed.
         case done = 1
-        /// Start again, or give up.
+        /// The follower cannot use this snapshot now. The transfer ends, and Raft starts another
+        /// later.
         case refused = 2
     }
 

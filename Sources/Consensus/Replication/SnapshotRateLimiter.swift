@@ -3,9 +3,10 @@ public import Base
 
 /// How fast a node may send snapshots, over all its groups and followers together.
 ///
-/// A bucket of tokens, told as the moment at which all that was let through would have left at the
-/// bound's speed: a piece may leave while that moment is at most `burst` ahead. Tickets are served
-/// in the order in which they came, so no follower waits behind another's whole snapshot.
+/// This is a token bucket, stored as one time: `freeAt` is when all pieces permitted so far would
+/// have been sent at the maximum rate. The next piece may leave while that time is at most `burst`
+/// ahead. Pieces are served in order of arrival, so no follower waits for another one's whole
+/// snapshot.
 public struct SnapshotRateLimiter: Sendable {
     /// One piece that a replica would like to send.
     public struct Ticket: Hashable, Sendable {
@@ -48,7 +49,7 @@ public struct SnapshotRateLimiter: Sendable {
         return first
     }
 
-    /// The node is not connected.
+    /// Drops the tickets for a node that is no longer connected.
     public mutating func forget(_ node: NodeID) { waiting.removeAll { $0.member.node == node } }
 
     /// When the first in the line may be sent; nil if none waits.

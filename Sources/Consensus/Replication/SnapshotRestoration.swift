@@ -1,13 +1,13 @@
 public import Base
 import Raft
 
-/// A received snapshot, which a worker restores: a large state takes longer than a turn may.
+/// A received snapshot, which a worker decodes, because a large state would stall the event loop.
 struct SnapshotRestoration<Machine: ReplicatedMachine>: MachineRestoration {
     /// The state, and what a snapshot file keeps as its body.
     typealias Outcome = Result<(SnapshotState<Machine>.Restored, body: Bytes), DecodeFailure>
 
     let group: ReplicaGroupID
-    /// Agree with the checksum.
+    /// The received bytes, which have been checked against `checksum`.
     let bytes: Bytes
     let checksum: UInt32
 
@@ -28,7 +28,8 @@ struct SnapshotRestoration<Machine: ReplicatedMachine>: MachineRestoration {
     }
 }
 
-/// The body of a snapshot file. A start restores those of several groups at the same time.
+/// Decodes the body of a snapshot file. A starting node decodes those of several groups in
+/// parallel.
 public struct StoredRestoration<Machine: ReplicatedMachine>: MachineRestoration {
     typealias Outcome = Result<Machine, DecodeFailure>
 

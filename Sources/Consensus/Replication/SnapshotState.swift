@@ -1,30 +1,32 @@
 import Raft
 import Base
 
-/// A replica's snapshots: the one it keeps, the one it offers, those on their way to followers, the
-/// one it receives.
+/// A replica's work on snapshots: saving its own, sending one to followers, and receiving one from
+/// its leader.
 struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
     /// Log bytes and entries applied since the last snapshot that was begun.
     var bytesSince = 0
     var entriesSince = 0
-    /// How large the last one was.
+    /// The size of the last snapshot.
     var lastBytes = 0
     /// The log with which the replica started ends at this index.
     var replayEnd = LogIndex.zero
-    /// One is due whatever has been applied since the last.
+    /// A snapshot is due, however little has been applied since the last one.
     var isWanted = false
-    /// One is being encoded or saved, whose last seal this is.
+    /// While a snapshot is being encoded or saved: the last history flush that it includes.
     var keeping: HistoryFlush?
-    /// The file of the last one is damaged, so the next may have the same index.
+    /// The file of the last snapshot is damaged, so the next snapshot may have the same index.
     var isDamaged = false
-    /// Of a leader; the next leader starts again.
+    /// On a leader: the running transfers to followers.
     var transfers: SortedMap<RaftMember, Transfer> = SortedMap()
-    /// What followers get. Kept for a while, so that an interrupted transfer can continue.
+    /// The encoded snapshot that followers get. It is kept for a while, so that an interrupted
+    /// transfer can continue.
     var offer: Offer?
     /// The position of the offer that a worker encodes.
     var encoding: SnapshotPosition?
     var arrival: Arrival?
-    /// A restored arrival that waits for its runs. Meanwhile a newer one may come.
+    /// A received and decoded snapshot that waits for its history files. A newer one may arrive
+    /// meanwhile.
     var stalled: (arrival: Arrival, body: Bytes)?
 
     var isKeeping: Bool { keeping != nil }
@@ -33,7 +35,7 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
     struct Transfer: Sendable {
         enum Phase: Sendable {
             case encoding
-            /// The next piece waits for the node's leave.
+            /// The next piece waits for the node's `SnapshotRateLimiter`.
             case queued(offset: Int)
             /// The follower has to answer.
             case sent(offset: Int, deadline: Instant)
@@ -51,24 +53,26 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
         /// A follower has refused it.
         var isRefused = false
         var lastUse: Instant
-        /// How much more log the leader keeps behind it, as of its last own snapshot.
+        /// How many more bytes of log the leader keeps for the followers that get this snapshot.
+        /// Each snapshot that the leader saves subtracts the log since the previous one.
         var logBytesLeft: Int
     }
 
-    /// A snapshot that comes in, and once it is whole, the state it stands for.
+    /// A snapshot that is being received, and then its decoded state.
     struct Arrival: Sendable {
         var from: RaftMember
         var position: SnapshotPosition
         var totalBytes: UInt64
         var checksum: UInt32
         var received: ByteWriter
-        /// Over `received`.
+        /// The CRC-32C of `received`.
         var sum: UInt32 = 0
         var lastPiece: Instant
         /// All pieces are here, and a worker restores the state.
         var isWhole = false
         var restored: Restored?
-        /// The log has been told of it; until that is durable, nothing else may happen to the log.
+        /// The log has a record of the snapshot. Until that record is durable, the replica must not
+        /// change its log.
         var isRecorded = false
 
         /// Whether the piece belongs to this snapshot, from any sender.
@@ -78,8 +82,8 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
         }
     }
 
-    /// Indirect, because the contents have an existential. With one among its fields, the compiler
-    /// copies a whole replica to read any of them.
+    /// A box for `FlushedContents`, which contains an existential. If a replica stored one
+    /// directly, the compiler would copy the whole replica to read any of its fields.
     indirect enum RestoredContents: Sendable {
         case boxed(FlushedContents)
 

@@ -4,7 +4,7 @@ import Base
 /// A snapshot as it goes to a follower: the configuration as of its position, the log's time there,
 /// the machine's bytes.
 struct SnapshotStream: Hashable, Sendable {
-    /// Everything, as it is cut into pieces.
+    /// All bytes of the stream, which are sent in pieces.
     let bytes: Bytes
     /// CRC32C over `bytes`.
     let checksum: UInt32
@@ -35,14 +35,15 @@ struct SnapshotStream: Hashable, Sendable {
     }
 }
 
-/// Encodes a state with what belongs to it, on a worker: the node's thread copies nothing and sums
-/// nothing.
+/// Encodes a state with its configuration, time and rules. This runs on a worker, so that the
+/// node's thread neither copies the bytes nor computes their checksums.
 struct SnapshotEncoding: MachineSnapshot {
     let configuration: RaftConfiguration
     let time: WallTime
     let rules: MachineRules?
     let state: any MachineSnapshot
-    /// This should be too high: unused pages cost no memory, but a buffer that grows is copied.
+    /// Better too high than too low: unused pages cost no memory, but a buffer that grows is
+    /// copied.
     let bytesEstimate: Int
 
     /// Writes the stream, its checksum, and the checksum of its body.

@@ -1,7 +1,8 @@
 public import Base
 import Raft
 
-/// All that a replica of a successor begins with, or that of a rebuilt group.
+/// The initial state of a replica whose group was created by a split, or rebuilt after it lost
+/// every replica.
 public struct SuccessorImage: Sendable {
     /// Its first snapshot. It is the same on all voters.
     public let material: SnapshotMaterial

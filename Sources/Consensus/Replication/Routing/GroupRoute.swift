@@ -7,21 +7,24 @@ struct RoutingEnvironment: Sendable {
     let own: NodeID
     var nodes: [NodeID]
     let settings: RouterSettings
-    /// The routes of this node in which requests wait.
+    /// How many routes of this node have waiting requests.
     var busyRoutesCount = 0
 }
 
-/// This node's requests to one replica group, in lanes that keep the order in which they were made.
+/// This node's requests to one replica group. They wait in three queues, called lanes, each of
+/// which keeps its order.
 ///
-/// The node sends requests in streams. A stream ends with the first request that the receiver
-/// refuses: the receiver then refuses the rest of it too. Once every request of the stream has an
-/// answer, the refused ones go out again in their old order, as the next stream. So no request
-/// overtakes an earlier one of its lane, whatever leaders come and go.
+/// Retries must not reorder requests. Suppose that n2 refuses message 1 because it does not lead,
+/// and is elected just before message 2 arrives. Message 2 would then be stored first. So requests
+/// are sent in numbered streams, and a receiver that has refused one request also refuses the rest
+/// of its stream. Once every request of the stream has an answer, the refused ones go out again in
+/// their old order, as the next stream.
 ///
-/// Users' requests leave only as fast as their windows allow. Those that wait too long are refused.
+/// Users' requests leave only as fast as their `RequestWindow` allows. Those that wait too long are
+/// refused.
 ///
-/// The last stream to a group that has ended is answered in the same way. Then the router hands
-/// the waiting requests over to the successors.
+/// When the group has ended in a split, the route waits for the answers to its last stream. Then
+/// the router hands the waiting requests over to the groups that succeed it.
 struct GroupRoute<Purpose: Sendable>: Sendable {
     typealias Directive = RequestRouter<Purpose>.Directive
 
@@ -64,9 +67,9 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     var voters: [NodeID]
     /// The leader as this node's own replica knows it.
     var followedLeader: NodeID?
-    /// What the router's table of deadlines has for this route.
+    /// The deadline under which the router has listed this route.
     var listedDeadline: Instant?
-    /// Nil as long as the group serves, as far as this node knows.
+    /// The groups into which this one was split; nil as long as this node knows of no split.
     var successors: [GroupShare]?
     /// Whether the successors have got the requests, and get all new ones.
     private(set) var hasHandedOver = false
@@ -76,7 +79,8 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     private var target: NodeID? {
         didSet { if target != oldValue { leaderSince = nil } }
     }
-    /// Since when queued requests wait only for a known leader to have room; nil if they do not.
+    /// Since when a leader has been known, so that queued requests wait only for room in a window;
+    /// nil otherwise.
     private var leaderSince: Instant?
     private var stream: UInt64 = 1
     /// The receiver refused a request of this stream: nothing more is sent in it.
@@ -101,12 +105,14 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     @inline(__always) var leader: NodeID? { followedLeader ?? target }
     var waitingCount: Int { lanes.indices.reduce(0) { $0 + lanes[$1].waiting.count } }
     private var hasQueued: Bool { lanes.indices.contains { lanes[$0].waiting.hasQueued } }
-    /// Requests to a group that has ended wait for the hand-over instead.
+    /// The time from which a long wait counts as overload. Nil after a split, because requests then
+    /// wait for the hand-over and are not refused.
     private var refusesSince: Instant? { successors == nil ? leaderSince : nil }
 
     var hasCommands: Bool { lanes[LaneKind.commands.rawValue].waiting.count > 0 }
 
-    /// Time without a leader does not count.
+    /// Since when the first queued command has waited for its window. Time without a leader does
+    /// not count.
     var commandsQueuedSince: Instant? {
         guard let leaderSince = refusesSince,
             let first = lanes[LaneKind.commands.rawValue].waiting.nextQueued
@@ -159,7 +165,8 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
             for lane in lanes.indices { lanes[lane].window?.clear() }
         }
         if leaderSince == nil, target != nil { leaderSince = now }
-        // A voter works for all nodes in one group, and for several groups.
+        // The fixed shares are divided among all routes that load the same node. A voter serves the
+        // routes of all nodes to one group, and may lead several groups.
         let routesCount = max(environment.nodes.count, environment.busyRoutesCount * voters.count)
         for lane in lanes.indices {
             while lanes[lane].waiting.hasQueued {
@@ -173,7 +180,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         retryAt = nil
     }
 
-    /// Ends the lane's first queued request and returns true, if that has waited too long.
+    /// Refuses the lane's first queued request if it has waited too long, and then returns true.
     @inline(__always) private mutating func refuseOverdue(
         in lane: Int, at now: Instant, into directives: inout [Directive]
     ) -> Bool {
@@ -186,8 +193,9 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         return true
     }
 
-    /// The known leader. Without one, the voters in turn, after a delay. If none of them knows the
-    /// leader, any node may have heard where the group has moved.
+    /// The node to send to: the known leader, or else one voter after another, with a delay between
+    /// attempts. If no voter knows the leader, the other nodes are tried too, since the group may
+    /// have moved.
     private func nextDestination(
         _ environment: RoutingEnvironment, at now: Instant
     ) -> NodeID? {
@@ -212,7 +220,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
             }
         }
         if case .done = result {
-            // The node may have been a guess.
+            // If the node was only a guess, this answer shows that it leads.
             if leaderSince == nil, destination == node, !isBroken { leaderSince = now }
             finish(request, result, into: &directives)
         } else if destination == node {
@@ -266,7 +274,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         directives.append(.finished(finished.purpose, result, of: submitted))
     }
 
-    /// Whether the group has ended, and no request is on its way there any more.
+    /// Whether the group has ended in a split, and has answered all requests that were sent to it.
     var isDueForHandOver: Bool { successors != nil && !hasHandedOver && unansweredCount == 0 }
 
     /// Takes all requests, in their order.
@@ -279,8 +287,8 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
 
     // MARK: Streams
 
-    /// Uses the room in the windows. Begins the next stream once every request of a broken one is
-    /// answered.
+    /// Sends queued requests for which the windows have room. After a refusal, begins the next
+    /// stream once every request of the old one is answered.
     private mutating func goOn(
         _ environment: RoutingEnvironment, at now: Instant, into directives: inout [Directive]
     ) {
@@ -313,7 +321,8 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         sendQueued(environment, at: now, into: &directives)
     }
 
-    /// The receiver will answer nothing more. It may have accepted any request of the stream.
+    /// Gives up the stream, because its receiver will answer nothing more. The receiver may have
+    /// accepted any of its requests, so only those that are harmless to repeat are sent again.
     private mutating func abandonStream(
         _ environment: RoutingEnvironment, at now: Instant, into directives: inout [Directive]
     ) {

@@ -8,15 +8,16 @@ public enum RequestResult: Hashable, Sendable {
     case notLeader(leader: NodeID?)
     /// The request was not accepted, because too many requests wait. It did not happen.
     case overloaded
-    /// The leader's disk is full. The command did not happen, and repeating it at once is in vain.
+    /// The leader's disk is full. The command did not happen, and an immediate retry would fail
+    /// too.
     case diskFull
     /// The command was in the log, but another leader's entry was committed in its place: it did
     /// not happen and never will.
     case lost
-    /// The request was accepted, and nobody could say in time what became of it.
+    /// The request may or may not have happened: no result arrived in time.
     case unknown
-    /// The group has ended, and did not carry out the request. The list is empty if this node does
-    /// not know the group.
+    /// The group has ended in a split, and did not carry out the request. The list is empty if this
+    /// node does not know the group.
     case ended(successors: [GroupShare])
 
     /// The body of a reply section.

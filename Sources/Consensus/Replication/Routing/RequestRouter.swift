@@ -6,11 +6,11 @@ import Settings
 /// of other nodes this node accepts.
 ///
 /// - Each submitted request gets exactly one `.finished`, within `requestTimeout`.
-/// - A request that a leader refused goes to the next one. A request whose result nobody knows is
-///   repeated only if that is harmless.
+/// - A request that a leader refused goes to the next leader. A request with an unknown result is
+///   retried only if that is harmless.
 /// - Users' commands to one group are never reordered, whatever leaders come and go. That also
-///   holds for the commands about one partition when its group ends. It holds likewise among users'
-///   queries, and among the node's own requests.
+///   holds for the commands about one partition when a split ends its group. It holds likewise
+///   among users' queries, and among the node's own requests.
 /// - A leader gets users' requests only as fast as it answers. The excess ends as `overloaded`.
 public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// What the router wants done, in array order.
@@ -26,10 +26,11 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         case handedOver(ReplicaGroupID, to: [GroupShare])
     }
 
-    /// The streams of one node and group that arrive here.
+    /// The numbers of the streams that one node has sent here for one group. `GroupRoute` explains
+    /// streams.
     private struct Arrivals: Sendable {
         var newest: UInt64 = 0
-        /// The newest one in which this node refused a request.
+        /// The newest stream in which this node refused a request.
         var refused: UInt64 = 0
 
         mutating func accept(_ stream: UInt64, isLeader: Bool) -> Bool {
@@ -41,7 +42,8 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
 
     private var environment: RoutingEnvironment
     private var routes: SortedMap<ReplicaGroupID, GroupRoute<Purpose>> = SortedMap()
-    /// Of the routes in which requests wait, so that idle groups cost a turn nothing.
+    /// The next deadline of each route that has waiting requests. Idle routes are left out, so the
+    /// event loop never visits them.
     private var deadlines: SortedMap<ReplicaGroupID, Instant> = SortedMap()
     private var lastRequest: UInt64
     private var arrivals: SortedMap<NodeID, SortedMap<ReplicaGroupID, Arrivals>> = SortedMap()
@@ -66,15 +68,16 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
 
     public var hasDirectives: Bool { !directives.isEmpty }
 
-    /// Takes the directives. Return the array with `reuse`, so that the next turn needs no memory.
+    /// Takes the directives. Return the array with `reuse`, so that the next call allocates no
+    /// memory.
     public mutating func takeDirectives() -> [Directive] { buffers.take(&directives) }
 
     public mutating func reuse(_ taken: consuming [Directive]) { buffers.giveBack(taken) }
 
     // MARK: What is known of groups
 
-    /// The leader of `group` as this node's replica knows it. Without a replica, or while that
-    /// knows none, it is the node that another one named last.
+    /// The leader of `group` as this node's replica knows it. If there is no such replica or it
+    /// knows no leader, this is the leader that another node named last.
     public func leader(of group: ReplicaGroupID) -> NodeID? {
         guard let index = index(of: group) else { return nil }
         return routes.values.withUnsafeBufferPointer { $0[index].leader }
@@ -103,7 +106,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         return times.dropFirst(max(busyCount - 1, 0) / 2).first
     }
 
-    /// The router knows the group from now on.
+    /// Sets the voters of a group, and creates its route if the group is new.
     public mutating func votersChanged(of group: ReplicaGroupID, to voters: [NodeID]) {
         if routes.update(group, { $0.voters = voters }) == nil {
             routes[group] = GroupRoute(group, voters: voters, environment.settings)
@@ -120,7 +123,8 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         for group in deadlines.keys { routes.update(group) { $0.expect(quorumDelay($0.voters)) } }
     }
 
-    /// `handedOver` follows when each request on its way to the group has its result.
+    /// The group has ended in a split. `handedOver` follows when it has answered all requests that
+    /// were sent to it.
     public mutating func groupEnded(
         _ group: ReplicaGroupID, successors: [GroupShare], at now: Instant
     ) {
@@ -137,8 +141,8 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         }
     }
 
-    /// This node's replica of the group follows `leader`, or none. Requests keep their way until
-    /// `leaderChanged`.
+    /// Records the leader that this node's replica of the group follows, for `leader(of:)`.
+    /// Requests go to another node only after `leaderChanged`.
     public mutating func replicaFollows(_ leader: NodeID?, in group: ReplicaGroupID) {
         routes.update(group) { $0.followedLeader = leader }
     }
@@ -156,8 +160,8 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
 
     /// Accepts a request. `purpose` comes back with its result.
     ///
-    /// If the group ends, a request about one partition goes on to a successor. The result of any
-    /// other is `ended`.
+    /// If a split ends the group, a request about one partition goes on to the successor that has
+    /// this partition. Any other request gets the result `ended`.
     public mutating func submit(
         _ payload: Bytes, to place: (group: ReplicaGroupID, partition: PartitionID?),
         as kind: RoutedRequest.Kind, _ handling: RequestHandling, for purpose: Purpose,
@@ -215,7 +219,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         }
     }
 
-    /// What became of a request to `group` at `node`.
+    /// Handles the result that `node` has sent for a request to `group`.
     public mutating func received(
         _ result: RequestResult, for request: RequestID, to group: ReplicaGroupID,
         from node: NodeID, at now: Instant
@@ -243,7 +247,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     public mutating func reply(
         _ result: RequestResult, to requester: Requester, in group: ReplicaGroupID, at now: Instant
     ) {
-        // The replica may refuse what `accept` has let pass. The sender repeats that request, so
+        // The replica may refuse what `accept` has let pass. The sender retries that request, so
         // the rest of its stream must not pass either.
         if case .overloaded = result {
             arrivals.update(requester.node) { $0.update(group) { $0.refused = $0.newest } }
@@ -286,7 +290,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         }
     }
 
-    /// Changes a route where it is: a copy would copy all its requests.
+    /// Changes a route in place, because a copy would copy all its requests.
     @discardableResult
     private mutating func withRoute<Result>(
         of group: ReplicaGroupID, at now: Instant,

@@ -3,16 +3,21 @@ import Settings
 
 /// Limits the requests that one node has sent to a leader and that have no answer yet.
 ///
-/// The window is a fixed share plus what the leader answers for this node within the target delay.
-/// If the leader is the bottleneck, the windows of all nodes together therefore hold as much work
-/// as it does in the target delay, whatever their number. Otherwise a window doubles in each round
-/// trip. `Routing.md` gives the reasons for the numbers.
+/// Without a limit, an overloaded leader would queue requests until they time out, and then work
+/// only for clients that have given up. So the window is a small fixed share, plus as many requests
+/// as the leader answers for this node in the target delay of 200 ms. If it answers 1,000 a second,
+/// that adds 200 requests.
+///
+/// If the leader is the bottleneck, the windows of all nodes together therefore hold about 200 ms
+/// of its work, however many nodes there are. Otherwise a window doubles in each round trip.
+/// `Routing.md` gives the reasons for the numbers.
 struct RequestWindow: Sendable {
     private struct Load: Sendable {
         var count = 0
         var bytes = 0
     }
 
+    /// The room that one sent request takes in the window.
     private struct Place: Sendable {
         let request: RequestID
         let bytes: Int
@@ -24,7 +29,8 @@ struct RequestWindow: Sendable {
 
     /// How long requests should queue at the leader.
     private static var queueNanoseconds: Int64 { 200_000_000 }
-    /// A longer queue endangers the renewals of the nodes' sessions, which take the same links.
+    /// A longer queue would endanger the nodes' sessions with the coordination service, whose
+    /// renewals use the same links.
     private static var longQueueNanoseconds: Int64 { 1_000_000_000 }
     /// The fixed shares of all routes that use the same nodes add up to this.
     private static var shared: Load { Load(count: 512, bytes: 4 << 20) }
@@ -32,9 +38,9 @@ struct RequestWindow: Sendable {
     private static var halvingsMaximum: Int { 10 }
 
     private let timeoutNanoseconds: Int64
-    /// From this age on, the answer to a later request frees a place.
+    /// A request of this age loses its place in the window when a later request is answered.
     private let overtakenNanoseconds: Int64
-    /// What an answer takes without any queue, because of slow disks and links.
+    /// How long an answer takes without any queue, because of slow disks and links.
     private var usualNanoseconds: Int64 = 0
 
     /// In the order of the requests. Those before `head` are free.
@@ -42,7 +48,7 @@ struct RequestWindow: Sendable {
     private var head = 0
     private var taken = Load()
     private var answered = Load()
-    /// The part of the window beyond the fixed share.
+    /// The part of the window beyond the fixed share. It follows the leader's measured rate.
     private var earned = Load()
     /// The leader's refusals since its last answer. Each halves the fixed share.
     private var halvingsCount = 0
@@ -78,9 +84,9 @@ struct RequestWindow: Sendable {
             && (count < Self.shareCountMinimum || count * routesCount < sharedCount)
     }
 
-    /// Slow disks and links make round trips long and rare, so a window must begin larger there.
-    /// For a leader that is too slow even for the fixed shares, they shrink with the square of
-    /// the delay.
+    /// The fixed shares of all routes together, in requests. With slow disks and links a window
+    /// grows slowly, so it must begin larger. If the leader is too slow even for the fixed shares,
+    /// they shrink with the square of the delay.
     private var sharedCount: Int {
         let usual = Int(usualNanoseconds / 1_000_000)
         let count = (Self.shared.count + Self.shared.count * usual / 500) >> halvingsCount
@@ -93,7 +99,8 @@ struct RequestWindow: Sendable {
     /// - Precondition: `request` is greater than all since `clear`.
     mutating func take(for request: RequestID, bytes: Int, at now: Instant) {
         let pause = now.nanoseconds - lastChange.nanoseconds
-        // Other nodes may use the leader's capacity by now.
+        // After a pause the measured rate is outdated, because other nodes may use the leader's
+        // capacity by now.
         if taken.count == 0, pause > Self.queueNanoseconds + usualNanoseconds { forgetRate() }
         places.append(Place(request: request, bytes: bytes, sentAt: now, answeredBefore: answered))
         taken = Load(count: taken.count + 1, bytes: taken.bytes + bytes)
@@ -160,7 +167,7 @@ struct RequestWindow: Sendable {
 
     private mutating func forgetRate() { (earned, delayNanoseconds) = (Load(), 0) }
 
-    /// The leader had no room for the last stream.
+    /// Halves the fixed share, because the leader has refused requests as `overloaded`.
     mutating func halve() { halvingsCount = min(halvingsCount + 1, Self.halvingsMaximum) }
 
     /// When a window that gets no answers lets one more request pass. The answer to that request

@@ -2,9 +2,9 @@ import Base
 import Raft
 import Settings
 
-/// Says which requests to a group share a queue. A stream takes the lanes in this order.
+/// The three queues (lanes) of the requests to one group. They are sent in this order.
 enum LaneKind: Int, CaseIterable, Sendable {
-    /// The node's own requests. Their callers bound them, so they have no window.
+    /// The node's own requests. Their callers limit their number, so they have no window.
     case own
     case queries
     case commands
@@ -26,8 +26,9 @@ struct RouteLane<Purpose: Sendable>: Sendable {
 
     init(_ kind: LaneKind, timeout: Duration) {
         self.kind = kind
-        // The log takes commands in order, so an overtaken one is not in the leader's queue: it
-        // waits for another group or node. An overtaken query still waits for the leader's disk.
+        // A command is overtaken when a later one is answered first. The log takes commands in
+        // order, so such a command waits for another group or node, and no longer loads the leader.
+        // An overtaken query still waits for the leader's disk, so it keeps its place.
         window =
             switch kind {
             case .own: nil
@@ -50,7 +51,8 @@ struct RouteLane<Purpose: Sendable>: Sendable {
             var sent = waiting.sendNextQueued(to: group, in: stream)
         else { return nil }
         window?.take(for: sent.request, bytes: sent.payload.count, at: now)
-        // Later requests would wait for the deferred ones, which this one takes along instead.
+        // The request that fills the window must not be deferred, or the queued requests would wait
+        // for the deferral too. It takes the earlier deferred ones along.
         if sent.isDeferrable, window?.hasRoom(among: routesCount) == false {
             sent.isDeferrable = false
         }
@@ -65,8 +67,9 @@ struct RouteLane<Purpose: Sendable>: Sendable {
         return first.request
     }
 
-    /// A request may wait for half of its caller's time, but not until its answer would come too
-    /// late. Time without a leader is no sign of overload, so it does not count.
+    /// When the first queued request is refused as `overloaded`: after half of its caller's
+    /// time-out, or earlier if its answer would come too late. Time without a leader is no sign of
+    /// overload, so it does not count.
     private func refusalTime(leaderSince: Instant) -> Instant? {
         guard let first = waiting.nextQueued, let delay = window?.delayNanoseconds else {
             return nil
@@ -77,7 +80,8 @@ struct RouteLane<Purpose: Sendable>: Sendable {
         return Instant(nanoseconds: min(start + timeout / 2, max(lastChance, start + timeout / 20)))
     }
 
-    /// - Parameter leaderSince: nil while no request is refused for its wait.
+    /// - Parameter leaderSince: since when a leader has been known. With nil, no request is refused
+    ///   for waiting too long.
     @inline(__always) mutating func nextDeadline(leaderSince: Instant?) -> Instant? {
         waiting.hasQueued ? nextDeadlineOfQueue(leaderSince: leaderSince) : waiting.nextDeadline
     }

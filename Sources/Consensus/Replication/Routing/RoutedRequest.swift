@@ -12,19 +12,19 @@ public struct RoutedRequest: Hashable, Sendable {
         case query = 2
     }
 
-    /// Stands in the byte of the kind.
+    /// This bit is set in the byte that encodes `kind`.
     private static let deferrableBit: UInt8 = 0x80
 
     public var request: RequestID
     public var group: ReplicaGroupID
-    /// The receiver accepts the requests of a stream in order. After the first that it refuses, it
-    /// refuses all others of that stream.
+    /// The number of the request's stream. To keep the order, a receiver that has refused one
+    /// request refuses all later requests of the same stream.
     public var stream: UInt64
     public var kind: Kind
     public var payload: Bytes
     /// The result may be a little late. On a busy node the request and its result therefore travel
-    /// with the next frame, a command joins the next append, and a query may join the next round
-    /// of confirmations.
+    /// with the next frame, a command joins the next append, and a query may wait for the next
+    /// round of heartbeats.
     public var isDeferrable: Bool
 
     public init(
@@ -73,7 +73,8 @@ public struct RoutedRequest: Hashable, Sendable {
 
 /// Whether a request may be sent again when nobody knows what became of it.
 public enum Repetition: Hashable, Sendable {
-    /// Twice has the same effect as once: queries, and commands that carry an id of their own.
+    /// A retry does no harm. That is so for queries, and for commands with an id by which a
+    /// duplicate is detected.
     case harmless
     case harmful
 }
@@ -83,7 +84,8 @@ public struct RequestHandling: Sendable {
     public enum Origin: Hashable, Sendable {
         /// Users decide how many of these there are. They wait for a window, and may be refused.
         case user
-        /// The caller limits the number of these. They pass the requests of users that wait.
+        /// The node's own requests, whose number the caller limits. They overtake the waiting
+        /// requests of users.
         case node
     }
 

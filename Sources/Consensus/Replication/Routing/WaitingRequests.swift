@@ -4,7 +4,8 @@ import Base
 ///
 /// New ones come at the end, and most are removed at the front, so neither moves the others.
 struct WaitingRequests<Purpose: Sendable>: Sendable {
-    /// Repeats the times of a request, which would be copied for a look at them.
+    /// Copies of a request's times. Reading them from the request itself would copy the whole
+    /// request.
     struct Summary: Sendable {
         let request: RequestID
         let submittedAt: Instant
@@ -34,7 +35,8 @@ struct WaitingRequests<Purpose: Sendable>: Sendable {
         return (slots[head].summary.request, waiting)
     }
 
-    /// Of the first request. Asked in every turn, so it copies nothing.
+    /// The deadline of the first request. The event loop reads it in every iteration, so it copies
+    /// nothing.
     var nextDeadline: Instant? { head < slots.count ? slots[head].summary.deadline : nil }
 
     subscript(request: RequestID) -> GroupRoute<Purpose>.Waiting? {
