@@ -1,9 +1,10 @@
 public import Base
 
-/// A question or an answer between two replicas about their runs.
+/// A question or an answer between two replicas about their history files (runs) and attachment
+/// parts.
 public struct HistoryMessage: Hashable, Sendable {
     public enum Content: Hashable, Sendable {
-        /// Which run covers this seal?
+        /// Which history file covers this flush?
         case wantRun(flush: UInt64)
         case run(Run)
         case wantPiece(RunName, offset: Int, count: Int)
@@ -11,27 +12,31 @@ public struct HistoryMessage: Hashable, Sendable {
         case wantChunks(FlushedPlace)
         /// A list of `EntryChunk`.
         case chunks(Bytes)
-        /// The replica does not have it, or not intact.
+        /// The replica has no intact copy of what was asked for.
         case nothing
-        /// The attachment of the part has ended.
+        /// The part's attachment was deleted or has expired.
         case gone
-        /// Users search the group, so its runs need indexes. It has no answer.
+        /// Users search the group, so its history files need indexes. It has no answer.
         case searched
-        /// The replica has asked all others in vain for these seals, or for the part of this seal.
+        /// The replica has asked all others in vain for these flushes, or for the part of this
+        /// flush.
         case lost(ClosedRange<UInt64>)
-        /// A copy of this run has arrived damaged, so its owners verify theirs. It has no answer.
+        /// A copy of this history file has arrived damaged, so the receivers verify theirs. It has
+        /// no answer.
         case suspect(RunName)
         /// A node without a replica has these files, and wants to remove them.
         case offer([HistoryFile])
         case offerReply(OfferReply)
-        /// At this seal the part is cold or removed. Unlike `gone`, a later seal can return it.
+        /// As of this flush, the part is in the bucket or removed. Unlike with `gone`, a later
+        /// flush may bring it back to the disks.
         case unneeded(atFlush: UInt64)
 
         // Only with the feature `damagedRunsLent`:
 
-        /// Like `wantRun`, but a damaged run will do if no intact one covers the seal.
+        /// Like `wantRun`, but a damaged history file will do if no intact one covers the flush.
         case wantAnyRun(flush: UInt64)
-        /// Like `wantPiece`, but also of a damaged run. The replica that asks checks each block.
+        /// Like `wantPiece`, but also of a damaged history file. The replica that asks checks each
+        /// block.
         case wantAnyPiece(RunName, offset: Int, count: Int)
 
         var acceptsDamage: Bool {
@@ -44,7 +49,7 @@ public struct HistoryMessage: Hashable, Sendable {
     public static let pieceBytesMaximum = 1 << 20
     static let offeredFilesMaximum = 256
 
-    /// Of the replica that asks.
+    /// The job of the replica that asks. The answer repeats it.
     public let job: HistoryJob
     public let content: Content
 

@@ -12,13 +12,13 @@ public enum HistoryObservation: Hashable, Sendable {
     case refused(FileName, reason: String)
     /// No replica could read an entry, so a request was refused.
     case unreadable(ReplicaGroupID, FlushedPlace)
-    /// The bucket has not supplied a cold part.
+    /// The bucket has not supplied an attachment part that was moved there.
     case coldReadFailed(FileName, what: String)
     case outOfSpace(RunName)
     /// A search index is damaged, missing, or of another version of the program.
     case indexDropped(FileName, what: String)
     case scrubbed(bytes: Int)
-    /// No run has texts any more that a purge covers.
+    /// No history file on this node has any text left that a purge must remove.
     case purged
 }
 

@@ -8,7 +8,7 @@ public struct HistoryWork: Sendable {
     public enum Urgency: Sendable {
         /// A client or another replica.
         case reading
-        /// Memory, which a seal sets free, or searches that lack an index.
+        /// A flush, which frees memory, a fetched file, or searches that lack an index.
         case flushing
         /// Nobody.
         case maintenance
@@ -37,7 +37,7 @@ public struct HistoryResult: Sendable {
     enum Outcome: Sendable {
         case bytes(Bytes)
         case unreadable(FlushedPlace, RunDamage?)
-        /// The last piece comes with the packed rows.
+        /// The last piece comes with `rows`: the group's chats without the flushed entries.
         case flushed(RunFlusher, piece: Bytes, rows: (any Sendable)?)
         case merged(RunMerger, piece: Bytes)
         case indexed(IndexWriter, piece: Bytes)
@@ -54,11 +54,12 @@ public struct HistoryResult: Sendable {
     let indexDamage: RunDamage?
 }
 
-/// A reading, with the chunks that other replicas have lent it.
+/// A read of flushed entries, with the chunks that other replicas have sent in place of damaged
+/// ones.
 struct FlushedReading: Sendable {
     let reading: any HistoryReading
     var borrowed: [[EntryChunk]] = []
-    /// The runs that have an index, each with the size of that.
+    /// The history files that have a search index. Each `bytes` is the size of the index.
     var indexes: [Run] = []
 
     func borrowedChunks(at place: FlushedPlace) -> [EntryChunk]? {
@@ -66,13 +67,15 @@ struct FlushedReading: Sendable {
     }
 }
 
-/// Does what takes long or reads a file. It writes nothing: the store does, by directives.
+/// Does the slow steps of the `HistoryStore`'s jobs on another thread, including all reads of
+/// files. It writes nothing: it returns the bytes, and the store has them written.
 public struct HistoryWorker: Sendable {
     private var reader: RunReader
     private var indexes: IndexReader
     private let settings: HistorySettings
 
-    /// - Parameter sharers: how many workers share the memory for directories.
+    /// - Parameter sharers: how many workers share the memory for caching the files' directories of
+    ///   blocks.
     public init(settings: HistorySettings, sharers: Int = 1) {
         let bytes = settings.directoryBytesMaximum / sharers
         reader = RunReader(cacheBytes: bytes - bytes / 4)
@@ -105,7 +108,8 @@ public struct HistoryWorker: Sendable {
             do throws(UnreadableFile) {
                 return .bytes(try files.read(file, offset..<offset + 1))
             } catch {
-                // A merge may have removed the file. To find damage is the scrub's job.
+                // A merge may have removed the file. A probe only measures time, so it reports no
+                // damage.
                 return .bytes(Bytes())
             }
         case .flush(var flusher):
@@ -150,7 +154,8 @@ public struct HistoryWorker: Sendable {
                 runs.append(Run(name, bytes: try files.byteCount(of: name.file)))
             }
         } catch {
-            // A merge may have removed a listed run. The next search lists the directory again.
+            // A merge may have removed a listed history file. The next attempt lists the directory
+            // again.
         }
         return .listed(runs, parts)
     }

@@ -1,20 +1,22 @@
 import Base
 import Settings
 
-/// What a node's recent reads say about the bucket, and how much it therefore asks of it.
+/// Tracks this node's recent reads from the S3 bucket that has old attachment parts. While the
+/// bucket is slow or silent, the node sends it fewer requests and waits less for them.
 struct BucketHealth: Sendable {
     typealias Failure = (reason: String, since: Instant, last: Instant)
 
-    /// Leaves a second of `readingTimeout` for the replicas.
+    /// This leaves one second of `readingTimeout` to ask the other replicas instead.
     private static let usualTimeout: Duration = .seconds(7)
     private static let silentTimeout: Duration = .milliseconds(500)
     private static let silentRequestsMaximum = 4
     private static let failedPartsMaximum = 64
     private static let failureLifetime: Duration = .seconds(60)
 
-    /// Any successful read ends this failure.
+    /// A failure of the bucket as a whole. Any successful read ends it.
     private var outage: Failure?
-    /// Reads of other parts do not end this failure, or a busy node would never report it.
+    /// A part whose object is missing or wrong. Successful reads of other parts do not end this
+    /// failure, or a busy node would never report it.
     private var badObject: (part: AttachmentPart, failure: Failure)?
     /// The latest parts whose objects were missing or wrong.
     private var failedParts: [AttachmentPart] = []
@@ -25,15 +27,19 @@ struct BucketHealth: Sendable {
     var failure: Failure? { badObject?.failure ?? outage }
     var lostPart: AttachmentPart? { badObject?.part }
 
-    /// A browser has six connections to a node, so its uploads queue behind waiting downloads.
+    /// How long a download waits for the bucket. It is short while the bucket is silent, because a
+    /// browser has only six connections to a node, and its uploads would queue behind the
+    /// downloads.
     var timeout: Duration { isSilent ? Self.silentTimeout : Self.usualTimeout }
 
-    /// Too many requests on a narrow link would all time out.
+    /// The most concurrent requests. It is low while the bucket is silent, because many requests on
+    /// a narrow link would all time out.
     var requestsMaximum: Int {
         isSilent ? Self.silentRequestsMaximum : BucketSettings.downloadsMaximum
     }
 
-    /// Reading ahead leaves the other places to parts for which a client waits.
+    /// Parts are read ahead only while fewer requests than this are running, so that some remain
+    /// for parts for which a client waits. After a timeout, nothing is read ahead.
     var readAheadRequestsMaximum: Int { lastTimeout == nil ? requestsMaximum * 3 / 4 : 0 }
 
     mutating func recordTimeout(at now: Instant) { (lastTimeout, isSilent) = (now, true) }
@@ -50,7 +56,8 @@ struct BucketHealth: Sendable {
         outage = (reason, outage?.since ?? now, now)
     }
 
-    /// Only a repeated finding counts, because an attachment can be deleted during a read.
+    /// Records that a part's object is missing or wrong. Only the second time counts as a failure,
+    /// because an attachment can be deleted during a read.
     mutating func recordBadObject(of part: AttachmentPart, _ reason: String, at now: Instant) {
         if failedParts.contains(part) {
             badObject = (part, (reason, failure?.since ?? now, now))

@@ -1,6 +1,7 @@
 import Base
 
-/// The cold parts in a node's memory: those that were read last, and those that are read ahead.
+/// A node's memory for cold parts, which are attachment parts that have moved into the bucket. It
+/// has those that were read last, and those that are read ahead for a download.
 ///
 /// A part that is read ahead has a reserved place until its download takes it. In one common
 /// cache, many downloads would evict each other's parts, and read them again and again.

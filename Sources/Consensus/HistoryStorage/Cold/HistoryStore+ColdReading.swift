@@ -10,7 +10,8 @@ public struct ColdCounts: Hashable, Sendable {
     public var cacheHits: UInt64 = 0
 }
 
-/// Reads cold parts from the bucket. That takes no worker, and needs no replica on this node.
+/// Reads cold parts, which are attachment parts that have moved into an S3 bucket. That takes no
+/// worker, and needs no replica on this node.
 ///
 ///     queued ──▶ requested ──▶ checked ──▶ handed to the downloads, or written to the disk
 ///                    └─ failed or late: the replicas are asked, since one may have the file
@@ -21,7 +22,8 @@ extension HistoryStore {
         let part: AttachmentPart
         let group: ReplicaGroupID
         let address: String
-        /// When the download began. Nil for a part that returns to the disk: no client waits.
+        /// When the download began. Nil if no client waits, because the part is being copied back
+        /// to the disk.
         let start: Instant?
         var stage = Stage.bucket
         var waiters: [(ticket: UInt64, range: Range<Int>)] = []
@@ -37,7 +39,8 @@ extension HistoryStore {
         var downloads: [AttachmentPart: HistoryJob] = [:]
         var returns: [HistoryJob] = []
         var queue: [HistoryJob] = []
-        /// A request keeps its place until it ends, even if its job has given up.
+        /// The running requests to the bucket. Each counts until it ends, even if its job has given
+        /// up.
         var requests: [HistoryJob] = []
         var waitersCount = 0
         var health = BucketHealth()
@@ -59,7 +62,8 @@ extension HistoryStore {
 
     // MARK: Downloads
 
-    /// `read` follows, with the same ticket and the plain bytes of the range.
+    /// Reads a range of a cold part. The directive `read` follows, with the same ticket and the
+    /// bytes.
     public mutating func read(
         cold wanted: ColdRange, of group: ReplicaGroupID, ticket: UInt64, at now: Instant
     ) {
@@ -134,7 +138,8 @@ extension HistoryStore {
             recordFailure(reason, of: reading, at: now)
             return askReplica(job, reading, at: now)
         }
-        // A part that all disks have lost may never have been copied.
+        // Do not blame the bucket for a part that the disks have lost: it may never have been
+        // copied there.
         if !reading.isReturn || groups[reading.group]?.parts.missing.contains(reading.part) != true
         {
             let fault = result == .missing ? "is missing" : "has wrong bytes"
@@ -161,7 +166,7 @@ extension HistoryStore {
     ) {
         switch (reading.stage, event) {
         case (.bucket, _):
-            // The timeout is longer now if the bucket's silence has ended since the start.
+            // If the bucket has begun to answer again since the start, the longer timeout applies.
             if let start = reading.start, now < start + cold.health.timeout {
                 return pause(job, until: start + cold.health.timeout)
             }
@@ -201,7 +206,8 @@ extension HistoryStore {
         end(job)
         cold.downloads[reading.part] = nil
         cold.waitersCount -= reading.waiters.count
-        // The buffer of a response can be much larger than the bytes that the cache counts.
+        // Cache a copy, because the response's buffer can be much larger than the bytes that the
+        // cache counts.
         if let bytes { cold.cache.insert(bytes.detached(), of: reading.part) }
         for (ticket, range) in reading.waiters {
             directives.append(

@@ -1,17 +1,18 @@
 public import Base
 import LogStorage
 
-/// Seals take parts off the disk, and return them when the group leaves the bucket.
+/// Copies attachment parts back from the bucket to the disk, when a group stops using its bucket. A
+/// flush names the parts that must return.
 ///
-/// Returning parts have jobs of their own, and are no `HistoryShortfall`. So repairs, received
-/// snapshots and a node's readiness do not wait for the bucket.
+/// These parts have jobs of their own, and do not count as a `HistoryShortfall`. So repairs,
+/// received snapshots and a node's readiness do not wait for the bucket.
 extension HistoryStore {
     private static var returnsMaximum: Int { 8 }
     private static var returnRetryDelay: Duration { .seconds(1) }
 
     /// Whether the replica could do without the bucket, also after a restart.
     ///
-    /// - Parameter flush: the one that has returned the cold parts.
+    /// - Parameter flush: the flush that has ordered the cold parts back.
     /// - Parameter counts: whether a part that is not here matters.
     public func hasAllParts(
         of group: ReplicaGroupID, keptThrough flush: UInt64, where counts: (AttachmentPart) -> Bool
@@ -22,7 +23,8 @@ extension HistoryStore {
             && !state.parts.missing.contains(where: counts)
     }
 
-    /// Call it for each seal that no received snapshot has overtaken.
+    /// Records which parts a flush moves into the bucket or back. Call it for each flush that no
+    /// received snapshot has overtaken.
     mutating func followBucket(_ changes: FlushChanges, at flush: UInt64, of group: ReplicaGroupID)
     {
         groups.update(group) { $0.parts.followBucket(changes, at: flush) }
@@ -40,7 +42,8 @@ extension HistoryStore {
         cold.returns.compactMap(coldReading).filter { $0.stage == .writing }.map(\.part)
     }
 
-    /// Returns stop when space gets low, so they never take the room that messages need.
+    /// Starts copying further parts back. That stops while the disk is low, so it never takes the
+    /// space that messages need.
     mutating func returnPartsIfDue() {
         guard space.isAmple else { return }
         var due = dirtyGroups().filter { groups[$0]?.parts.returning.first != nil }

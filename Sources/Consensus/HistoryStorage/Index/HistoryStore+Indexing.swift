@@ -2,19 +2,21 @@ import Base
 import LogStorage
 import Settings
 
-/// Once users search a group, its runs get search indexes on all replicas, the newest first. So a
-/// new leader has them. An index is derived data: no node fetches one, and nothing waits for it.
+/// Builds search indexes. Once users search a group, each of its history files (runs) gets an
+/// index, the newest first. All replicas do that, so that a new leader has the indexes too. An
+/// index is derived data: no node fetches one, and nothing waits for it.
 extension HistoryStore {
     /// What a replica keeps about the searches of its group.
     struct Searches: Sendable {
-        /// Whether one has met a run without an index, since the indexes were last complete.
+        /// Whether a search has met a history file without an index, since the indexes were last
+        /// complete.
         var missesIndex = false
         var nextAnnouncement = Instant(nanoseconds: 0)
     }
 
     struct Indexing: Sendable {
         var output: RunOutput
-        /// Nil while a worker has it.
+        /// Nil while a worker has the writer.
         var writer: IndexWriter?
     }
 
@@ -23,7 +25,7 @@ extension HistoryStore {
 
     // MARK: Which groups are searched
 
-    /// This replica serves a search.
+    /// Records that this replica serves a search, which starts the indexing.
     mutating func recordSearch(of group: ReplicaGroupID, at now: Instant) {
         let state = groups.update(group) { ($0.isOpen, $0.runs.intact, $0.searches?.missesIndex) }
         guard let (isOpen, runs, missedIndex) = state, isOpen else { return }
@@ -49,7 +51,8 @@ extension HistoryStore {
         groups.update(group) { $0.searches = $0.searches ?? Searches() }
     }
 
-    /// Announcements need no deadline, since the node calls `measured` once a second.
+    /// Tells the other replicas that users search the group. This needs no timer, since the node
+    /// calls `measured` once a second.
     mutating func announceSearchesIfDue(_ group: ReplicaGroupID, at now: Instant) {
         let next = groups.update(group) { $0.searches?.nextAnnouncement }
         guard case let due?? = next, due <= now else { return }
@@ -59,13 +62,14 @@ extension HistoryStore {
 
     // MARK: Writing indexes
 
-    /// Those of the runs that have an index, each with the size of that.
+    /// The history files among `runs` that have an index. In the result, `bytes` is the size of the
+    /// index.
     func indexes(of runs: [Run]) -> [Run] {
         runs.compactMap { run in indexBytes[run.name].map { Run(run.name, bytes: $0) } }
     }
 
-    /// One index is written at a time. But one that searches miss does not wait for one that nobody
-    /// needs yet, which may be large and gets only idle time.
+    /// Starts the next index. Usually one is written at a time, with low priority. But an index
+    /// that searches lack may start beside one that nobody needs yet, which could take long.
     mutating func indexIfDue() {
         guard let indexer, space.isAmple else { return }
         var due: [Run] = []
@@ -95,12 +99,13 @@ extension HistoryStore {
         if case .indexing(let state)? = jobs[job] { state.output } else { nil }
     }
 
-    /// Whether searches scan the run for lack of its index.
+    /// Whether searches scan the history file for lack of its index.
     private func isMissed(_ name: RunName) -> Bool {
         groups.values.contains { $0.searches?.missesIndex == true && $0.runs.lists(name) }
     }
 
-    /// Searches that scan leave upkeep no processor time, and would so keep themselves slow.
+    /// An index that searches lack gets the priority of a flush. Otherwise their scans would leave
+    /// it no processor time, and searches would stay slow.
     private mutating func beginStep(of job: HistoryJob, on name: RunName, with writer: IndexWriter)
     {
         work(job, .index(writer), isMissed(name) ? .flushing : .maintenance)
@@ -134,7 +139,8 @@ extension HistoryStore {
         jobs[job] = .indexing(indexing)
     }
 
-    /// A reading could not use the index. That is no news if it has gone with its run.
+    /// Builds an index anew that a search could not read. Does nothing if the index was removed
+    /// with its history file meanwhile.
     mutating func replaceIndex(after damage: RunDamage) {
         guard indexBytes[damage.run] != nil else { return }
         directives.append(.observe(.indexDropped(damage.run.indexFile, what: damage.what)))
@@ -142,7 +148,7 @@ extension HistoryStore {
         indexIfDue()
     }
 
-    /// Removes the run's index, also one that is being written.
+    /// Removes the history file's index, also one that is being written.
     mutating func dropIndex(of name: RunName) {
         if indexBytes.removeValue(forKey: name) != nil { remove([name.indexFile]) }
         for job in indexing {

@@ -1,23 +1,27 @@
 import Base
 import LogStorage
 
-/// The bytes of a run's search index. A segment covers a few MiB of the run.
+/// The layout of the search index of one history file (run). It is an inverted index: it maps the
+/// key of each word, which is a number, to the spans that contain the word. A span is one chunk of
+/// a chat's entries, or one edited message. The index consists of segments, each for a few MiB of
+/// the history file.
 ///
 ///     keys     pages of keys, ascending, each with the spans that have it    ┐
-///     spans    pages of `spansInPage` spans, in the order of the run         │ for each segment
+///     spans    pages of `spansInPage` spans, in the history file's order     │ for each segment
 ///     head     the bits dropped from its keys, and where these pages are     ┘
 ///     table    where the heads are
-///     footer   as in a run
+///     footer   as in a history file
 ///
-/// Numbers are varints, except for checksums. Keys, chats and postings are distances from the one
-/// before. A posting is twice the number of a span, plus 1 if that is an edit's.
+/// Numbers are varints, except for checksums. Keys, chats and postings are delta-encoded. A posting
+/// refers to a span: it is twice the span's number, plus 1 if the span is that of an edit.
 enum IndexLayout {
     static let prefix = "search-"
     static let spansInPage = 256
     /// A page of keys ends with the key that reaches this size.
     static let pageBytes = 2 << 10
 
-    /// The table's checksum begins with it. So an index of another run or version is refused.
+    /// The seed of the table's checksum. With it, the index of another history file or of another
+    /// version of the indexer is refused.
     static func seed(of name: RunName, cluster: UInt64, version: UInt32) -> UInt32 {
         CRC32C.checksum(of: RunLayout.header(of: name, cluster: cluster), after: version)
     }
@@ -28,14 +32,15 @@ extension RunName {
         FileName(made: IndexLayout.prefix + description.dropFirst(Self.prefix.utf8.count))
     }
 
-    /// The run of an index. Nil for all other files, unfinished indexes included.
+    /// The history file of an index. Nil for all other files, unfinished indexes included.
     static func ofIndex(_ file: FileName) -> RunName? {
         guard file.text.hasPrefix(IndexLayout.prefix) else { return nil }
         return RunName(FileName(made: prefix + file.text.dropFirst(IndexLayout.prefix.utf8.count)))
     }
 }
 
-/// The positions of one chunk. The span of an edit has the position of its message, and count 0.
+/// The positions in a chat that one chunk covers. The span of an edit has the position of the
+/// edited message, and count 0.
 struct IndexSpan: Sendable {
     let chat: ChatID
     let first: UInt64
@@ -104,8 +109,9 @@ struct IndexPlace: Sendable, ByteCodable {
     }
 }
 
+/// The directory of one segment of an index: where its pages of keys and of spans are.
 struct SegmentHead: Sendable, ByteCodable {
-    /// How many of the lowest bits its keys lack.
+    /// How many low bits were dropped from the segment's keys, to make it smaller.
     let droppedBits: UInt8
     var keys: [IndexPlace] = []
     var spans: [IndexPlace] = []

@@ -1,10 +1,12 @@
 import Base
 import LogStorage
 
-/// Asks the search indexes of a group's runs. It keeps the parts that it has read lately.
+/// Finds, in the search indexes of a group's history files, the positions that may match a search.
+/// It caches the pages that it has read lately.
 ///
-/// An edit changes only earlier entries. So the reader goes from the newest run backwards, and ends
-/// at the first one without a usable index. All that is older counts as a candidate.
+/// An edit in a newer file can add words to a message in an older one. So an index is useful only
+/// if all newer files have one too. The reader goes from the newest file backwards, and stops at
+/// the first one without a usable index. All older entries count as possible matches.
 struct IndexReader: Sendable {
     private struct Segment {
         let file: RunFile
@@ -21,18 +23,19 @@ struct IndexReader: Sendable {
             (index, offset, checksum) = (file.run, place.range.lowerBound, place.checksum)
         }
 
-        /// These two fields tell almost all parts apart, and are much shorter than the run's name.
+        /// These two fields tell almost all keys apart, and are much quicker to hash than the
+        /// file's name.
         func hash(into hasher: inout Hasher) { hasher.combine(offset &<< 32 ^ Int(checksum)) }
     }
 
-    /// A question takes no further run after so many segments.
+    /// After so many segments, a search uses no further index.
     private static let segmentsMaximum = 4_096
 
     private var tables: AgingCache<Run, (file: RunFile, heads: [IndexPlace])>
     private var heads: AgingCache<PartKey, SegmentHead>
     private var keyPages: AgingCache<PartKey, KeyPage>
     private var spanPages: AgingCache<PartKey, [IndexSpan]>
-    /// An index that a question could not use.
+    /// Set if an index could not be read.
     var damage: RunDamage?
 
     init(cacheBytes: Int) {
@@ -42,7 +45,8 @@ struct IndexReader: Sendable {
         spanPages = AgingCache(bytesMaximum: cacheBytes / 4)
     }
 
-    /// - Parameter indexes: the runs that have an index, each with the size of that.
+    /// - Parameter indexes: the history files that have an index. Each `bytes` is the size of the
+    ///   index.
     mutating func answer(
         _ question: IndexQuestion, in indexes: [Run], cluster: UInt64, version: UInt32,
         from files: some RunFiles
@@ -81,7 +85,8 @@ struct IndexReader: Sendable {
             try visitPostings(of: word, in: segment, files) { posting in
                 let (span, isEdit) = (posting / 2, posting & 1 == 1)
                 guard isEdit ? counts[span] < wanted : counts[span] == number else { return }
-                // One word is enough for an edit. The others may be in fields that it has kept.
+                // For an edit, one matching word is enough. The other words may be in fields of the
+                // message that the edit has not changed.
                 counts[span] = isEdit ? wanted : counts[span] + 1
                 if counts[span] == wanted { matches.append(span) }
             }
@@ -120,7 +125,7 @@ struct IndexReader: Sendable {
         }
     }
 
-    /// Adds all positions of each chat that lie before those of the segments.
+    /// Adds, for each chat, all positions that are older than the indexed ones.
     private mutating func addEarlier(
         of chats: [ChatID], than segments: [Segment], _ files: some RunFiles,
         to answer: inout IndexAnswer

@@ -1,10 +1,11 @@
 import Base
 import Settings
 
-/// Makes the search index of a run, one segment in each step.
+/// Makes the search index of a history file, one segment in each step.
 struct IndexWriter: Sendable {
-    /// Shorter keys meet more often, so they take less space and find more in vain. A segment has
-    /// the longest with which it stays within a third of what it covers.
+    /// The choices for how many low bits to drop from the keys. With shorter keys, more words share
+    /// a key, so the index is smaller but gives more false matches. A segment gets the longest keys
+    /// with which it takes at most a third of the bytes that it covers.
     private static let droppedBits: [UInt8] = [4, 28, 40, 46, 52, 58, 64]
     private static let stepsInSegment = 4
     /// A segment's share of the table and the footer.
@@ -14,7 +15,7 @@ struct IndexWriter: Sendable {
     private var indexer: any ChunkIndexer
     private let segmentBytes: Int
     private var heads: [IndexPlace] = []
-    /// Bytes of the pieces that were taken.
+    /// The total size of the pieces returned so far.
     private var offset = 0
 
     init(of run: RunFile, indexer: any ChunkIndexer, settings: HistorySettings) {
@@ -25,7 +26,7 @@ struct IndexWriter: Sendable {
 
     var isFinished: Bool { scanner.isAtEnd }
 
-    /// May be empty, if a step has met no entries.
+    /// The next bytes of the index. They may be empty, if this step has met no entries.
     mutating func nextPiece(from files: some RunFiles) throws(RunDamage) -> Bytes {
         let start = scanner.offset
         let segment = try readSegment(from: files)
@@ -70,7 +71,7 @@ struct IndexWriter: Sendable {
     }
 }
 
-/// The keys of some neighbouring chunks of a run.
+/// The keys of some neighbouring chunks of a history file.
 private struct IndexSegment {
     private struct Postings {
         let key: IndexKey
@@ -79,7 +80,7 @@ private struct IndexSegment {
     }
 
     private(set) var spans: [IndexSpan] = []
-    /// Of all spans, and where those of each end.
+    /// The keys of all spans, one after the other. `ends` says where the keys of each span end.
     private var keys: [IndexKey] = []
     private var ends: [Int] = []
 
@@ -92,9 +93,9 @@ private struct IndexSegment {
         ends.append(keys.count)
     }
 
-    /// Returns the place of its head.
+    /// Appends the segment to `piece`, and returns the place of its head.
     ///
-    /// - Parameter offset: of `piece` in the file.
+    /// - Parameter offset: where `piece` begins in the file.
     func encode(dropping bits: UInt8, at offset: Int, into piece: inout ByteWriter) -> IndexPlace {
         func append(_ bytes: Bytes, covering covered: ClosedRange<UInt64>) -> IndexPlace {
             defer { piece.writeRaw(bytes) }
@@ -125,7 +126,8 @@ private struct IndexSegment {
 
     /// Ascending by key.
     private func postings(dropping bits: UInt8) -> [Postings] {
-        // Users choose the words, so the table needs hashes that they cannot foresee.
+        // Users choose the words and could provoke collisions, so this uses `Dictionary`, whose
+        // hashes they cannot foresee.
         var (lists, places) = ([Postings](), [IndexKey: Int]())
         var start = 0
         for (number, end) in ends.enumerated() {

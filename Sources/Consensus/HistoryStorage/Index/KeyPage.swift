@@ -1,6 +1,6 @@
 import Base
 
-/// A checked page of keys (see `IndexLayout`), with restart points.
+/// A page of keys from a search index (see `IndexLayout`), with restart points.
 ///
 /// Each key is stored as a distance from the one before. A restart point lets a search begin near
 /// its word instead of at the start of the page.

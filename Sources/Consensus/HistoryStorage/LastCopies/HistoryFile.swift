@@ -1,7 +1,7 @@
 public import Base
 import LogStorage
 
-/// A run or a part of an attachment.
+/// A file that replicas exchange: a history file (run) or an attachment part.
 public enum HistoryFile: Hashable, Sendable, ByteCodable {
     case run(RunName)
     case part(AttachmentPart)
@@ -32,11 +32,12 @@ public enum HistoryFile: Hashable, Sendable, ByteCodable {
 /// A leader's answer to the files that a node without a replica has offered. It leaves out the
 /// files that the leader is still verifying.
 public struct OfferReply: Hashable, Sendable, ByteCodable {
-    /// The leader has just read their contents from its own disk, or its group does not use them.
+    /// The node may delete these. The leader has just read their contents from its own disk, or its
+    /// group does not use them.
     var released: [HistoryFile] = []
     /// The leader lacks them, and will fetch them.
     var wanted: [HistoryFile] = []
-    /// The leader has a gap or damage in their place, but cannot use them now.
+    /// The node must keep these. The leader lacks their contents, but cannot use the files now.
     var retained: [HistoryFile] = []
 
     init() {}

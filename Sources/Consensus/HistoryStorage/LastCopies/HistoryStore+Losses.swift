@@ -1,14 +1,14 @@
 public import Base
 
-/// A file is lost when a replica whose state needs it has asked all others in vain. That replica
-/// says so to those that ask for the file.
+/// Handles files that the whole group has lost. A file counts as lost when a replica that needs it
+/// has asked all others in vain. That replica says so to those that ask it for the file.
 ///
-/// A received snapshot does not wait for lost files, or one of them would keep its group from ever
-/// getting a new replica. The replica begins with the hole, and goes on asking. A wrong verdict
-/// costs no data, because no file is removed on account of it.
+/// A received snapshot does not wait for lost files. Otherwise one lost file would keep the group
+/// from ever getting a new replica. The new replica begins without the file, and goes on asking for
+/// it. A wrong verdict costs no data, because no file is removed on account of it.
 extension HistoryStore {
-    /// - Parameter hasOneHistory: the group was never recovered, so all runs that this cluster has
-    ///   written for it are of its present history.
+    /// - Parameter hasOneHistory: the group was never recovered from a lost majority. So none of
+    ///   its history files can contain messages that a recovery gave up.
     public mutating func record(hasOneHistory: Bool, of group: ReplicaGroupID) {
         groups.update(group) { $0.hasOneHistory = hasOneHistory && $0.isOpen }
     }
@@ -16,7 +16,7 @@ extension HistoryStore {
     /// Whether a replica here needs a file that no other has supplied.
     public var hasLostFiles: Bool { groups.values.contains(where: \.isUnsupplied) }
 
-    /// The answer to a question for a run that this replica does not have.
+    /// The answer to a question for a history file that this replica does not have.
     func denial(ofFlush flush: UInt64, in group: ReplicaGroupID) -> HistoryMessage.Content {
         guard let last = groups[group]?.runs.flush.number, flush <= last,
             let flushes = shortfall(of: group)?.unsuppliedFlushes.first(where: {
@@ -31,8 +31,9 @@ extension HistoryStore {
         return parts.missing.contains(part) && parts.unsupplied.contains(part)
     }
 
-    /// Runs of an earlier replica on this node, with seals that the group has lost. No other
-    /// replica can confirm them, and the awaited snapshot would remove them.
+    /// History files that an earlier replica has left on this node, and that have flushes which the
+    /// group has lost. No other replica can confirm that they belong to the group's history, so
+    /// installing the awaited snapshot would remove them.
     func unconfirmedLastCopies(of group: ReplicaGroupID) -> [Run] {
         guard let state = groups[group], state.runs.awaited != nil, state.lacksOnlyLostRuns
         else { return [] }
@@ -43,21 +44,22 @@ extension HistoryStore {
         }
     }
 
-    /// After a recovery only an operator can tell whether those runs are of the present history.
-    /// Until then the snapshot waits.
+    /// Takes those last copies into use, if the group was never recovered. After a recovery, only
+    /// an operator can tell whether they belong to the present history, and the snapshot waits
+    /// until then.
     mutating func adoptLastCopies(of group: ReplicaGroupID) {
         guard groups[group]?.hasOneHistory == true else { return }
         for run in unconfirmedLastCopies(of: group) {
             switch wantedHistory(of: group).verdict(on: run.name) {
             case .belongs: groups.update(group) { $0.runs.add(run, isConfirmed: true) }
             case .ahead: return directives.append(.outdated(group))
-            // It contradicts a run that this loop has just taken.
+            // The file contradicts one that this loop has just taken.
             case .foreign, .unrelated: break
             }
         }
     }
 
-    /// Whether the awaited snapshot has all files that can be had.
+    /// Whether all files of the awaited snapshot are here, except those that the group has lost.
     func hasAllObtainableFiles(_ group: ReplicaGroupID) -> Bool {
         guard let state = groups[group], state.runs.awaited != nil else { return false }
         return state.lacksOnlyLostRuns && state.parts.lacksOnlyLostParts
@@ -66,7 +68,7 @@ extension HistoryStore {
 }
 
 extension HistoryStore.Group {
-    /// Another replica has asked in vain for these seals.
+    /// Another replica has asked in vain for these flushes.
     mutating func recordLost(_ flushes: ClosedRange<UInt64>) {
         runs.recordEdges(of: flushes)
         if !lostFlushes.contains(flushes) { lostFlushes.append(flushes) }

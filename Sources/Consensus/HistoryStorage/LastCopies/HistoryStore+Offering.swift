@@ -2,20 +2,24 @@ public import Base
 import LogStorage
 import Settings
 
-/// A node that has lost its replica of a group offers the files to the group's leader. It removes
-/// a file only when the leader has released it, and serves those that the leader wants.
+/// Decides when a node may delete the files of a group whose replica has left it. Such a group is
+/// called an orphan. Its files may be the last intact copies, so the node offers them to the
+/// group's leader. It deletes a file only when the leader has released it, and sends the leader
+/// those that it lacks.
 ///
 /// Nothing about this is stored. After a restart the node offers what is left.
 extension HistoryStore {
     struct Offering: Sendable {
         enum Verdict: Sendable { case released, wanted, retained }
 
-        /// Replies repeat it. A reply from before the node's last replica does not count, since
-        /// that leader may have removed its own copy in favour of that replica's.
+        /// Identifies this series of offers, and the replies repeat it. A reply to an earlier
+        /// series must not count: the node may have had a new replica since, and the leader may
+        /// have removed its own copy because that replica had one.
         let question: HistoryJob
-        /// The groups that must release each file: the orphan itself, or its successors.
+        /// The groups that must release each file (its readers): the orphan itself, or the groups
+        /// into which it was split.
         var readers: [ReplicaGroupID] = []
-        /// By reader. Only used for look-ups.
+        /// Each reader's answer about each file. Only used for look-ups.
         var verdicts: [ReplicaGroupID: [HistoryFile: Verdict]] = [:]
         /// The parts that a reader has ever wanted or retained.
         var refusedParts = PartSet.Index()
@@ -36,12 +40,12 @@ extension HistoryStore {
         }
     }
 
-    /// The leader reads all runs of an offer before it releases them. Few at a time free the
-    /// space gradually.
+    /// The leader reads all history files of an offer before it releases any. So small offers free
+    /// the space gradually.
     private static var offeredRunsMaximum: Int { 16 }
     /// An orphan may have 100,000 parts. Looking at all for each offer would stall the node.
     private static var sampledPartsMaximum: Int { 1_024 }
-    /// Longer than a leader needs to read the runs of one offer, with default settings.
+    /// Longer than a leader needs to read the history files of one offer, with default settings.
     private static var releaseTimeout: Duration { .seconds(3_600) }
 
     /// Offers the orphan's files, and discards it when none is left. Call it about once a second.
@@ -60,14 +64,14 @@ extension HistoryStore {
         for reader in readers { sendOffer(of: orphan, to: reader) }
     }
 
-    /// All runs of the orphan, and some of its parts.
+    /// All history files of the orphan, and some of its parts.
     private mutating func sampleFiles(of orphan: ReplicaGroupID) -> [HistoryFile] {
         guard let state = groups[orphan] else { return [] }
         return state.allRuns(and: state.parts.sampleSpare(Self.sampledPartsMaximum, using: &random))
     }
 
     /// Drops what all readers have released, or a replica here has taken over. It looks at all
-    /// runs, but only at the parts among `files`.
+    /// history files, but only at the parts among `files`.
     private mutating func dropReleased(among files: [HistoryFile], of orphan: ReplicaGroupID) {
         guard var state = groups[orphan], let offering = state.offering else { return }
         let isReleased = { (file: HistoryFile) in
@@ -96,7 +100,9 @@ extension HistoryStore {
         directives.append(.offer(reader, HistoryMessage(job: offering.question, .offer(files))))
     }
 
-    /// A start lists trimmed runs under the ancestor whose number they bear.
+    /// Whether a replica on this node uses the file, and no other group needs it. That happens
+    /// after a start, which lists a successor's trimmed files under the parent whose number is in
+    /// their names.
     private func hasItsOnlyReaderHere(_ run: Run) -> Bool {
         groups.contains { $1.runs.intact.contains(run) && !scope(of: $0).shares(run.name) }
     }
@@ -124,12 +130,13 @@ extension HistoryStore {
         }
         guard advances == true, canDiscard(orphan) else { return }
         dropReleased(among: reply.released, of: orphan)
-        // An offer to each reader for each reply would multiply the offers under way.
+        // Continue only with this reader. A new offer to every reader after each reply would
+        // multiply the offers.
         sendOffer(of: orphan, to: reader)
     }
 
-    /// The orphans' runs that the group's leader has accepted as part of its history. No others
-    /// are served, because they may be of a history that a recovery has abandoned.
+    /// The orphans' history files that the group's leader has accepted as part of its history. No
+    /// others are served, because they may be of a history that a recovery has abandoned.
     func orphanedRuns(wantedBy group: ReplicaGroupID) -> [Run] {
         if isPlanted(.keptRunNotServed) { return [] }
         guard groups[group]?.isOpen != true else { return [] }
@@ -139,7 +146,7 @@ extension HistoryStore {
         }
     }
 
-    /// Whether the node has any run or part.
+    /// Whether the node has any history file or part.
     public var hasFiles: Bool { groups.values.contains(where: \.hasFiles) }
 
     /// The files that stay only because they may be last copies. No purge reaches them.

@@ -1,13 +1,14 @@
 public import Base
 import Settings
 
-/// A leader releases an offered file only after it has read its own copy. Its lists are no
-/// evidence: a start takes every file for intact, also one that was found damaged before.
+/// A node that has lost its replica offers its files to the leader before it deletes them. The
+/// leader releases a file only after it has read its own copy. Having the file listed as intact is
+/// not enough: a start assumes that of every file, even of one that was found damaged before.
 ///
 ///     offer ──▶ reply: what is wanted or unused ──▶ own files read ──▶ reply: what is released
 ///
-/// A replica also verifies a run when another one has received a damaged copy of it, and at a
-/// start before it removes smaller runs in favour of that run.
+/// A replica also verifies a history file when another replica has received a damaged copy of it,
+/// and at a start, before it removes smaller files in favour of that one.
 extension HistoryStore {
     struct Offer: Sendable {
         let files: [HistoryFile]
@@ -18,7 +19,7 @@ extension HistoryStore {
     struct Verifying: Sendable {
         let group: ReplicaGroupID
         let offer: Offer?
-        /// The last one is being read.
+        /// The files to read. The last element is being read.
         var waiting: [HistoryFile]
         var passed: [HistoryFile] = []
         var scanner: RunScanner?
@@ -37,7 +38,8 @@ extension HistoryStore {
         verify(unread, of: group, for: offer, at: now)
     }
 
-    /// Returns the replica's own files that must pass before it can release more.
+    /// Answers an offer, given the own files that have `passed` their check. Returns the own files
+    /// that must still be read before more can be released.
     private mutating func reply(
         to offer: Offer, for group: ReplicaGroupID, having passed: [HistoryFile], at now: Instant
     ) -> [HistoryFile] {
@@ -65,15 +67,15 @@ extension HistoryStore {
         return unread
     }
 
-    /// A start may find a run beside smaller ones with its seals. Usually a crash has interrupted a
-    /// merge. But the run may also be a damaged copy that an operator has put there.
+    /// A start may find a history file beside smaller ones with its flushes. Usually a crash has
+    /// interrupted a merge. But the file may also be a damaged copy that an operator has put there.
     mutating func verifyDisplacingRuns(of group: ReplicaGroupID, at now: Instant) {
         let names = groups[group]?.runs.intact.map(\.name) ?? []
         let larger = names.filter { name in names.contains { $0 != name && name.contains($0) } }
         verify(larger.map { .run($0) }, of: group, for: nil, at: now)
     }
 
-    /// The runs that must stay until a larger one with their seals has been read.
+    /// The history files that must stay until a larger one with their flushes has been read.
     func runsAwaitingVerification(_ state: Group) -> [RunName] {
         guard let job = state.verifying, case .verifying(let verifying)? = jobs[job] else {
             return []
@@ -138,7 +140,7 @@ extension HistoryStore {
                     let scanner = verifying.scanner ?? RunScanner(RunFile(run, cluster: cluster))
                     return work(job, .check(scanner), .maintenance)
                 }
-                // A merge has replaced it. The next offer has the new run read.
+                // A merge has replaced the file. The merged file is read for the next offer.
                 verifying.scanner = nil
                 verifying.waiting.removeLast()
             }
@@ -151,8 +153,8 @@ extension HistoryStore {
 }
 
 extension HistoryStore.Group {
-    /// The leader's files that hold what its group needs of an offered one. Nil if it lacks some
-    /// of that. What the group has committed after the leader's last run is in the leader's log.
+    /// The leader's own files with the contents of an offered file; nil if it lacks some of them.
+    /// Flushes after the leader's last file do not count, because their entries are in its log.
     fileprivate func copies(of file: HistoryFile, in scope: RunScope) -> [HistoryFile]? {
         switch file {
         case .part(let part):
@@ -160,7 +162,7 @@ extension HistoryStore.Group {
             return parts.stored.contains(part) ? [file] : []
         case .run(let name):
             guard scope.includes(name), name.last.lineage == runs.flush.lineage else { return [] }
-            // The offered run may be what the repair of a damaged one needs.
+            // The offered history file may be what the repair of a damaged one needs.
             let unsafe = runs.holes + runs.damaged.map(\.name.flushes)
             if unsafe.contains(where: { $0.overlaps(name.flushes) }) { return nil }
             return runs.intact.filter { $0.name.flushes.overlaps(name.flushes) }.map {
@@ -169,8 +171,10 @@ extension HistoryStore.Group {
         }
     }
 
-    /// The name of a part has the hash of its bytes. A run may be of an abandoned history, unless
-    /// there is none or the stamp of its last seal is known.
+    /// Whether the leader may fetch an offered file. An attachment part is always safe, because its
+    /// name has the hash of its bytes. A history file may have messages that a recovery gave up. So
+    /// it is safe only if the group was never recovered, or if the file's last flush is known to be
+    /// the group's own.
     fileprivate func canUse(_ file: HistoryFile, in history: KnownHistory) -> Bool {
         guard case .run(let name) = file else { return true }
         let isKnown =

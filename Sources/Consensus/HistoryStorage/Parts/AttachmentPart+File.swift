@@ -1,7 +1,8 @@
 public import Base
 public import LogStorage
 
-/// The file of a part has its bytes and nothing else. Its name says how to check them.
+/// An attachment is stored in parts, each a file with only its bytes. The file's name has their
+/// length and hash.
 extension AttachmentPart {
     /// Whether the file is a part, finished or not.
     public static func isPart(_ file: FileName) -> Bool { file.text.hasPrefix(namePrefix) }
@@ -24,7 +25,8 @@ extension AttachmentPart {
         }
     }
 
-    /// The name is durable after the next sync of the directory.
+    /// The directives that write the part. Its name is durable after the next sync of the
+    /// directory.
     func write(_ bytes: Bytes) -> [StorageDirective] {
         let unfinished = unfinishedFile
         return [

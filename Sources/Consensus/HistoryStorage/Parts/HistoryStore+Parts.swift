@@ -2,17 +2,18 @@ import Base
 import LogStorage
 import Settings
 
-/// Parts that are missing or damaged come from other replicas, one after the other.
+/// Fetches missing or damaged attachment parts from other replicas, one part at a time.
 ///
 ///     asked ──▶ written ──▶ the next one
 ///       └─ no answer: the next replica is asked. After all of them, the next part has its turn
 extension HistoryStore {
     struct PartFetching: Sendable {
-        /// The one that needs the part. Its name may have the number of an ancestor.
+        /// The group that needs the part. After a split, the part's name may have the number of an
+        /// ancestor.
         let group: ReplicaGroupID
         var part: AttachmentPart
         var attempt: Int
-        /// Questions for this part that were in vain.
+        /// How many requests for this part have failed.
         var failures = 0
         var isWriting = false
     }
@@ -30,7 +31,8 @@ extension HistoryStore {
     private func nextPart(of group: ReplicaGroupID, after last: AttachmentPart?) -> AttachmentPart?
     {
         guard let parts = groups[group]?.parts else { return nil }
-        // Both kinds take turns, so a part that no replica has holds up neither.
+        // Go through both lists in one order, so that a part that no replica has blocks neither
+        // list.
         let next = [parts.lacking, parts.missing].compactMap { $0.next(after: last) }
         return next.filter { part in last.map { part > $0 } ?? true }.min() ?? next.min()
     }
@@ -60,7 +62,8 @@ extension HistoryStore {
                 .disk(part.write(bytes) + [.synchronizeDirectory, .complete(job.token)]))
             recordFetched(bytes.count, at: now)
         case .answered(.unneeded(let flush), let node):
-            // A replica that is behind may not know yet that the part has returned.
+            // A replica that is behind may not know yet that the part has come back from the
+            // bucket.
             let isCurrent = flush >= groups[fetching.group]?.runs.wanted.number ?? 0
             continuePartFetching(
                 job, fetching, .answered(isCurrent ? .gone : .nothing, from: node), at: now)
@@ -69,14 +72,15 @@ extension HistoryStore {
             pause(job, until: now)
             proceed(at: now)
         case .answered(.gone, _):
-            // This replica is about to apply the removal.
+            // The attachment was deleted, and this replica will soon apply that too.
             fetching.failures = 0
             retry(job, fetching, at: now)
         case .answered(.lost(let flushes), _):
             guard flushes.contains(part.flush), let parts = groups[fetching.group]?.parts,
                 parts.lacking.contains(part), !parts.lost.contains(part)
             else { return fail(job, fetching, at: now) }
-            // Asking the other replicas for each of many lost parts would stall the move.
+            // Trust that verdict. Asking all replicas for each of many lost parts would stall the
+            // new replica.
             groups.update(fetching.group) { $0.parts.recordLost(part) }
             fetching.failures = 0
             jobs[job] = .partFetching(fetching)
@@ -132,12 +136,13 @@ extension HistoryStore {
             !state.parts.needs(part)
         else { return nil }
         guard state.parts.bucket != nil else { return .gone }
-        // No list tells a cold part from a removed one.
+        // The store keeps no list of the parts in the bucket, so it cannot tell them from removed
+        // ones.
         return state.parts.has(part) ? nil : .unneeded(atFlush: state.runs.flush.number)
     }
 
-    /// The file is durable, also for the other groups that want it. Returns whether that has
-    /// repaired a damaged one.
+    /// Records that a part's file is durable, for this group and all others that want it. Returns
+    /// whether it has replaced a damaged file.
     @discardableResult
     mutating func add(_ part: AttachmentPart, for group: ReplicaGroupID) -> Bool {
         let takers = groups.filter { $0.key == group || $0.value.parts.wants(part) }.map(\.key)
@@ -152,7 +157,7 @@ extension HistoryStore {
         proceed(at: now)
     }
 
-    /// The parts that the jobs of a group are writing, and that nothing else knows of.
+    /// The parts that the group's jobs are writing, and that its `PartSet` does not list yet.
     func partsInFlight(of state: Group) -> [AttachmentPart] {
         var parts = state.unwritten.first?.changes.addedParts.map(\.part) ?? []
         if let job = state.partFetching, case .partFetching(let fetching)? = jobs[job],

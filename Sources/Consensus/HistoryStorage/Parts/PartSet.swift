@@ -1,9 +1,12 @@
 import Base
 import Settings
 
-/// The parts of one group's attachments on this disk.
+/// Tracks the attachment parts of one group on this disk: which ones the group's state needs, which
+/// are missing, and which may be removed. A part is a file with a range of an attachment's bytes.
+/// It is cold once it has moved into the bucket, and then needs no file.
 struct PartSet: Sendable {
-    /// Parts by their seals, so that no change moves many of them. Each list is ascending.
+    /// A set of parts, grouped by the flush that wrote them, so that no change moves many. Each
+    /// list is ascending.
     struct Index: Sendable {
         private var flushes = SortedMap<UInt64, [AttachmentPart]>()
 
@@ -25,12 +28,13 @@ struct PartSet: Sendable {
             return found.flatMap { list[$0] == part ? $0 : nil }
         }
 
-        /// Begins at the end: parts are fetched in ascending order, so the untried ones are there.
+        /// Checks from the end, which fails soonest: parts are fetched in ascending order, so the
+        /// untried ones are there.
         func isSubset(of other: Index) -> Bool {
             flushes.values.reversed().allSatisfy { $0.reversed().allSatisfy(other.contains) }
         }
 
-        /// Up to `count` parts of neighbouring seals, from a random place.
+        /// Up to `count` parts of neighbouring flushes, from a random place.
         func sample(_ count: Int, using random: inout SeededRandom) -> [AttachmentPart] {
             guard !flushes.isEmpty else { return [] }
             let (lists, start) = (flushes.values, random.below(flushes.count))
@@ -60,7 +64,7 @@ struct PartSet: Sendable {
             return true
         }
 
-        /// Takes the parts of whole seals, until it has `count` or more.
+        /// Takes the parts of whole flushes, until it has `count` or more.
         mutating func take(through flush: UInt64, count: Int) -> [AttachmentPart] {
             var taken: [AttachmentPart] = []
             for (number, parts) in flushes {
@@ -81,31 +85,35 @@ struct PartSet: Sendable {
         }
     }
 
-    /// One seal can cool 100,000 parts. Removing all at once would hold up the next seals.
+    /// The number of cold parts to remove at once. One flush can evict 100,000 parts, and removing
+    /// them all would hold up the next flushes.
     private static let coldRemovalsCount = 1_024
 
-    /// The state needs them.
+    /// The parts that the state needs and that are here.
     private(set) var stored = Index()
-    /// The state needs them, and they are not here or damaged.
+    /// The parts that the state needs, but that are absent or damaged.
     private(set) var missing = Index()
     /// Those of `missing` whose file was found damaged.
     private var damaged = Index()
-    /// They are here, and a later state may need them, or one before `cooledFlush`.
+    /// Parts that are here although the state does not need them. A later state may need them, or a
+    /// snapshot from before `cooledFlush`.
     private var spare = Index()
-    /// By the seal that has removed them. A start with an older snapshot needs them.
+    /// Removed parts, by the flush that removed them. Their files stay until a snapshot has that
+    /// flush, because a start with an older snapshot needs them.
     private var removed = SortedMap<UInt64, [AttachmentPart]>()
-    /// A received snapshot waits for them.
+    /// The parts for which a received snapshot waits.
     private(set) var lacking = Index()
     /// Those of `missing` and `lacking` for which all replicas were asked in vain.
     private(set) var unsupplied = Index()
-    /// Another replica has asked for them in vain, so no snapshot waits for them.
+    /// The parts for which another replica has asked in vain. No snapshot waits for them.
     private(set) var lost = Index()
     /// The address of the group's bucket. A cold part is in no list once its file is removed.
     private(set) var bucket: String?
-    /// The state needs them, and the bucket is asked for them.
+    /// The parts that the state needs, and that are being copied back from the bucket.
     private(set) var returning = Index()
     private var lastReturning: AttachmentPart?
-    /// The last seal that has made parts cold. A start with an older snapshot needs their files.
+    /// The last flush that has evicted parts to the bucket. A start with an older snapshot needs
+    /// their files.
     private var cooledFlush: UInt64 = 0
 
     var lacksOnlyLostParts: Bool { lacking.isSubset(of: lost) }
@@ -153,7 +161,7 @@ struct PartSet: Sendable {
 
     mutating func recordUnsupplied(_ part: AttachmentPart) {
         if missing.contains(part) || lacking.contains(part) { unsupplied.insert(part) }
-        // A leader may have copied it before the disks lost it.
+        // Ask the bucket too: a leader may have copied the part there before the disks lost it.
         if bucket != nil, missing.contains(part) { returning.insert(part) }
     }
 
@@ -167,7 +175,7 @@ struct PartSet: Sendable {
         damaged.sample(count, using: &random) + spare.sample(count, using: &random)
     }
 
-    /// The part of a closed replica may go.
+    /// Forgets a part of a closed replica, so that its file can be removed.
     mutating func dropSpare(_ part: AttachmentPart) {
         spare.remove(part)
         damaged.remove(part)
@@ -178,7 +186,8 @@ struct PartSet: Sendable {
         for part in unsupplied.all where !wants(part) { unsupplied.remove(part) }
     }
 
-    /// The durable snapshot, whose last seal this is, needs exactly these.
+    /// Starts over from a durable snapshot, which ends with `flush` and needs exactly the parts in
+    /// `contents`.
     mutating func replace(with contents: FlushedContents, at flush: UInt64) {
         for part in stored.all { spare.insert(part) }
         (stored, missing, returning) = (Index(), Index(), Index())
@@ -191,14 +200,15 @@ struct PartSet: Sendable {
         tidyUnsupplied()
     }
 
-    /// The replica is gone. Another one may use the files.
+    /// The replica is gone. Its files stay, because another replica on this node may use them.
     mutating func close() {
         for part in stored.all + removed.values.joined() { spare.insert(part) }
         (stored, missing, lacking, removed) = (Index(), Index(), Index(), SortedMap())
         (unsupplied, lost, returning, bucket) = (Index(), Index(), Index(), nil)
     }
 
-    /// A received snapshot does not wait for the parts that the bucket has.
+    /// Lists the parts for which a received snapshot must wait. It does not wait for those that the
+    /// bucket has.
     mutating func expect(_ contents: FlushedContents) {
         lacking = Index()
         let returned = Set(contents.returnedParts)
@@ -214,9 +224,9 @@ struct PartSet: Sendable {
         unsupplied.remove(part)
     }
 
-    /// Its file is durable. Returns whether that has repaired a damaged one.
+    /// Records that a part's file is durable. Returns whether it has replaced a damaged file.
     ///
-    /// - Parameter isNew: it is of the replica's next seal.
+    /// - Parameter isNew: the part belongs to the flush that the replica has just written.
     @discardableResult
     mutating func add(_ part: AttachmentPart, isNew: Bool = false) -> Bool {
         lacking.remove(part)
@@ -249,7 +259,8 @@ struct PartSet: Sendable {
         damaged.insert(part)
     }
 
-    /// Takes those that neither a durable snapshot at this seal nor a later state needs.
+    /// Takes out the parts that neither a durable snapshot at this flush nor a later state needs,
+    /// so that their files can be removed.
     mutating func takeUseless(keptThrough flush: UInt64, awaited: HistoryFlush?) -> [AttachmentPart]
     {
         let useless = removed.values[..<removed.lowerBound(of: flush + 1)].flatMap(\.self)
@@ -258,7 +269,8 @@ struct PartSet: Sendable {
         if isPlanted(.coldPartRemovedEarly) { isCoolingDurable = true }
         guard isCoolingDurable else { return useless }
         guard bucket != nil else { return useless + spare.take(through: flush, count: .max) }
-        // The group may have left the bucket before the awaited snapshot, which then needs them.
+        // Keep the cold files while a snapshot is awaited. The group may have left the bucket by
+        // then, and would need them again.
         guard awaited == nil else { return useless }
         return useless + spare.take(through: flush, count: Self.coldRemovalsCount)
     }
@@ -280,13 +292,15 @@ struct PartSet: Sendable {
         for part in returning.take(through: flush, count: .max) { missing.insert(part) }
     }
 
-    /// The parts take turns, so one that always fails holds up no other.
+    /// The next part to copy back from the bucket. The parts rotate, so one that always fails holds
+    /// up no other.
     mutating func nextReturning() -> AttachmentPart? {
         lastReturning = returning.next(after: lastReturning)
         return lastReturning
     }
 
-    /// The usual repair takes over. If that fails too, the bucket is asked again.
+    /// The bucket lacks the part, so it is fetched from the other replicas. If that fails too, the
+    /// bucket is asked again.
     mutating func recordAbsenceInBucket(of part: AttachmentPart) {
         if returning.remove(part) { missing.insert(part) }
     }

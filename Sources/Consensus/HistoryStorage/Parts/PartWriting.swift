@@ -1,13 +1,14 @@
 package import Base
 package import LogStorage
 
-/// Writes the parts of a seal in steps, with rests in which the log has the disk to itself.
+/// Writes the attachment parts of a flush in steps. Written at once, they would delay the syncs of
+/// the write-ahead log, so there are pauses (rests) between the steps.
 ///
-/// Seals that queue up would stop the group's messages. So the rests end after half of the time
-/// that lay between this seal and the previous one.
+/// But flushes that queue up would stop the group's messages. So the pauses end after half of the
+/// time that lay between this flush and the previous one.
 package struct PartWriting: Sendable {
     private static let stepBytes = 256 << 10
-    /// A split waits for the seal, so the rests never go on for longer.
+    /// A split waits for the flush, so there are no more pauses after this time.
     private static let restingMaximum: Duration = .milliseconds(400)
 
     private var parts: ArraySlice<(part: AttachmentPart, bytes: Bytes)>
@@ -36,7 +37,8 @@ package struct PartWriting: Sendable {
         return step
     }
 
-    /// The step is written. A rest is three times as long; nil if there is none.
+    /// When the pause after the step that was just written ends; nil for no pause. It lasts three
+    /// times as long as the step took.
     package func endOfRest(at now: Instant) -> Instant? {
         let end = min(now + (now - stepBegan) * 3, restsUntil)
         return end > now ? end : nil

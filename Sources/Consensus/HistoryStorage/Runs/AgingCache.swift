@@ -1,4 +1,5 @@
-/// Keeps what was used lately, in two generations: when the young one is full, the old one goes.
+/// An approximate LRU cache with two generations. Used values move into the young generation. When
+/// that is full, it replaces the old one.
 struct AgingCache<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     private typealias Generation = [Key: (value: Value, bytes: Int)]
 

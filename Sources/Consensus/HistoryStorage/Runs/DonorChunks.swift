@@ -1,7 +1,11 @@
 import Base
 
-/// Reads runs of this node side by side, and finds their chunks by ascending chat and position.
-/// It leaves out the pages and blocks that are damaged, and reads no page before the first place.
+/// Finds the chunks of a history file (run) that is being fetched in other history files of this
+/// node, the donors. For example, a file with the flushes 1 to 8 has the same chunks as the files
+/// of the single flushes.
+///
+/// The chunks must be asked for in ascending order of chat and position. Damaged pages and blocks
+/// are skipped.
 struct DonorChunks: Sendable {
     typealias Place = (chat: ChatID, seq: SequenceNumber)
 
@@ -32,7 +36,8 @@ struct DonorChunks: Sendable {
             let blocks = unlessDamaged { () throws(RunDamage) in
                 try file.blocks(of: page, in: try file.read(page.range, from: files))
             }
-            // After an error of the disk, each block is read alone.
+            // Read all blocks of the page at once. If the disk reports an error, read each block
+            // alone.
             let all = unlessDamaged { () throws(RunDamage) in
                 try file.read(page.blocks, from: files)
             }
@@ -57,7 +62,7 @@ struct DonorChunks: Sendable {
         donors = runs.map { Donor(file: RunFile($0, cluster: cluster)) }
     }
 
-    /// The first bytes of the block, as far as its chunks are here.
+    /// The first bytes of the block, as far as the donors have its chunks.
     mutating func beginning(of block: BlockPlace, in files: some RunFiles) -> Bytes {
         var writer = ByteWriter()
         var next = block.first
@@ -81,12 +86,13 @@ struct DonorChunks: Sendable {
     }
 }
 
-/// Reads from a source that may be damaged or removed. Nil means that another one must be tried.
+/// Reads from a file that may be damaged or removed. Nil means that the caller must try another
+/// source.
 func unlessDamaged<Value>(_ read: () throws(RunDamage) -> Value) -> Value? {
     do throws(RunDamage) {
         return try read()
     } catch {
-        // The caller takes the bytes from another run or replica.
+        // The caller takes the bytes from another history file or replica.
         return nil
     }
 }

@@ -1,33 +1,33 @@
 public import Base
 
-/// Decides whether a run belongs to a group's history. A start, a fetch, a file that an operator
-/// supplies and a backup all ask `verdict(on:)`.
+/// Decides whether a history file (run) belongs to a group's present history. A start, a fetch, a
+/// file that an operator supplies and a backup all ask `verdict(on:)`.
 ///
-/// The numbers in a run's name prove nothing. Suppose that a backup with 3 seals is restored on a
-/// cluster that had 8. The group then makes the seals 4 to 8 again, with other messages, and may
-/// order another purge at seal 6. A recovery, or a return to copied data directories, does the
-/// same. Only a seal's stamp differs, and it stands for the whole history up to that seal. So a run
-/// belongs to the history if two stamps do: that of its last seal, and that of the seal at which
-/// it was purged.
+/// The numbers in a file's name prove nothing. Suppose that a backup with 3 flushes is restored on
+/// a cluster that had 8. The group then makes the flushes 4 to 8 again, with other messages, and
+/// may order another purge at flush 6. A recovery, or a return to copied data directories, does the
+/// same. Only a flush's stamp differs: a random id that stands for the whole history up to that
+/// flush. So a file belongs to the history if the group has both stamps in its name: that of the
+/// file's last flush, and that of the flush at which it was purged.
 ///
-/// The state has no stamps of seals from before format 7. For these it compares the group's other
-/// runs, and accepts a run that none of them contradicts.
+/// The state has no stamps of flushes from before format 7. A file of such flushes is accepted
+/// unless one of the group's other files contradicts it.
 public struct KnownHistory: Sendable {
     public enum Verdict: Hashable, Sendable {
         case belongs
-        /// The run depends on a seal that the group has not reached, so nothing can be said yet.
+        /// The file depends on a flush that the group has not reached, so nothing can be said yet.
         case ahead
-        /// The run is outside the group's `RunScope`. Another group may need it.
+        /// The file is outside the group's `RunScope`. Another group may need it.
         case unrelated
-        /// The run is of another history.
+        /// The file is of another history, such as the one that a restore gave up.
         case foreign(reason: String)
     }
 
     public let scope: RunScope
-    /// The group's last one.
+    /// The group's last flush.
     public let flush: HistoryFlush
     private let stamps: FlushStamps?
-    /// The runs that are taken to be of this history.
+    /// The files that are taken to be of this history.
     public var runs: [RunName]
 
     /// - Parameter stamps: those in the group's state at `flush`; nil if the state is not at hand.
@@ -55,17 +55,18 @@ public struct KnownHistory: Sendable {
         return name.reach <= flush.number ? .belongs : .ahead
     }
 
-    /// Whether the group has made this seal, as far as is known.
+    /// Whether the group has made this flush, as far as is known.
     public func includes(_ other: HistoryFlush) -> Bool {
         other.lineage == flush.lineage && other.number <= flush.number
             && objection(to: other) == nil
     }
 
-    /// Why the group cannot take the run from an operator; nil if it can.
+    /// Why the group cannot take the history file from an operator; nil if it can.
     func refusal(of name: RunName) -> String? {
         switch verdict(on: name) {
         case .belongs where name.generation > flush.number:
-            // The group's own purges would skip it.
+            // The group's own purges up to that number would skip the file, and leave deleted texts
+            // in it.
             "it was purged at seal \(name.generation), and \(scope.group) has only \(flush.number)"
         case .belongs where name.purgeStamp == nil && stamps?[name.generation] != nil:
             "it was purged at a seal \(name.generation) of another history"
@@ -85,8 +86,8 @@ public struct KnownHistory: Sendable {
             .map { "its seal \(other.number) is of another history than that in \($0)" }
     }
 
-    /// A run that was purged before format 7 has no stamp to compare. It passes, because the group
-    /// may have accepted it earlier, and it may be the only copy.
+    /// A history file that was purged before format 7 has no stamp to compare. It passes, because
+    /// the group may have accepted it earlier, and it may be the only copy.
     private func hasOwnPurge(_ name: RunName) -> Bool {
         guard let stamps, name.purgeStamp != nil, name.generation <= flush.number else {
             return true
@@ -96,7 +97,7 @@ public struct KnownHistory: Sendable {
 }
 
 extension HistoryStore {
-    /// The history up to the last seal whose run the replica needs.
+    /// The group's history up to the replica's last flush.
     public func history(of group: ReplicaGroupID) -> KnownHistory {
         let state = groups[group] ?? Group()
         return KnownHistory(
@@ -104,7 +105,8 @@ extension HistoryStore {
             runs: state.runs.readable.map(\.name))
     }
 
-    /// The same, but up to the seal of a received snapshot if that waits for its runs.
+    /// Like `history(of:)`, but up to the last flush of a received snapshot, if one waits for its
+    /// files.
     func wantedHistory(of group: ReplicaGroupID) -> KnownHistory {
         let own = history(of: group)
         guard let state = groups[group], state.runs.wanted != own.flush else { return own }

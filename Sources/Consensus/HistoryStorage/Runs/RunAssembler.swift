@@ -1,19 +1,20 @@
 import Base
 import LogStorage
 
-/// Makes a run from what this node has of it, and from as few bytes of other replicas as possible.
-/// It checks every byte, so it need not trust any source, and each source may be damaged.
+/// Builds a history file (run) from what this node has of it, and from as few bytes of other
+/// replicas as possible. It checks every byte, so it need not trust any source, and each source may
+/// be damaged.
 ///
-/// - If this node has a damaged copy of the run, the table and each page and block come from that
-///   copy, unless their checksum is wrong.
-/// - Otherwise a block begins with the chunks that other runs of this node have, and only its rest
-///   is fetched. If its checksum is wrong then, the chunks may be of another history or purge, and
-///   the whole block is fetched.
+/// - If this node has a damaged copy of the history file, the table and each page and block come
+///   from that copy, unless their checksum is wrong.
+/// - Otherwise a block begins with the chunks that other files of this node have (its donors), and
+///   only its rest is fetched. If its checksum is wrong then, the chunks may be of another history
+///   or purge, and the whole block is fetched.
 /// - What was fetched whole and is wrong stays wanted, so that the next replica can supply it.
 ///
 ///     own table ──▶ footer ◀──▶ table ──▶ directories ◀──▶ blocks ──▶ end
 struct RunAssembler: Sendable {
-    /// What a step has made of the fetched bytes.
+    /// What a step has found out about the fetched bytes.
     enum Verdict: Sendable {
         /// The table, or all pages or blocks of the step, are intact.
         case accepted
@@ -22,7 +23,7 @@ struct RunAssembler: Sendable {
         case damaged
     }
 
-    /// The page or block at which an attempt has ended.
+    /// The page or block that no replica could supply in an earlier attempt.
     struct Obstacle: Sendable {
         let run: Run
         fileprivate let donors: [Run]
@@ -39,16 +40,18 @@ struct RunAssembler: Sendable {
         case end
     }
 
-    /// Bytes of the run under one checksum, of which the first are known.
+    /// A block or a directory page: a range of the file under one checksum. Its first bytes may be
+    /// known already.
     fileprivate struct Segment: Sendable {
         let range: Range<Int>
         let checksum: UInt32
-        /// Checked if it has all bytes.
+        /// The first bytes. Once they are complete, they have passed the checksum.
         private(set) var known = Bytes()
 
         var missing: Range<Int> { range.lowerBound + known.count..<range.upperBound }
 
-        /// Appends the bytes. If that completes the segment wrongly, all of it is missing again.
+        /// Appends the bytes. If they complete the segment with a wrong checksum, all of it is
+        /// missing again.
         mutating func add(_ bytes: Bytes) {
             guard !bytes.isEmpty else { return }
             known = known.isEmpty ? bytes : Bytes(known.array + bytes.array)
@@ -56,7 +59,7 @@ struct RunAssembler: Sendable {
         }
     }
 
-    /// The end of a run, in the place of its file.
+    /// The last bytes of a history file in memory, which can be read as if they were the file.
     private struct Tail: RunFiles {
         let offset: Int
         let bytes: Bytes
@@ -70,20 +73,21 @@ struct RunAssembler: Sendable {
     private let file: RunFile
     private let stepBytes: Int
     private let donors: [Run]
-    /// Whether this node has a file with the run's name.
+    /// Whether this node has a damaged or unconfirmed copy of the same file.
     private let hasCopy: Bool
     private var chunks: DonorChunks
     private var stage = Stage.ownTable
-    /// The bytes before it are written.
+    /// How many bytes of the new file are written.
     private var offset: Int
     private var pages: ArraySlice<PagePlace> = []
-    /// One copy may have the right footer, and another one the right table.
+    /// The footers of all copies so far. One copy may have the right footer, and another one the
+    /// right table.
     private var footers: [Bytes] = []
     /// The table and the footer, once they agree.
     private var tail = Bytes()
     private(set) var verdict = Verdict.undecided
 
-    /// - Parameter obstacle: it is asked for first, unless the donors have changed. So a block that
+    /// - Parameter obstacle: is asked for first, unless the donors have changed. So a block that
     ///   all replicas have lost does not make each attempt write the blocks before it again.
     init(_ file: RunFile, from offset: Int, donors: [Run], obstacle: Obstacle?, stepBytes: Int) {
         self.file = file
@@ -95,13 +99,14 @@ struct RunAssembler: Sendable {
         if let obstacle, obstacle.donors == donors { stage = .obstacle(obstacle.segment) }
     }
 
-    /// What the next step needs of the run, ascending.
+    /// What the next step needs of the history file, ascending.
     var wanted: [Range<Int>] {
         switch stage {
         case .ownTable, .obstacle, .directories, .blocks: segments.map(\.missing)
         case .footer: [footerRange]
         case .table(let range): [range]
-        // The question tells the source to let the run go. A repair must not depend on the answer.
+        // Asking for the last bytes tells the source that it need not keep the file any longer. A
+        // repair does not ask, so that it cannot fail for lack of an answer.
         case .end: hasCopy ? [] : [footerRange]
         }
     }
@@ -125,7 +130,7 @@ struct RunAssembler: Sendable {
         max(0, file.run.bytes - RunLayout.footerBytes)..<file.run.bytes
     }
 
-    /// Returns the next bytes of the run, which may be none.
+    /// Returns the next bytes of the history file, which may be none.
     ///
     /// - Parameter fetched: the bytes of `wanted`, joined.
     mutating func nextPiece(
@@ -178,7 +183,7 @@ struct RunAssembler: Sendable {
         return segments
     }
 
-    /// None if this node has no copy, or cannot read them.
+    /// The bytes of this node's damaged copy; empty if there is no copy, or if they cannot be read.
     private func ownBytes(at range: Range<Int>, in files: some RunFiles) -> Bytes {
         guard hasCopy else { return Bytes() }
         return unlessDamaged { () throws(RunDamage) in try file.read(range, from: files) }
@@ -199,7 +204,8 @@ struct RunAssembler: Sendable {
         }
     }
 
-    /// Begins with the pages if one of the footers agrees with the table in `source`.
+    /// Takes the table from `source`, if it matches one of the footers, and goes on to the pages.
+    /// Returns whether it did.
     private mutating func takeTable(from source: some RunFiles, _ files: some RunFiles) -> Bool {
         for footer in footers {
             guard let range = tableRange(namedBy: footer) else { continue }
@@ -239,7 +245,7 @@ struct RunAssembler: Sendable {
         return segments
     }
 
-    /// Joins what is not written yet of the header and of these consecutive bytes.
+    /// Joins the header and these consecutive ranges, without the bytes that are written already.
     private mutating func piece(of parts: [(start: Int, bytes: Bytes)]) -> Bytes {
         let parts =
             [(start: 0, bytes: RunLayout.header(of: file.run.name, cluster: file.cluster))] + parts

@@ -20,16 +20,16 @@ public struct UnreadableFile: Error, Hashable, Sendable {
     public init(_ reason: String) { self.reason = reason }
 }
 
-/// A run is missing, or its bytes are not what was written.
+/// A history file is missing, or its bytes are not what was written.
 struct RunDamage: Error, Hashable, Sendable {
     let run: RunName
     let what: String
 }
 
-/// Reads the parts of one run, and checks each.
+/// Reads the table, pages and blocks of one history file (run), and verifies their checksums.
 struct RunFile: Sendable {
     let run: Run
-    /// Another name than the run's while it is fetched, and for its index.
+    /// The file to read. It differs from the name in `run` during a fetch, and for a search index.
     let file: FileName
     let cluster: UInt64
 
@@ -93,8 +93,8 @@ struct RunFile: Sendable {
         return (start..<end, checksum)
     }
 
-    /// The checksum of the table continues that of the header. So the table of another run or
-    /// cluster is refused, although readers never read the header.
+    /// The checksum of the table continues that of the header. So the table of another history file
+    /// or cluster is refused, although readers never read the header.
     func table(from files: some RunFiles) throws(RunDamage) -> [PagePlace] {
         let header = RunLayout.header(of: run.name, cluster: cluster)
         let (range, checksum) = try tablePlace(from: files)

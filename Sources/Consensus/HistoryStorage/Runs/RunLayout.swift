@@ -1,9 +1,11 @@
 import Base
 import LogStorage
 
-/// The bytes of a run. Each byte is covered by a checksum.
+/// The layout of a history file (run). Each byte is covered by a checksum. A chunk is about 2 KiB
+/// of one chat's entries. The pages and the table form a directory with two levels, which leads
+/// from a chat and a position to a block.
 ///
-///     header   a `FileHeader`, the cluster, the run's name
+///     header   a `FileHeader`, the cluster, the file's name
 ///     blocks   the chunks of one chat each, by chat and position    ┐ as often
 ///     page     of the directory: a row for each of these blocks     ┘ as needed
 ///     table    a row for each page
@@ -13,9 +15,10 @@ import LogStorage
 enum RunLayout {
     private static let magic: UInt64 = 0x0A4E_5552_4B4F_4F52  // "ROOKRUN\n"
     static let footerBytes = 12
-    /// Enough for a run of a TiB. A damaged footer must not make a reader load more.
+    /// Enough for a history file of a TiB. A damaged footer must not make a reader load more.
     static let tableBytesMaximum = 1 << 30
-    /// A page ends with the block that reaches this size, so that a merge holds little of each run.
+    /// A page ends with the block that reaches this size, so that a merge holds little of each
+    /// history file.
     static let pageSpanBytes = 256 << 10
 
     static func header(of name: RunName, cluster: UInt64) -> Bytes {
@@ -45,12 +48,14 @@ enum RunLayout {
     }
 }
 
-/// A row of a page. Its block has, for each chunk: entries, length, bytes.
+/// Where a block is, and which entries it has: a row of a directory page. For each chunk, the block
+/// has the number of entries, the length and the bytes.
 struct BlockPlace: Sendable {
     let chat: ChatID
     let first: SequenceNumber
     var count: UInt64
-    /// In a chat's first block: the last seal before this run with entries of the chat. Else 0.
+    /// In a chat's first block: the last flush before this history file with entries of the chat.
+    /// Else 0.
     let previousFlush: UInt64
     var range: Range<Int>
     var checksum: UInt32
@@ -104,9 +109,9 @@ struct BlockPlace: Sendable {
     }
 }
 
-/// A row of the table.
+/// Where a directory page and its blocks are: a row of the table.
 struct PagePlace: Sendable {
-    /// Of the page's last block.
+    /// The chat of the page's last block. `end` is the position after that block's last entry.
     let chat: ChatID
     let end: SequenceNumber
     let blocks: Range<Int>
@@ -153,8 +158,8 @@ extension ByteReader {
 }
 
 extension ByteReader {
-    /// How many positions a chunk covers. They can be more than its bytes: an index of amendments
-    /// keeps only the newest version of each node.
+    /// Reads how many positions a chunk covers. That can exceed its length in bytes, because a
+    /// chunk of a chat's index of edits and reactions leaves out outdated tree nodes.
     mutating func readChunkCount() throws(DecodeFailure) -> Int {
         let count = try readVarint()
         try expect(count <= Int32.max, "a chunk of \(count) positions")

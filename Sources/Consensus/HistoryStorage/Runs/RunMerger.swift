@@ -1,9 +1,10 @@
 import Base
 import Settings
 
-/// Copies the chunks of neighbouring runs into one. It checks them, so damage is never copied.
+/// Merges neighbouring history files (runs) into one by copying their chunks. It verifies the
+/// checksums, so damage is never copied.
 ///
-/// If the name has partitions, it leaves out the chats of all others.
+/// If the output's name has a range of partitions, the chats of all other partitions are left out.
 struct RunMerger: Sendable {
     private struct Input: Sendable {
         var scanner: RunScanner
@@ -25,7 +26,8 @@ struct RunMerger: Sendable {
         partitions = name.partitions
     }
 
-    /// May be empty, if a step has met only chats that it leaves out.
+    /// The next bytes of the output. They may be empty, if this step has met only chats that are
+    /// left out.
     mutating func nextPiece(from files: some RunFiles) throws(RunDamage) -> Bytes {
         writer.expect(settings.stepBytes + settings.blockBytes)
         var skippedBytes = 0
@@ -60,7 +62,7 @@ struct RunMerger: Sendable {
         }
     }
 
-    /// The oldest of those with the lowest chat.
+    /// The input with the next chunk: of the inputs whose next chat is lowest, the oldest one.
     private mutating func nextInput(_ files: some RunFiles) throws(RunDamage) -> Int? {
         var best: (input: Int, chat: ChatID)?
         for input in inputs.indices {
@@ -82,7 +84,7 @@ extension EntryChunk {
     }
 }
 
-/// Writes the chunks of one seal as a run.
+/// Writes the chunks of one flush as a history file.
 struct RunFlusher: Sendable {
     private(set) var pendingFlush: any PendingFlush
     private(set) var writer: RunWriter

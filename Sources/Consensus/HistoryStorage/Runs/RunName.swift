@@ -1,10 +1,13 @@
 public import Base
 public import LogStorage
 
-/// Says what a run contains. Runs of the same name have the same bytes on all nodes.
+/// The name of a history file (run), which says what it contains. Files of the same name have the
+/// same bytes on all nodes.
 ///
-///     history-<group>-<lineage>-<first seal>-<last seal>-<stamp of the last seal>
+///     history-<group>-<lineage>-<first flush>-<last flush>-<stamp of the last flush>
 ///         [-<generation>[-<stamp of the purge>]][-p<first partition>-<last partition>]
+///
+/// A stamp is the random id of a flush, and the lineage is the stamp of the group's first flush.
 public struct RunName: Hashable, Sendable, CustomStringConvertible {
     static let prefix = "history-"
     static let unfinishedSuffix = ".unfinished"
@@ -12,12 +15,15 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
     public let group: ReplicaGroupID
     public let first: UInt64
     public let last: HistoryFlush
-    /// The generation of the last purge that the run has been through; 0 if there was none.
+    /// The number of the flush at which the file's last purge was ordered; 0 if it was never
+    /// purged.
     public let generation: UInt64
-    /// The stamp of the seal whose number is `generation`; nil for a seal from before format 7. Two
-    /// histories can purge the same seals at the same number, and remove different texts.
+    /// The stamp of the flush whose number is `generation`; nil for a flush from before format 7.
+    /// After a restore, the old and the new history can purge the same flushes at the same number,
+    /// and remove different texts.
     public let purgeStamp: UInt64?
-    /// The partitions whose chats a trimmed run has. Nil if it has all chats of its group.
+    /// The partitions whose chats the file has, if it was trimmed to them after a split. Nil if it
+    /// has all chats of its group.
     public let partitions: PartitionRange?
 
     /// - Precondition: `1 <= first <= last.number`.
@@ -34,12 +40,13 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
         self.partitions = partitions
     }
 
-    /// One word tells almost all runs apart. Each search looks up all runs of its group.
+    /// Hashes only one word, which tells almost all files apart. That matters because each search
+    /// looks up all files of its group.
     public func hash(into hasher: inout Hasher) {
         hasher.combine(last.stamp ^ (first &<< 32) ^ UInt64(group.rawValue))
     }
 
-    /// Nil for all other files, unfinished runs included.
+    /// Nil for all other files, unfinished history files included.
     public init?(_ file: FileName) {
         guard file.text.hasPrefix(Self.prefix) else { return nil }
         var parts = file.text.split(separator: "-", omittingEmptySubsequences: false)
@@ -66,7 +73,8 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
         guard self.file == file else { return nil }
     }
 
-    /// Whether the file is a run, an index or a part, finished or not. A start reads none of them.
+    /// Whether the file is a history file, an index or a part, finished or not. A start reads none
+    /// of them.
     public static func isHistory(_ file: FileName) -> Bool {
         file.text.hasPrefix(prefix) || file.text.hasPrefix(IndexLayout.prefix)
             || AttachmentPart.isPart(file)
@@ -82,22 +90,23 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
             + (partitions.map { "-p\($0.lowerBound)-\($0.upperBound - 1)" } ?? "")
     }
 
-    /// The newest seal whose stamp is in the name. Only a state that has this seal can tell whether
-    /// the run is its own.
+    /// The newest flush whose stamp is in the name. Only a state that has this flush can tell
+    /// whether the history file is its own.
     var reach: UInt64 { purgeStamp == nil ? last.number : max(last.number, generation) }
 
-    /// The purges up to this seal have nothing left to take out of the run.
+    /// The purges that were ordered up to this flush have nothing left to remove from the file.
     var cleanThrough: UInt64 { max(generation, first - 1) }
 
-    /// Whether this purge, or an earlier one that the run has missed, must rewrite the run.
+    /// Whether this purge, or an earlier one that the history file has missed, must rewrite the
+    /// file.
     func awaitsPurge(_ purge: (any HistoryPurge)?) -> Bool {
         guard let purge, cleanThrough < purge.generation else { return false }
         return purge.lowestFlush(ofPurgesAfter: cleanThrough) <= last.number
     }
 
-    /// Whether this run makes the other needless for a replica that can read both. If they have the
-    /// same seals, the run of the later purge wins, and then the one with fewer chats of other
-    /// groups.
+    /// Whether this history file makes the other needless for a replica that can read both. If they
+    /// have the same flushes, the file of the later purge wins, and then the one with fewer chats
+    /// of other groups.
     func contains(_ other: RunName) -> Bool {
         first <= other.first && other.last.number <= last.number
             && (flushes != other.flushes || (generation, other.width) >= (other.generation, width))
@@ -110,7 +119,7 @@ extension RunName: ByteCodable {
     /// Flags in the field `first`, so that names without these additions keep their encoding.
     private static let generationBit: UInt64 = 1 << 63
     private static let partitionsBit: UInt64 = 1 << 62
-    /// The same in the field `generation`.
+    /// A flag of the same kind in the field `generation`.
     private static let purgeStampBit: UInt64 = 1 << 63
 
     public func encode(into writer: inout ByteWriter) {
@@ -145,7 +154,8 @@ extension RunName: ByteCodable {
     }
 }
 
-/// An immutable file with the entries of consecutive seals of one group.
+/// A history file: an immutable file with the entries of consecutive flushes of one group, sorted
+/// by chat and position. It is a sorted run, as in an LSM tree.
 public struct Run: Hashable, Sendable {
     public let name: RunName
     public let bytes: Int

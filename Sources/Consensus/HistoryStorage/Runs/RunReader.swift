@@ -1,13 +1,15 @@
 import Base
 
-/// Finds entries in the runs of a group. It keeps the tables and pages that it has read.
+/// Finds entries in the history files (runs) of a group. It caches the tables and directory pages
+/// that it has read.
 ///
-/// A row names the last seal with entries of its chat, and each run names the seal before. So a
-/// reader visits only runs that hold the chat, newest first, and reads one block. A missing or
-/// damaged run breaks that chain, and the reader then tries each older run.
+/// A quiet chat has entries in few of the files, so trying them all would be slow. Instead, the
+/// chat's state names the last flush with its entries, and its first block in each file names the
+/// flush before. The reader follows that chain, newest first, and reads one block. A missing or
+/// damaged file breaks the chain, and the reader then tries each older file.
 struct RunReader: Sendable {
     enum Failure: Error, Sendable {
-        /// No run covers the seal.
+        /// No history file covers the flush.
         case hole
         case damage(RunDamage)
     }
@@ -32,11 +34,11 @@ struct RunReader: Sendable {
         pages = AgingCache(bytesMaximum: cacheBytes / 2)
     }
 
-    /// The chunks of the block with the entry.
+    /// The chunks of the block that has the entry.
     ///
-    /// - Parameter runs: the first one that covers a seal is read.
-    /// - Parameter last: the entry that the same reading found before, with a seal of its run. The
-    ///   search for an earlier entry of that chat begins there.
+    /// - Parameter runs: the group's history files. The first one that covers a flush is read.
+    /// - Parameter last: the entry that the same request found before, with a flush of the file
+    ///   that had it. The search for an earlier entry of that chat begins there.
     mutating func chunks(
         at place: FlushedPlace, after last: inout FlushedPlace?, in runs: [Run], cluster: UInt64,
         from files: some RunFiles
@@ -85,7 +87,8 @@ struct RunReader: Sendable {
                 return try directory.file.chunks(
                     of: block, in: try directory.file.read(block.range, from: files))
             } catch {
-                // The caller reports the run that broke the chain, and a scrub finds this one.
+                // Skip this file. The caller reports the file that broke the chain, and a scrub
+                // finds this one.
                 continue
             }
         }

@@ -1,6 +1,6 @@
 import Base
 
-/// Reads a whole run in order, one page with its blocks at a time, and checks every byte.
+/// Reads a whole history file in order, one page with its blocks at a time, and checks every byte.
 struct RunScanner: Sendable {
     let file: RunFile
     /// Nil before the first read.

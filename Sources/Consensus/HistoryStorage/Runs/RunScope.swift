@@ -1,28 +1,30 @@
 public import Base
 
-/// Which runs hold the history of one group: its own, and for earlier seals its ancestors'.
+/// Says which history files (runs) a group reads: its own, and for earlier flushes those of the
+/// groups from which it was split, its ancestors.
 ///
-/// A run is an immutable file with the entries of consecutive seals, for all chats of a group.
-/// After a split, each of the parent's runs has chats of both successors. Dividing the files during
-/// the split would be simplest, but clients would wait while the whole history is rewritten, and
-/// the disk would need room for a second copy.
+/// A history file has the entries of consecutive flushes, for all chats of a group. So after a
+/// split, each of the parent's files has chats of both successors. Dividing the files during the
+/// split would be simplest, but clients would wait while the whole history is rewritten, and the
+/// disk would need room for a second copy.
 ///
-/// So both successors read the parent's files where they are. Such a run is shared. The rule is
-/// that every seal was made by exactly one group, and its runs bear that group's number for ever.
-/// No merge joins the seals of two groups. So a run's name and the group's `Descent` say whether
-/// the group can use the file, and no manifest is needed. For example, if `g100` ended after seal
-/// 20, its successor `g2000` reads seals 1 to 20 from runs of `g100`, and later seals from its own.
+/// So both successors read the parent's files where they are. Such a file is shared. The rule is
+/// that every flush was made by exactly one group, and its files bear that group's number for ever.
+/// No merge joins the flushes of two groups. So a file's name and the group's `Descent` say whether
+/// the group can use the file, and no manifest is needed. For example, if `g100` ended after flush
+/// 20, its successor `g2000` reads flushes 1 to 20 from files of `g100`, and later flushes from its
+/// own.
 ///
 /// Sharing for ever would make each new replica of a successor fetch the other successor's chats
 /// too. It would also keep texts on the disk that the other successor has purged. So each successor
-/// later trims the shared runs in the background: it writes a copy with only its own partitions.
+/// later trims the shared files in the background: it writes a copy with only its own partitions.
 /// The copy keeps the ancestor's number, and its name adds the partitions. Nodes trim at different
-/// times, so a group accepts every run that has at least its partitions.
+/// times, so a group accepts every file that has at least its partitions.
 ///
 /// `HistoryStore+Sharing.swift` has the rules for when a shared file may change or go.
 public struct RunScope: Hashable, Sendable {
     public let group: ReplicaGroupID
-    /// Nil if the group has made all its seals itself.
+    /// Nil if the group has made all its flushes itself.
     public let descent: Descent?
 
     public init(of group: ReplicaGroupID, descent: Descent?) {
@@ -30,16 +32,18 @@ public struct RunScope: Hashable, Sendable {
         self.descent = descent
     }
 
-    /// The groups whose numbers its runs and parts may have, the oldest first.
+    /// The groups whose numbers its history files and parts may have, the oldest first.
     public var groups: [ReplicaGroupID] { (descent?.ancestors.map(\.share.group) ?? []) + [group] }
 
-    /// The group that has made the seal. The runs with this seal are named after that group.
+    /// The group that has made the flush. The history files with this flush are named after that
+    /// group.
     public func maker(ofFlush flush: UInt64) -> ReplicaGroupID {
         descent?.ancestors.first { flush <= $0.lastFlush.number }?.share.group ?? group
     }
 
-    /// Whether the group can read the run's seals from this run. An ancestor's run must lie within
-    /// the history that the group has inherited, and have all of the group's partitions.
+    /// Whether the group can read the history file's flushes from this file. An ancestor's file
+    /// must lie within the history that the group has inherited, and have all of the group's
+    /// partitions.
     public func includes(_ name: RunName) -> Bool {
         guard maker(ofFlush: name.first) == name.group else { return false }
         guard let descent,
@@ -50,15 +54,15 @@ public struct RunScope: Hashable, Sendable {
             && name.partitions?.covers(descent.share.partitions) != false
     }
 
-    /// Whether the run is an ancestor's, and still has the chats of other groups.
+    /// Whether the history file is an ancestor's, and still has the chats of other groups.
     public func shares(_ name: RunName) -> Bool {
         name.group != group && name.partitions != descent?.share.partitions
     }
 }
 
 extension [Run] {
-    /// The seals up to `flush` that these runs lack. Nil unless the runs are ascending, do not
-    /// overlap, and belong to that history.
+    /// The flushes up to `flush` that these history files lack. Nil unless the files are ascending,
+    /// do not overlap, and belong to that history.
     public func holes(through flush: HistoryFlush, in scope: RunScope) -> [ClosedRange<UInt64>]? {
         let history = KnownHistory(in: scope, through: flush, stamps: nil)
         var holes: [ClosedRange<UInt64>] = []

@@ -1,18 +1,18 @@
 import Base
 import Settings
 
-/// Makes the bytes of a run from its chunks, piece by piece.
+/// Encodes a history file (run) from its chunks, piece by piece.
 ///
 /// Blocks are cut greedily from a chat's first chunk on. So the bytes depend on the chunks alone,
-/// not on the merges that led to the run.
+/// not on the merges that led to the history file.
 struct RunWriter: Sendable {
     private let blockBytes: Int
     private let pageBlocks: Int
     private let headerChecksum: UInt32
     private var piece = ByteWriter()
-    /// Bytes of the pieces that were taken.
+    /// The total size of the pieces returned so far.
     private var takenBytes = 0
-    /// Of the page that is being filled. The last one may grow.
+    /// The blocks of the directory page that is being filled. The last block may still grow.
     private var blocks: [BlockPlace] = []
     private var table = ByteWriter()
     private var last: (chat: ChatID, end: SequenceNumber)?

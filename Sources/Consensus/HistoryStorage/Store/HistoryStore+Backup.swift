@@ -1,14 +1,15 @@
 public import Base
 public import LogStorage
 
-/// The runs of seals that still wait for the disk. A backup cannot wait for a disk that is full or
-/// hangs, so a worker makes the same bytes in memory.
+/// The history files (runs) of flushes that are not written yet. A backup cannot wait for a disk
+/// that is full or hangs, so a worker makes the same bytes in memory.
 public struct UnwrittenRuns: Sendable {
     public static let none = UnwrittenRuns(flushers: [])
 
     let flushers: [(name: RunName, flusher: RunFlusher)]
 
-    /// Ascending. It takes time for each entry, and reads no file.
+    /// The files with their bytes, ascending. This encodes every entry, so call it on a worker. It
+    /// reads no file.
     public func encode() -> [(run: Run, bytes: Bytes)] {
         flushers.map { name, first in
             var (flusher, file) = (first, ByteWriter())
@@ -19,11 +20,12 @@ public struct UnwrittenRuns: Sendable {
     }
 }
 
-/// A backup copies runs as they are.
+/// A backup copies history files as they are.
 extension HistoryStore {
-    /// The runs that a snapshot at `flush` needs; nil while one is being written or fetched.
+    /// The history files that a snapshot at `flush` needs; nil while one is being written or
+    /// fetched.
     ///
-    /// - Parameter unwritten: the last ones, which need not be on the disk yet. Ascending.
+    /// - Parameter unwritten: the newest files, which need not be on the disk yet. Ascending.
     public func runs(
         of group: ReplicaGroupID, through flush: HistoryFlush, endingWith unwritten: [Run] = []
     ) -> [Run]? {
@@ -33,20 +35,21 @@ extension HistoryStore {
         return runs.cover(through: flush) ? runs : nil
     }
 
-    /// The runs that `write` will make of these seals of the group.
+    /// The history files that `write` will make of these flushes of the group.
     public func runs(
         of group: ReplicaGroupID, for pendingFlushes: [any PendingFlush]
     ) -> UnwrittenRuns {
         UnwrittenRuns(flushers: pendingFlushes.map { flusher(for: $0, of: group) })
     }
 
-    /// The runs that the replica reads, whether or not they cover all seals.
+    /// The history files that the replica reads, whether or not they cover all flushes.
     public func allRuns(of group: ReplicaGroupID) -> [(run: Run, isDamaged: Bool)] {
         guard let runs = groups[group]?.runs else { return [] }
         return runs.intact.map { ($0, false) } + runs.damaged.map { ($0, true) }
     }
 
-    /// Work that reads a part of a run; nil if the run is not here, or ends before `offset`.
+    /// Work that reads a range of a history file; nil if the file is not here, or ends before
+    /// `offset`.
     public func copying(_ name: RunName, from offset: Int, count: Int) -> HistoryWork? {
         guard let run = intactRun(name), (0..<run.bytes).contains(offset) else { return nil }
         let range = offset..<min(offset + count, run.bytes)
@@ -65,7 +68,8 @@ extension HistoryResult {
 }
 
 extension [Run] {
-    /// Whether these runs follow each other from the first seal to `flush`, and are of its history.
+    /// Whether these history files follow each other from the first flush to `flush`, and are of
+    /// its history.
     public func cover(through flush: HistoryFlush) -> Bool {
         var reached = HistoryFlush.none
         for run in self {
@@ -78,7 +82,8 @@ extension [Run] {
 }
 
 extension Run {
-    /// Checks every byte of a copy of this run. Returns what is wrong with it; nil if nothing is.
+    /// Checks every byte of a copy of this history file. Returns what is wrong with it; nil if
+    /// nothing is.
     public func damage(
         ofCopy file: FileName, among files: some RunFiles, cluster: UInt64
     ) -> String? {

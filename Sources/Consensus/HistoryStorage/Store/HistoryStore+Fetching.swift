@@ -2,31 +2,33 @@ import Base
 import LogStorage
 import Settings
 
-/// Runs that are missing or damaged come from other replicas, the oldest first.
+/// Fetches missing or damaged history files (runs) from other replicas, the oldest first. The
+/// replicas may have merged differently, so this one first asks which file covers a missing flush.
 ///
-///     which run? ──▶ pieces ──▶ assembled ──▶ written ──▶ checked ──▶ named
+///     which one? ──▶ pieces ──▶ assembled ──▶ written ──▶ checked ──▶ named
 ///          ▲          ▲ │                        │
-///          └──────────│─┘                        │   another replica goes on with the same run
+///          └──────────│─┘                        │   another replica goes on with the same file
 ///                     └──────────────────────────┘
 ///
 /// If no replica supplies an intact copy, all are asked again for their damaged ones. Only then
-/// does a seal count as unsupplied.
+/// does a flush count as unsupplied.
 extension HistoryStore {
     struct Fetching: Sendable {
         let group: ReplicaGroupID
-        /// A seal without a run.
+        /// The flush for which a file is wanted.
         var flush: UInt64
+        /// Selects the replica to ask. Each retry takes the next one.
         var attempt: Int
         /// Questions in a row that brought no bytes.
         var failures = 0
         /// Copies that came and were damaged.
         var damagedCount = 0
-        /// Whether the next or open question is for the name of a run.
+        /// Whether the next or open question is for the name of a history file.
         var isNaming = true
-        /// Whether the replicas are asked the second time, for damaged copies too.
+        /// Whether this is the second round of questions, in which damaged copies will do too.
         var acceptsDamage = false
         var download: Download?
-        /// Where the last attempt to assemble each run has ended.
+        /// Where the last attempt to assemble each history file has ended.
         var obstacles: [RunAssembler.Obstacle] = []
 
         /// False for a late answer to an earlier question.
@@ -37,14 +39,15 @@ extension HistoryStore {
         }
     }
 
-    /// A run that a replica has named.
+    /// The transfer of a history file that another replica has named.
     struct Download: Sendable {
         let run: Run
         var output: RunOutput
         var source: NodeID?
-        /// Whether the run was named since the awaited snapshot last changed.
+        /// Whether a replica has named the file since the awaited snapshot last changed. Only then
+        /// is it known to belong to that snapshot's history.
         var isConfirmed = true
-        /// Runs of this node with some of its chunks.
+        /// This node's history files that have some of the same chunks, which need not be fetched.
         var donors: [RunName] = []
         /// Nil if an intact copy is fetched without donors, and while a worker has it.
         var assembler: RunAssembler?
@@ -52,15 +55,17 @@ extension HistoryStore {
         var damagedSources: [NodeID?] = []
         var wanted = WantedBytes([], pieceBytes: 1)
 
-        /// Most of its bytes come from this node's damaged copy. They count as fetched ones for the
-        /// rate, or one bad block would have a whole run copied at full speed beside the log.
+        /// Whether most of the bytes come from this node's damaged copy. They count towards the
+        /// rate limit as if they were fetched. Otherwise one bad block would have a whole file
+        /// copied at full speed, and slow down the log.
         var isRepair: Bool { donors.contains(run.name) }
     }
 
     static var retryDelay: Duration { .milliseconds(100) }
     /// Enough to ask each of the largest number of voters.
     static var failuresMaximum: Int { Limits.votersMaximum }
-    /// So many failures later, a run that has begun may give way to another replica's.
+    /// After so many failures, the job asks again which file covers the flush, because the other
+    /// replicas may have merged it differently.
     private static var failuresBeforeNaming: Int { 4 }
     private static var damagedCopiesMaximum: Int { 3 }
 
@@ -68,7 +73,8 @@ extension HistoryStore {
         min(transfer.snapshotPartBytes, HistoryMessage.pieceBytesMaximum)
     }
 
-    /// What one round of questions asks for. Small pieces do not wait for each other.
+    /// How many bytes to ask for at once. Small pieces are requested together, so that each does
+    /// not cost a round trip.
     private var roundBytes: Int {
         let rate = transfer.snapshotBytesPerSecondMaximum
         let bytes = min(256 << 10, rate > 0 ? rate / 10 : .max)
@@ -154,7 +160,7 @@ extension HistoryStore {
         }
     }
 
-    // MARK: Which run
+    // MARK: Which history file
 
     private mutating func askForRun(_ job: HistoryJob, _ fetching: Fetching, at now: Instant) {
         var fetching = fetching
@@ -170,7 +176,7 @@ extension HistoryStore {
             of: fetching.group, attempt: fetching.attempt, at: now)
     }
 
-    /// A replica has named the run that covers the seal.
+    /// A replica has named the history file that covers the flush.
     private mutating func consider(
         _ run: Run, from node: NodeID?, _ job: HistoryJob, _ fetching: Fetching, at now: Instant
     ) {
@@ -202,7 +208,8 @@ extension HistoryStore {
         guard run.bytes - (fetching.download?.output.bytes ?? 0) < space.freeBytes else {
             directives.append(.observe(.outOfSpace(run.name)))
             setAside(&fetching)
-            // Nothing shows that damaged copies make a whole run, so the loss must be reported.
+            // The second round cannot show that damaged copies add up to a whole file. So count
+            // this as a failure, which gets the loss reported.
             if fetching.acceptsDamage { return fail(job, fetching, at: now) }
             return retry(job, fetching, at: now)
         }
@@ -230,8 +237,9 @@ extension HistoryStore {
                 remove([partial.file])
             }
         }
-        // A few small donors save too little, and a huge one takes too long to read. Only an
-        // assembler can use damaged copies.
+        // Use this node's own files (donors) only if that pays: a few small ones save too little,
+        // and a huge one takes too long to read. The second round always uses them, because only an
+        // assembler can deal with damaged copies.
         let donors = runs.donors(for: run.name).filter {
             fetching.acceptsDamage || $0.bytes / 16 <= run.bytes
         }
@@ -247,7 +255,8 @@ extension HistoryStore {
 
     // MARK: Its bytes
 
-    /// All that has come is written, or is with the assembler.
+    /// Chooses the next ranges to fetch, or checks the file if it is complete. All bytes so far are
+    /// written, or are with the assembler.
     private mutating func wantMore(_ job: HistoryJob, _ fetching: Fetching, at now: Instant) {
         var fetching = fetching
         guard let download = fetching.download else { unreachable("more of no run") }
@@ -306,8 +315,9 @@ extension HistoryStore {
 
     // MARK: Failures
 
-    /// The assembler has found damage in fetched bytes. When a replica has sent such bytes twice,
-    /// all others have had their turn. The next one may then name another run with the seal.
+    /// Asks the next replica for the bytes in which the assembler has found damage. If the same
+    /// replica has sent damaged bytes twice, all others have been tried. The download is then set
+    /// aside, and the next replica may name another file with the flush.
     private mutating func askNextForBadBytes(
         _ job: HistoryJob, _ fetching: Fetching, at now: Instant
     ) {
@@ -325,13 +335,14 @@ extension HistoryStore {
         retry(job, fetching, at: now)
     }
 
-    /// A copy that was lent as intact has arrived damaged.
+    /// Tells the other replicas to verify their copies, because one that was sent as intact has
+    /// arrived damaged.
     private mutating func announceSuspicion(_ job: HistoryJob, _ fetching: Fetching) {
         guard let name = fetching.download?.run.name, !fetching.acceptsDamage else { return }
         directives.append(.announce(fetching.group, HistoryMessage(job: job, .suspect(name))))
     }
 
-    /// A replica was silent, lacks the run, or has a damaged one.
+    /// A replica was silent, lacks the history file, or has a damaged one.
     private mutating func fail(_ job: HistoryJob, _ fetching: Fetching, at now: Instant) {
         var fetching = fetching
         fetching.failures += 1
@@ -343,7 +354,7 @@ extension HistoryStore {
                 (fetching.acceptsDamage, fetching.failures, fetching.damagedCount) = (true, 0, 0)
                 return retry(job, fetching, at: now)
             }
-            // A run that no replica has must not hold up the others.
+            // A history file that no replica has must not hold up the others.
             let (group, flush) = (fetching.group, fetching.flush)
             groups.update(group) {
                 if !$0.unsupplied.contains(flush) { $0.unsupplied.append(flush) }
@@ -354,7 +365,7 @@ extension HistoryStore {
                 attempt: fetching.attempt, obstacles: fetching.obstacles)
             searchIfDue(group)
             retry(job, fetching, at: now)
-            // An awaited snapshot may do without the run.
+            // Check the awaited snapshot again, because it does not wait for a lost file.
             return proceed(at: now)
         }
         retry(job, fetching, at: now)
@@ -370,7 +381,8 @@ extension HistoryStore {
         pause(job, until: now + Self.retryDelay)
     }
 
-    /// Keeps the file for the time when a replica names its run again.
+    /// Ends the download, but keeps its unfinished file in case a replica names that history file
+    /// again.
     private mutating func setAside(_ fetching: inout Fetching) {
         if let obstacle = fetching.download?.assembler?.obstacle {
             fetching.obstacles.removeAll { $0.run == obstacle.run }

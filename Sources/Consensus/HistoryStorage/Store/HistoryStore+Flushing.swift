@@ -2,14 +2,15 @@ import Base
 import LogStorage
 import Settings
 
-/// Seals become runs, one after the other in each group.
+/// Writes each flush of a group's entries as a history file (run), one after the other.
 extension HistoryStore {
     struct Flushing: Sendable {
         var output: RunOutput
-        /// Nil while a worker has it.
+        /// Nil while a worker has the flusher.
         var flusher: RunFlusher?
+        /// The group's chats without the flushed entries. A worker packs them in the last step.
         var rows: (any Sendable)?
-        /// Nil once they are written.
+        /// The flush's attachment parts; nil once they are written.
         var parts: PartWriting?
     }
 
@@ -25,7 +26,8 @@ extension HistoryStore {
         if parts.isEmpty {
             work(job, .flush(flusher), .flushing)
         } else {
-            // The run comes last, and its sync of the directory makes their names durable.
+            // Write the attachment parts first. The history file's sync of the directory then makes
+            // their names durable too.
             flushing.flusher = flusher
             flushing.parts = PartWriting(parts, previousFlush: state.flushedAt, at: now)
             writeParts(of: &flushing, by: job, at: now)
@@ -70,7 +72,7 @@ extension HistoryStore {
             }
             work(job, .flush(flusher), .flushing)
         case .outOfSpace:
-            // It begins again when the disk has been measured with space.
+            // The flush starts again when the disk is next measured with free space.
             isOutOfSpace = true
             let parts = groups[name.group]?.unwritten.first?.changes.addedParts ?? []
             remove([flushing.output.file] + parts.map(\.part.unfinishedFile))
@@ -91,7 +93,7 @@ extension HistoryStore {
         let newChanges = groups.update(run.name.group) { state -> FlushChanges? in
             state.flushing = nil
             let changes = state.unwritten.removeFirst().changes
-            // A received snapshot may have overtaken the seal.
+            // A received snapshot may have overtaken the flush.
             let isNew = run.name.last.number > state.runs.flush.number
             for added in changes.addedParts { state.parts.add(added.part, isNew: isNew) }
             state.parts.remove(changes.removedParts, by: run.name.last.number)
@@ -103,7 +105,8 @@ extension HistoryStore {
             followBucket(changes, at: run.name.last.number, of: run.name.group)
         }
         recordPurge(of: run.name.group, after: generation)
-        // First: runs of other histories must be gone before a snapshot covers their seals.
+        // Tidy up before reporting the flush. Files of an abandoned history must be gone before a
+        // snapshot covers their flushes, or the next start might trust them.
         proceed(at: now)
         directives.append(.observe(.wrote(run)))
         directives.append(.flushed(run.name.group, run.name.last, rows: rows))

@@ -3,7 +3,7 @@ import Base
 // Rules that hold between two events:
 //
 // - Each job that the store or a group waits for exists, and `nextDeadline` misses no timer.
-//   Otherwise seals, merges or repairs would stop for good.
+//   Otherwise flushes, merges or repairs would stop for good.
 // - A group without a replica here writes and fetches nothing.
 // - A group with work has `mayHaveWork` set, or the store would skip it.
 // - `RunSet` and `PartSet` have the rules for the files of a group.

@@ -5,9 +5,10 @@ import Settings
 /// After most events the store looks for work in its groups. It skips a group that had none and has
 /// not changed since, so that an event costs little more on a node with many groups.
 ///
-/// The flag is read through `update`, because a subscript would copy the whole `Group`.
+/// The flag `mayHaveWork` is read through `update`, because a subscript would copy the whole
+/// `Group`.
 extension HistoryStore {
-    /// Removes the files that a replica no longer needs, and begins its next seal and fetches.
+    /// Removes the files that a replica no longer needs, and begins its next flush and fetches.
     mutating func maintain(_ group: ReplicaGroupID, at now: Instant) {
         guard groups.update(group, { $0.isOpen && $0.mayHaveWork }) == true else { return }
         tidy(group, at: now)
@@ -63,7 +64,8 @@ extension HistoryStore {
         if let arrived { directives.append(.arrived(group, arrived)) }
     }
 
-    /// A run that was here at the start, and that the replica gives up, may be an operator's copy.
+    /// Logs why the replica gives up files that it found at its start. An operator may have put
+    /// them there, and should learn that they were not used.
     private mutating func reportRefusals(
         among runs: [Run], of group: ReplicaGroupID, holes: [ClosedRange<UInt64>]
     ) {
@@ -79,7 +81,8 @@ extension HistoryStore {
         }
     }
 
-    /// Removes a half-fetched run when others cover its seals, or when a purge covers it.
+    /// Removes a half-fetched history file when others cover its flushes, or when a purge covers
+    /// it.
     private mutating func tidyPartial(of state: inout Group, holes: [ClosedRange<UInt64>]) {
         guard let partial = state.partial else { return }
         let (name, wanted) = (partial.name, state.runs.wanted)
@@ -95,7 +98,7 @@ extension HistoryStore {
 }
 
 extension HistoryStore.Group {
-    /// Whether anything is left to seal, fetch, merge or remove. Work that has to wait counts too,
+    /// Whether anything is left to flush, fetch, merge or remove. Work that has to wait counts too,
     /// so the answer does not depend on the time, the free space or other groups.
     func hasWork(as group: ReplicaGroupID, under settings: HistorySettings) -> Bool {
         guard unwritten.isEmpty, partial == nil, unsupplied.isEmpty, lostFlushes.isEmpty,

@@ -2,15 +2,17 @@ import Base
 import LogStorage
 import Settings
 
-/// Neighbouring runs become one, so that a page needs fewer reads. Nothing waits for a merge.
+/// Merges neighbouring history files (runs) into one, so that reading a chat touches fewer files.
+/// Nothing waits for a merge.
 ///
-/// A purge and a trim are both merges with a single input. Each merge of inherited runs keeps only
-/// the chats of the group's partitions, so it trims them as well.
+/// Two other rewrites are merges with a single input. A purge leaves out deleted texts. A trim
+/// leaves out the chats that a split has given to another group; each merge of inherited files does
+/// that as well.
 extension HistoryStore {
     struct Merging: Sendable {
         let group: ReplicaGroupID
         var output: RunOutput
-        /// Nil while a worker has it.
+        /// Nil while a worker has the merger.
         var merger: RunMerger?
         let inputs: [Run]
         var nextStep = Instant(nanoseconds: 0)
@@ -19,8 +21,9 @@ extension HistoryStore {
     /// While the log's syncs are slow, merging goes this many times slower.
     private static var yieldFactor: Int { 4 }
 
-    /// A purge must be reported even if this node rewrites no run, because fetched ones replace
-    /// them all: its log still has the texts.
+    /// Records whether the group has a purge newer than `generation`. Its end must be reported even
+    /// if this node rewrites no file, because it has fetched purged ones: the report makes the node
+    /// replace its log, which still has the texts.
     mutating func recordPurge(of group: ReplicaGroupID, after generation: UInt64) {
         if groups[group]?.purgeGeneration ?? 0 > generation { isPurging = true }
     }
@@ -51,7 +54,8 @@ extension HistoryStore {
         work(job, .merge(merger), .maintenance)
     }
 
-    /// The smallest of the groups' first merges, unless a shared run waits for its last readers.
+    /// Chooses the next merge, which is usually the smallest. But a shared file that another group
+    /// has trimmed already comes first, so that it can be removed.
     private mutating func nextMerge() -> (group: ReplicaGroupID, runs: [Run])? {
         var smallest: (group: ReplicaGroupID, runs: [Run])?
         for group in dirtyGroups() {
@@ -75,8 +79,9 @@ extension HistoryStore {
         return state.group == group ? merging : nil
     }
 
-    /// An awaited snapshot may bring another purge. Waiting for it saves a node that catches up
-    /// from replacing its log once for each group.
+    /// Whether the group has no purge left to do. While a snapshot is awaited the answer is no,
+    /// because it may bring another purge. A node that catches up then replaces its log once,
+    /// instead of once for each group.
     private func isPurged(_ group: ReplicaGroupID) -> Bool {
         guard let state = groups[group] else { return true }
         return state.purgeGeneration <= state.runs.keptCount && state.runs.awaited == nil
@@ -135,7 +140,7 @@ extension [Run] {
 extension HistoryStore.Group {
     var purgeGeneration: UInt64 { purge?.generation ?? 0 }
 
-    /// The runs that a purge must still rewrite.
+    /// The history files that a purge must still rewrite.
     var unpurged: [Run] {
         guard let purge else { return [] }
         return (runs.readable + runs.lingering).filter { $0.name.awaitsPurge(purge) }
@@ -143,8 +148,9 @@ extension HistoryStore.Group {
 
     /// The merges that are due, then the purges, then the trims.
     func merges(in scope: RunScope, under settings: HistorySettings) -> [[Run]] {
-        // A purge begins only when the durable snapshot has its generation. A fetched run may have
-        // a later generation already, and is left alone until then.
+        // A purge begins only when the durable snapshot includes the flush that ordered it, its
+        // generation. A fetched file may have been through a later purge already, and is left alone
+        // until the replica has reached that one.
         let generation = purge?.generation ?? 0
         guard generation <= runs.keptCount, !isEnded else { return [] }
         let merges = runs.merges(under: settings).filter { runs in

@@ -1,19 +1,22 @@
 import Base
 import LogStorage
 
-/// A probe gives the node a read to time while users cause none.
+/// A node notices a slow disk by timing its reads. While users cause no reads, a probe gives it one
+/// to time.
 extension HistoryStore {
     private typealias Place = (file: FileName, offset: Int)
 
-    /// Has a reader read one byte of a run or a part, if there is any. The place is random, because
-    /// one that was read before comes from the page cache. Nothing waits for the result.
+    /// Has a worker read one byte of a history file or an attachment part, if there is any. The
+    /// place is random, because one that was read before comes from the page cache. Nothing waits
+    /// for the result.
     public mutating func probeDisk() {
         let places: [Place] = [placeInRuns(), placeInParts()].compactMap(\.self)
         guard let place = places.randomElement(using: &random) else { return }
         work(nextJob(), .probe(place.file, offset: place.offset), .reading)
     }
 
-    /// Each byte is as likely, so most probes go to the large old runs, which are seldom cached.
+    /// Each byte is equally likely, so most probes go to the large old history files, which are
+    /// seldom cached.
     private mutating func placeInRuns() -> Place? {
         let runs: [Run] = groups.values.flatMap(\.runs.intact)
         var offset: Int = random.below(max(runs.reduce(0) { $0 + $1.bytes }, 1))

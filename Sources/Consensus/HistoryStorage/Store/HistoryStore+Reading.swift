@@ -1,7 +1,8 @@
 public import Base
 
-/// Readings run on workers. One that meets a damaged or missing run borrows the block from another
-/// replica and runs again, so it does not wait for the repair.
+/// Runs the reads of flushed entries (readings) on workers. If a reading meets a damaged or missing
+/// history file, the store borrows the block from another replica and starts the reading again. So
+/// a client does not wait for the repair.
 extension HistoryStore {
     struct Reading: Sendable {
         enum Reader: Sendable {
@@ -13,18 +14,18 @@ extension HistoryStore {
         let group: ReplicaGroupID
         let reader: Reader
         let deadline: Instant
-        /// The runs that the worker was given.
+        /// The history files that the worker was given.
         var runs: [Run] = []
         var missing: FlushedPlace?
         var attempt: Int
         var failures = 0
     }
 
-    /// Within the time that a request waits.
+    /// Shorter than the time for which a request waits for its answer.
     static var readingTimeout: Duration { .seconds(8) }
     private static var borrowedBlocksMaximum: Int { 1_024 }
 
-    /// `read` follows, with the same ticket.
+    /// Starts a reading. The directive `read` follows, with the same ticket.
     public mutating func read(
         _ reading: any HistoryReading, of group: ReplicaGroupID, ticket: UInt64, at now: Instant
     ) {
@@ -66,7 +67,7 @@ extension HistoryStore {
         switch event {
         case .worked(.bytes(let bytes)): finish(job, reading, with: bytes)
         case .worked(.unreadable(let place, let damage)):
-            // Merges and repairs remove runs without waiting for readers.
+            // Merges and repairs remove history files without waiting for readers.
             let hasOtherRuns = readableRuns(for: reading) != reading.runs
             if hasOtherRuns, now < reading.deadline {
                 return run(job, reading)

@@ -6,17 +6,18 @@ import Settings
 extension HistoryStore {
     struct Scrub: Sendable {
         let job: HistoryJob
-        /// The last one comes next.
+        /// The history files to read. The last element comes next.
         var waiting: [Run]
-        /// They come after the runs.
+        /// The attachment parts to read after them.
         var parts: [AttachmentPart]
         let totalBytes: Int
-        /// Of the files that are done.
+        /// The size of the files that have been read.
         var doneBytes = 0
         var scanner: RunScanner?
     }
 
-    /// Nodes do not remember their last scrub. So each begins one soon, with any of its runs.
+    /// A node does not remember its last scrub across a restart. So it begins one soon after each
+    /// start, with a random file.
     static var firstScrubDelay: Duration { .seconds(3_600) }
 
     /// Begins a scrub, in place of one that is under way.
@@ -80,7 +81,7 @@ extension HistoryStore {
         guard var scrub = scrub.take() else { return }
         scrub.doneBytes += scrub.scanner.take()?.file.run.bytes ?? 0
         while let run = scrub.waiting.popLast() {
-            // A merge has checked the runs that it has replaced.
+            // Skip a file that a merge has replaced meanwhile. The merge has checked it.
             guard intactRun(run.name) == run else {
                 scrub.doneBytes += run.bytes
                 continue

@@ -1,21 +1,24 @@
 import Base
 import LogStorage
 
-/// While no replica supplies a run or a part, the node looks for it in its own directory. An
-/// operator may have put a copy from a backup there. The node reports each copy that it refuses.
+/// While no replica supplies a history file (run) or an attachment part, the node looks for it in
+/// its own directory. An operator may have put a copy from a backup there. The node reports each
+/// copy that it refuses.
 ///
 ///     listed ──▶ earlier removals done ──▶ each file checked, and taken ──▶ pause ──▶ again
 extension HistoryStore {
     struct Searching: Sendable {
         let group: ReplicaGroupID
-        /// The last one comes next.
+        /// The files to check. The last element comes next.
         var runs: [Run] = []
         var parts: [AttachmentPart] = []
-        /// Before the step that a worker takes.
+        /// The scanner as it was before the step that a worker is doing.
         var scanner: RunScanner?
-        /// Whether that step has failed before. If it passes now, the check begins anew.
+        /// Whether that step failed in an earlier check. If it passes now, the file was replaced,
+        /// and is checked from its beginning.
         var isRepeat = false
-        /// Checks that have failed, before their last step. So damage costs one step each time.
+        /// The scanners of failed checks, just before the step that failed. The next check repeats
+        /// only that step, so a damaged file is not read in full every 5 s.
         var failed: [RunScanner] = []
         /// Each refusal is reported once.
         var refused: [FileName] = []
@@ -46,7 +49,8 @@ extension HistoryStore {
             searching.parts = parts.filter(state.parts.missing.contains)
             searching.failed.removeAll { !searching.runs.contains($0.file.run) }
             jobs[job] = .searching(searching)
-            // A run of another history may be listed while its removal waits for the disk.
+            // Wait for pending removals, because the list may have a file of an abandoned history
+            // that is about to go.
             return directives.append(.disk([.synchronizeDirectory, .complete(job.token)]))
         case .written, .outOfSpace: break
         case .worked(.checked(let scanner)) where searching.isRepeat || !scanner.isAtEnd:
@@ -72,8 +76,8 @@ extension HistoryStore {
         checkNext(job, searching, at: now)
     }
 
-    /// Reports the runs that would fill a hole, but do not belong to the history. Those that
-    /// another group lists were not meant for this one.
+    /// Reports the files that have missing flushes, but do not belong to the group's history. Those
+    /// that another group lists were not meant for this one.
     private mutating func refuseOthers(
         among names: [RunName], than history: KnownHistory, _ searching: inout Searching
     ) {
@@ -113,7 +117,7 @@ extension HistoryStore {
         guard let runs = groups[group]?.runs, runs.canAdopt(run.name, into: history(of: group))
         else { return }
         groups.update(group) { $0.runs.add(run, isConfirmed: true) }
-        // The repair of a damaged run is reported when all its seals are covered.
+        // The repair of a damaged history file is reported when all its flushes are covered.
         if !runs.damaged.contains(where: { $0.name.flushes.overlaps(run.name.flushes) }) {
             recordRepair(of: run.name.file)
         }

@@ -3,7 +3,7 @@ import Settings
 
 /// Answers to the questions of other replicas.
 extension HistoryStore {
-    /// A piece of a run on its way to another replica.
+    /// A piece of a history file on its way to another replica.
     struct Copying: Sendable {
         let group: ReplicaGroupID
         let name: RunName
@@ -12,13 +12,15 @@ extension HistoryStore {
         let peer: RunPeer
     }
 
-    /// A run that another replica is fetching. It stays on the disk when a merge replaces it.
+    /// A history file that another replica is fetching. It stays on the disk when a merge replaces
+    /// it.
     struct Loan: Sendable {
         let name: RunName
         let until: Instant
     }
 
-    /// How long a run stays after a question for it: time enough to try the other replicas.
+    /// How long a history file stays after a question for it: time enough to try the other
+    /// replicas.
     private var loanDuration: Duration { settings.answerTimeout * Self.failuresMaximum }
 
     mutating func serve(
@@ -74,10 +76,11 @@ extension HistoryStore {
         directives.append(.answer(copying.group, message, to: copying.peer))
     }
 
-    /// The runs that a transfer reads: those that are lent, and the donors of this node's fetch.
+    /// The history files that must not be removed yet: those that other replicas are fetching, and
+    /// those from which this node's own fetch takes chunks.
     func runsInUse(_ state: Group, at now: Instant) -> [RunName] {
         var names = state.loans.values.filter { $0.until > now }.map(\.name)
-        // A loan ends with the question for its last piece, which a worker has yet to read.
+        // A loan ends when the last piece is requested, but a worker must still read that piece.
         if !state.runs.lingering.isEmpty {
             for case .copying(let copying) in jobs.values { names.append(copying.name) }
         }

@@ -2,24 +2,24 @@ public import Base
 import LogStorage
 import Settings
 
-/// After a split, several replicas of a node read the same files; `RunScope` explains why.
+/// After a split, several replicas of a node read the same history files; `RunScope` explains why.
 ///
-/// If each replica removed the files that it no longer needs, the first successor to trim a run
-/// would destroy the other's history. So each group lists the files that it needs, and a file is
-/// removed only when no group of this node lists it. The lists are not stored: after a start they
-/// follow from the file names and the replicas' snapshots.
+/// If each replica removed the files that it no longer needs, the first successor to trim a file,
+/// by copying out its own chats, would destroy the other's history. So each group lists the files
+/// that it needs, and a file is removed only when no group of this node lists it. The lists are not
+/// stored: after a start they follow from the file names and the replicas' snapshots.
 ///
 /// - While the parent's replica is on this node, neither the parent nor its successors merge, purge
-///   or trim anything. The successors still write new runs. Their leaders also still order purges
-///   through the log; only the rewriting of this node's runs waits.
-/// - When that replica is gone, the parent still lists its files, as an orphan. So a successor
-///   finds them, however late it is opened. The successors merge and purge only their own runs
-///   meanwhile, because rewriting an inherited run would free no space.
+///   or trim anything. The successors still write new files. Their leaders also still order purges
+///   through the log; only the rewriting of this node's files waits.
+/// - When that replica is gone, the parent still lists its files, as an orphan: a group without a
+///   replica here. So a successor finds them, however late it is opened. The successors merge and
+///   purge only their own files meanwhile, because rewriting an inherited one would free no space.
 /// - The node discards the orphan when each successor that it expects has its first state. Then the
-///   trims begin. A run that one successor has trimmed comes next for the other, so that the shared
-///   file goes soon and the disk needs spare room for only one run.
-/// - A purge is finished on this node only when no shared run can have its texts any more, even if
-///   only the other successor still lists that run.
+///   trims begin. A file that one successor has trimmed comes next for the other, so that the
+///   shared file goes soon and the disk needs spare room for only one.
+/// - A purge is finished on this node only when no shared file can have its texts any more, even if
+///   only the other successor still lists that file.
 extension HistoryStore {
     /// The group has ended in a split. Its files and its successors' stay as they are until its
     /// replica is closed.
@@ -27,7 +27,8 @@ extension HistoryStore {
         groups.update(group) { $0.isEnded = $0.isOpen }
     }
 
-    /// Whether the replica, or that of an ancestor, has ended and is still here.
+    /// Whether the group's files must not change, because the group or an ancestor has ended in a
+    /// split and its replica is still here.
     func isFrozen(_ state: Group) -> Bool {
         state.isEnded
             || state.descent?.ancestors.contains { groups[$0.share.group]?.isOpen == true } == true
@@ -36,9 +37,9 @@ extension HistoryStore {
     // MARK: Taking files
 
     /// Adds to the group's lists the files that its state needs and that other groups have here.
-    /// The runs count as unconfirmed, like those that a start finds.
+    /// The history files count as unconfirmed, like those that a start finds.
     ///
-    /// - Parameter flush: the replica has the runs up to here, or fetches them.
+    /// - Parameter flush: the replica has the history files up to here, or fetches them.
     mutating func inherit(
         _ contents: FlushedContents, after flush: HistoryFlush, by group: ReplicaGroupID
     ) {
@@ -65,8 +66,8 @@ extension HistoryStore {
         }
     }
 
-    /// Whether a run that another node's replica has offered is on this disk already, so that
-    /// `group` need not fetch it.
+    /// Whether a history file that another node's replica has offered is on this disk already, so
+    /// that `group` need not fetch it.
     func isAtHand(_ run: Run, for group: ReplicaGroupID) -> Bool {
         let isDamaged = groups[group]?.runs.damaged.contains(run) == true
         return groups.contains { id, state in
@@ -75,13 +76,15 @@ extension HistoryStore {
         }
     }
 
-    /// Two replicas must not fetch one run at the same time, because they would write one file.
+    /// Two replicas must not fetch one history file at the same time, because they would write one
+    /// file.
     func isFetched(_ name: RunName, byOtherThan group: ReplicaGroupID) -> Bool {
         groups.contains { $0.key != group && $0.value.fetching.flatMap(output)?.name == name }
     }
 
-    /// A shared run may become the last copy of another successor's chats. So its ancestor lists it
-    /// as an orphan, as after a start, and no trim begins before that successor has released it.
+    /// Lists a fetched file that two successors share under their ancestor too, as a start would.
+    /// It may become the last copy of the other successor's chats, so no trim begins before that
+    /// successor has released it.
     mutating func listUnderAncestor(_ run: Run, fetchedBy group: ReplicaGroupID) {
         let ancestor = run.name.group
         guard scope(of: group).shares(run.name), groups[ancestor]?.isOpen != true else { return }
@@ -90,15 +93,16 @@ extension HistoryStore {
 
     // MARK: Letting files go
 
-    /// Removes each of these runs unless a group lists it, or a job is about to give a file its
-    /// name.
+    /// Removes each of these history files unless a group lists it, or a job is about to give a
+    /// file its name.
     mutating func release(_ runs: [Run]) {
         guard !runs.isEmpty else { return }
         let named = jobs.keys.compactMap(output).filter(\.isNamed).map(\.name)
         let names = runs.map(\.name).filter { name in
             !named.contains(name) && !groups.values.contains { $0.runs.lists(name) }
         }
-        // An index has the words of its run, also those that a purge has taken out since.
+        // Remove the search index too. It has the file's words, including those that a purge has
+        // removed since.
         for name in names { dropIndex(of: name) }
         remove(names.map(\.file))
     }
@@ -113,12 +117,12 @@ extension HistoryStore {
         remove(unlisted.map(\.file))
     }
 
-    /// Has the other groups of this node drop runs that the replica has given up without a
-    /// confirmation from another replica. Such a run may belong to a history that a recovery has
-    /// abandoned. If its file stayed, the replica's next start would trust it by its name.
+    /// Has the other groups of this node drop the history files that the replica has given up
+    /// without a confirmation from another replica. Such a file may have messages that a recovery
+    /// gave up. If it stayed, the replica's next start would trust it by its name.
     ///
-    /// There are two exceptions. No group drops a run whose last seal the replica knows to be of
-    /// its own history, as all are if there was no recovery. And a group keeps a run that it reads
+    /// There are two exceptions. No group drops a file whose last flush the replica knows to be of
+    /// its own history, as all are if there was no recovery. And a group keeps a file that it reads
     /// or has had confirmed.
     mutating func distrust(_ runs: [Run], of group: ReplicaGroupID) {
         guard let own = groups[group]?.runs, groups[group]?.hasOneHistory == false else { return }
@@ -132,8 +136,8 @@ extension HistoryStore {
 
     // MARK: Trims
 
-    /// Whether another successor has replaced this inherited run already. Then `group` trims it
-    /// next, so that the disk needs spare room for only one run.
+    /// Whether another successor has replaced this inherited history file already. Then `group`
+    /// trims it next, so that the disk needs spare room for only one file.
     func isPartlyTrimmed(_ run: Run, besides group: ReplicaGroupID) -> Bool {
         run.name.group != group
             && groups.contains { id, state in
@@ -142,14 +146,14 @@ extension HistoryStore {
             }
     }
 
-    /// Whether an ancestor still lists the run. While it does, a trim would free no space.
+    /// Whether an ancestor still lists the history file. While it does, a trim would free no space.
     func isListed(_ run: Run, byAncestorOf state: Group) -> Bool {
         let ancestors = state.descent?.ancestors ?? []
         return ancestors.contains { groups[$0.share.group]?.runs.lists(run.name) == true }
     }
 
-    /// The runs on this disk that may have texts which the replica's last purge covers, also those
-    /// that only other groups still read.
+    /// The history files on this disk that may have texts which the replica's last purge covers,
+    /// also those that only other groups still read.
     func unpurged(of group: ReplicaGroupID) -> [Run] {
         guard let state = groups[group] else { return [] }
         var runs = state.unpurged

@@ -2,16 +2,17 @@ public import Base
 
 /// What the store has done since the node's start.
 public struct HistoryCounts: Hashable, Sendable {
-    /// Of pages of directories.
+    /// Hits in the cache of the history files' directory pages.
     public var cacheHits: UInt64 = 0
     public var cacheMisses: UInt64 = 0
     public var flushedBytes: UInt64 = 0
     public var mergedBytes: UInt64 = 0
     public var fetchedBytes: UInt64 = 0
-    /// Read so that other nodes can remove their copies.
+    /// Bytes that a leader has read to check its own files, so that other nodes can remove their
+    /// copies.
     public var verifiedBytes: UInt64 = 0
     public var scrubsCompleted: UInt64 = 0
-    /// Of files.
+    /// Files that were found damaged.
     public var damagedCount: UInt64 = 0
     public var repairedCount: UInt64 = 0
     /// Blocks that other replicas have lent.
@@ -21,9 +22,9 @@ public struct HistoryCounts: Hashable, Sendable {
 /// What one replica lacks of its group's history. It fetches all of that.
 public struct HistoryShortfall: Hashable, Sendable {
     public let group: ReplicaGroupID
-    /// The seals that need a run and have no intact one, ascending.
+    /// The flushes that need a history file and have no intact one, ascending.
     public let flushes: [ClosedRange<UInt64>]
-    /// The runs with some of those seals that were found damaged or gone.
+    /// The history files with some of those flushes that were found damaged or gone.
     public let damagedRuns: [RunName]
     /// Parts that are missing or damaged.
     public let partsCount: Int
@@ -39,7 +40,7 @@ public struct HistoryShortfall: Hashable, Sendable {
 }
 
 extension HistoryStore {
-    /// Of all replicas on this node that have no whole copy of their history.
+    /// The shortfall of each replica on this node that lacks some of its history.
     public var shortfalls: [HistoryShortfall] { groups.keys.compactMap(shortfall(of:)) }
 
     /// Nil if the replica has a whole copy of its history, as far as it knows.
@@ -61,10 +62,10 @@ extension HistoryStore {
             unsuppliedFlushes: unsupplied, unsuppliedParts: parts.unsupplied.all)
     }
 
-    /// The runs that readers use.
+    /// The history files that readers use.
     public func runs(of group: ReplicaGroupID) -> [Run] { groups[group]?.runs.readable ?? [] }
 
-    /// The seals that need a run and have no intact one, ascending.
+    /// The flushes that need a history file and have no intact one, ascending.
     public func missingFlushes(of group: ReplicaGroupID) -> [ClosedRange<UInt64>] {
         groups[group]?.runs.holes ?? []
     }
@@ -76,18 +77,18 @@ extension HistoryStore {
         } ?? 0
     }
 
-    /// The number of runs that may still have texts of the last purge.
+    /// The number of history files that may still have texts of the last purge.
     public func unpurgedRunsCount(of group: ReplicaGroupID) -> Int {
         unpurged(of: group).count
     }
 
-    /// The number of the replica's runs that still have chats of other groups.
+    /// The number of the replica's history files that still have chats of other groups.
     public func sharedRunsCount(of group: ReplicaGroupID) -> Int {
         let scope = scope(of: group)
         return runs(of: group).count { scope.shares($0.name) }
     }
 
-    /// Which runs the replica reads.
+    /// Which history files the replica reads.
     public func scope(of group: ReplicaGroupID) -> RunScope {
         RunScope(of: group, descent: groups[group]?.descent)
     }

@@ -1,13 +1,14 @@
 public import Base
 public import LogStorage
 
-/// What the store is told while an operator supplies the files of a group that has no replica.
+/// A step in which an operator supplies the files of a group that has lost every replica, from a
+/// backup.
 public enum SupplyOrder: Sendable {
     /// Ends any other supply. The store asks for these files, except those that it has intact.
     case begin(ReplicaGroupID, runs: [Run], parts: [AttachmentPart])
     /// Exactly the bytes that the store has asked for.
     case take(Bytes)
-    /// Removes the group's other runs, which a replica would take for its own.
+    /// Removes the group's other history files, which a replica would take for its own.
     case clear
     /// The files stay like any others of the group.
     case end
@@ -19,14 +20,16 @@ public enum SupplyReport: Hashable, Sendable {
     /// All files are durable.
     case whole
     case cleared
-    // The supply has ended with each of these.
+    // Each of the following reports ends the supply.
     case damaged(FileName, what: String)
     case outOfSpace(FileName)
     /// The group's files have changed meanwhile, for example through a replica that was created.
     case disturbed
 }
 
-/// The files come one after the other. The group lists them as it does those that a start finds.
+/// Receives the history files (runs) and attachment parts of a group that is rebuilt from a backup,
+/// one file at a time. They are listed like the files that a start finds, until the group has a
+/// replica.
 ///
 ///     is it here? ──no──▶ pieces ──▶ checked ──▶ named ──▶ the next one
 ///          └─yes──▶ checked ──intact─────────────────────────────┘
@@ -43,7 +46,7 @@ extension HistoryStore {
         let group: ReplicaGroupID
         let runs: [Run]
         let parts: [AttachmentPart]
-        /// Of the file that has its turn. The runs come first.
+        /// The index of the present file. The history files come first, then the parts.
         var place = 0
         var phase = Phase.trying
         var output: RunOutput?
@@ -117,7 +120,7 @@ extension HistoryStore {
             guard groups.values.contains(where: { $0.runs.all.contains(run) }) else {
                 return askForFile(job, state)
             }
-            // Its other readers may let it go during the check.
+            // List the file now, or the other groups that use it may remove it during the check.
             list(state)
             work(job, .check(RunScanner(RunFile(run, cluster: cluster))), .flushing)
         } else if let part = state.part {
@@ -148,7 +151,7 @@ extension HistoryStore {
         }
     }
 
-    /// All bytes of the run so far are written.
+    /// Asks for the next bytes of the history file, or checks it if it is complete.
     private mutating func wantMore(_ job: HistoryJob, _ state: Supplying) {
         guard let run = state.run, let output = state.output else { unreachable("more of no run") }
         jobs[job] = .supplying(state)
@@ -194,8 +197,9 @@ extension HistoryStore {
 
     // MARK: The end
 
-    /// A replica trusts the runs of seals whose stamps its state lacks. Those of the lost history
-    /// may have the same seals, so they must be gone for good before the log has the replica.
+    /// Removes the group's other history files. They may be of the lost history and have the same
+    /// flush numbers, and a replica trusts a file if its state has no stamp to check it by. So they
+    /// must be gone for good before the log records the new replica.
     private mutating func clear(_ job: HistoryJob, _ state: Supplying) {
         var state = state
         guard isWhole(state), var group = groups[state.group] else { return failSupply(.disturbed) }

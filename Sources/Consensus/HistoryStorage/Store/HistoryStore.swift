@@ -11,19 +11,22 @@ public struct HistoryJob: Identifier {
     var token: StorageToken { StorageToken(.history, number: rawValue) }
 }
 
-/// The runs and parts of one node: it writes, reads, merges, indexes, fetches and scrubs them.
+/// The chat history on one node's disk, for all its message groups. It consists of history files,
+/// which the code calls runs, and of attachment parts. The store writes, reads, merges, indexes,
+/// fetches and scrubs them. `HistoryStorage.md` follows one file through its life.
 ///
-/// Each job waits for exactly one thing at a time: a worker, the disk, another replica or a moment.
+/// The store does no I/O itself. Each task is a job, which waits for exactly one thing at a time: a
+/// worker thread, the disk, another replica or a timer.
 public struct HistoryStore: Sendable {
     /// What the store wants done, or reports, in array order.
     public enum Directive: Sendable {
-        /// For the bulk lane.
+        /// For the disk's bulk lane, the queue for all writes but those of the log.
         case disk([StorageDirective])
         /// Report with `completed(_:with:at:)`.
         case work(HistoryJob, HistoryWork)
         /// Report with `completed(_:with:at:)`, too.
         case bucket(HistoryJob, ObjectRequest)
-        /// Send it to one of the group's other replicas: the same for the same `attempt`.
+        /// Send it to one of the group's other replicas. `attempt` selects the replica.
         case ask(ReplicaGroupID, HistoryMessage, attempt: Int)
         case answer(ReplicaGroupID, HistoryMessage, to: RunPeer)
         /// Send it to all other replicas of the group.
@@ -32,11 +35,12 @@ public struct HistoryStore: Sendable {
         case offer(ReplicaGroupID, HistoryMessage)
         /// The result of `read`. If `isRefusal`, nobody could read the entries.
         case read(ticket: UInt64, Bytes, isRefusal: Bool)
-        /// The run of a seal is durable.
+        /// The history file of a flush is durable.
         case flushed(ReplicaGroupID, HistoryFlush, rows: any Sendable)
-        /// All runs up to the awaited seal are durable.
+        /// All history files up to the awaited flush are durable.
         case arrived(ReplicaGroupID, HistoryFlush)
-        /// Other replicas have merged the awaited seal with later ones: await a newer snapshot.
+        /// Other replicas have merged the awaited snapshot's last flush with later ones, so the
+        /// replica needs a newer snapshot.
         case outdated(ReplicaGroupID)
         /// A scrub begins. Call `scrub(_:at:)` with the node's other files.
         case wantLogCheck
@@ -46,7 +50,8 @@ public struct HistoryStore: Sendable {
         case observe(HistoryObservation)
     }
 
-    /// Indirect, because the end of one job moves all later ones in `jobs`.
+    /// Indirect, because removing a job moves all later ones in `jobs`, and a pointer is cheap to
+    /// move.
     indirect enum Job: Sendable {
         case flushing(Flushing)
         case merging(Merging)
@@ -71,54 +76,58 @@ public struct HistoryStore: Sendable {
         case answered(HistoryMessage.Content, from: NodeID?)
     }
 
+    /// The files and jobs of one replica group on this node.
     struct Group: Sendable {
         var runs = RunSet() { didSet { mayHaveWork = true } }
         var parts = PartSet() { didSet { mayHaveWork = true } }
         var purge: (any HistoryPurge)? { didSet { mayHaveWork = true } }
-        /// Up to the seal of `runs`.
+        /// The stamps, or random ids, of the group's flushes up to `runs.flush`.
         var stamps = FlushStamps()
         /// Nil until the replica knows that users search the group.
         var searches: Searches?
-        /// Nil also for a successor that has not received a snapshot with a seal yet.
+        /// The groups from which this one was split. Nil if there are none, and for a new replica
+        /// until it receives a snapshot with a flush.
         var descent: Descent? { didSet { mayHaveWork = true } }
-        /// Of the awaited snapshot.
+        /// What the received snapshot needs for which the replica is fetching files.
         var awaited = FlushedContents()
         /// Whether the node has a replica.
         var isOpen = false
-        /// Whether that replica's group has ended.
+        /// Whether the group has ended in a split.
         var isEnded = false
-        /// Seals without a run, the oldest first.
+        /// Flushes without a history file, the oldest first.
         var unwritten: [any PendingFlush] = [] { didSet { mayHaveWork = true } }
-        /// When the writing of the last seal began.
+        /// When the writing of the last flush began.
         var flushedAt: Instant?
         var flushing: HistoryJob?
         var fetching: HistoryJob?
         var partFetching: HistoryJob?
         var searching: HistoryJob?
         var verifying: HistoryJob?
-        /// Nil unless the group is an orphan that waits for the release of its files.
+        /// Nil unless the group has no replica here, and waits for its leader's permission to
+        /// delete the files.
         var offering: Offering?
-        /// Until when each node without a replica is asked for files.
+        /// The nodes without a replica that have offered missing files, and until when they are
+        /// asked for them.
         var lenders: SortedMap<NodeID, Instant> = SortedMap()
-        /// Whether the group is known to have had no recovery.
+        /// Whether the group is known never to have been recovered from a lost majority.
         var hasOneHistory = false
-        /// A half-fetched run that no job continues at the moment.
+        /// A half-fetched history file that no job continues at the moment.
         var partial: RunOutput? { didSet { mayHaveWork = true } }
         /// Selects the replica that is asked first.
         var attempt = 0
-        /// Seals in holes for which all replicas were asked in vain.
+        /// Missing flushes for which this replica has asked all others in vain.
         var unsupplied: [UInt64] = [] { didSet { mayHaveWork = true } }
-        /// Seals in holes for which another replica has asked in vain.
+        /// Missing flushes for which another replica has asked in vain.
         var lostFlushes: [ClosedRange<UInt64>] = [] { didSet { mayHaveWork = true } }
         /// What the other nodes are fetching.
         var loans: SortedMap<NodeID, Loan> = SortedMap()
-        /// Whether `arrived` was reported for the awaited seal.
+        /// Whether `arrived` was reported for the awaited flush.
         var hasArrived = false
         /// A dirty flag: each change that can make `hasWork` true sets it, and `maintain` clears
         /// it.
         var mayHaveWork = true
 
-        /// Whether no replica has supplied a run or a part that is still needed.
+        /// Whether no replica has supplied a history file or a part that is still needed.
         var isUnsupplied: Bool { !unsupplied.isEmpty || parts.unsupplied.first != nil }
     }
 
@@ -130,9 +139,9 @@ public struct HistoryStore: Sendable {
     var groups: SortedMap<ReplicaGroupID, Group> = SortedMap()
     var jobs: SortedMap<HistoryJob, Job> = SortedMap()
     private var lastJob: UInt64 = 0
-    /// Jobs that wait for a moment, or until then for an answer.
+    /// When each job wakes up. If `isAsking`, it waits for an answer, and the time is its deadline.
     private(set) var timers: SortedMap<HistoryJob, (at: Instant, isAsking: Bool)> = SortedMap()
-    /// What earlier processes left unfinished; nil once the store has begun.
+    /// The unfinished files of earlier processes, which `begin` removes; nil after that.
     private var leftovers: [FileName]?
     var merging: HistoryJob?
     /// Two at most; see `indexIfDue`.
@@ -140,11 +149,12 @@ public struct HistoryStore: Sendable {
     var supplying: HistoryJob?
     /// The size of each search index. Only used for look-ups.
     var indexBytes: [RunName: Int] = [:]
-    /// Whether a purge has come or a run was purged, and the end was not reported yet.
+    /// Whether a purge is under way, whose end has not been reported yet.
     public internal(set) var isPurging = false
     var scrub: Scrub?
     var nextScrub: Instant?
-    /// When all fetched parts would have arrived at the permitted rate.
+    /// When all bytes fetched so far would have arrived at the permitted rate. The next fetch waits
+    /// until then.
     var fetchesFreeAt = Instant(nanoseconds: 0)
     var space = (freeBytes: Int.max, isAmple: true)
     var directives = DirectiveQueue<Directive>()
@@ -155,14 +165,14 @@ public struct HistoryStore: Sendable {
     }
 
     public internal(set) var counts = HistoryCounts()
-    /// Whether the last attempt to write a seal found no space.
+    /// Whether the last attempt to write a flush found no space.
     public internal(set) var isOutOfSpace = false
     /// The cluster's format, as far as this node knows it.
     public var format: ClusterFormat = .first
     /// Merging slows down while this is set.
     public var isLogSlow = false
-    /// No merge begins and no part is removed while this is set: a backup needs the files of its
-    /// states.
+    /// No merge begins and no part is removed while this is set: a backup needs the files of the
+    /// states that it has captured.
     public var isMergingPaused = false
     public private(set) var nextDeadline: Instant?
 
@@ -212,21 +222,23 @@ public struct HistoryStore: Sendable {
         }
     }
 
-    /// Gives the store memory for the cold parts that were read last. It begins without any.
+    /// Sets the size of the cache for attachment parts that are read from the bucket. It is 0 at
+    /// first.
     public mutating func cacheColdParts(bytesMaximum: Int) {
         cold.cache = ColdCache(bytesMaximum: bytesMaximum)
     }
 
-    /// Mutating, so that the store is not copied each time that a turn asks.
+    /// Mutating, so that the store is not copied each time that the event loop asks.
     public var hasDirectives: Bool { mutating get { !directives.isEmpty } }
     public mutating func takeDirectives() -> [Directive] { directives.take() }
     public mutating func reuse(_ taken: consuming [Directive]) { directives.reuse(taken) }
 
-    /// The recovered log is durable again, and so are the snapshots that `open` was told of.
+    /// Starts the store's work. Call it once the recovered log is durable again, and with it the
+    /// snapshots that were passed to `open`.
     public mutating func begin(at now: Instant) {
         guard let files = leftovers.take() else { return }
-        // What a process finds may be in the kernel's memory only. Nothing is removed in favour of
-        // a name that a power cut could take back.
+        // The names that a start finds may be only in the kernel's memory. Sync them first, so that
+        // no file is removed in favour of one that a power cut could take back.
         if !groups.isEmpty { directives.append(.disk([.synchronizeDirectory])) }
         remove(files)
         nextScrub = now + min(settings.scrubInterval, Self.firstScrubDelay)
@@ -289,10 +301,10 @@ public struct HistoryStore: Sendable {
         leftovers == nil && groups[group]?.isOpen == false && group != suppliedGroup
     }
 
-    /// The groups that have runs here, but no replica.
+    /// The groups that have files here, but no replica.
     public var orphans: [ReplicaGroupID] { groups.filter { !$0.value.isOpen }.map(\.key) }
 
-    /// Writes the run of the replica's next seal. `flushed` follows.
+    /// Writes the history file of the replica's next flush. `flushed` follows.
     public mutating func write(
         _ pendingFlush: any PendingFlush, of group: ReplicaGroupID, at now: Instant
     ) {
@@ -304,7 +316,7 @@ public struct HistoryStore: Sendable {
     public mutating func keep(_ flush: HistoryFlush, of group: ReplicaGroupID, at now: Instant) {
         let generation = groups[group]?.purgeGeneration ?? 0
         groups.update(group) {
-            // Only a received snapshot is ahead of the replica's own seals.
+            // Only a received snapshot is ahead of the replica's own flushes.
             if flush.number > $0.runs.flush.number {
                 $0.parts.replace(with: $0.awaited, at: flush.number)
                 ($0.purge, $0.stamps) = ($0.awaited.purge, $0.awaited.stamps)
@@ -315,8 +327,8 @@ public struct HistoryStore: Sendable {
         proceed(at: now)
     }
 
-    /// Fetches the runs of a received snapshot, then `arrived` or `outdated` follows. Nil gives
-    /// that snapshot up.
+    /// Fetches the history files of a received snapshot, then `arrived` or `outdated` follows. Nil
+    /// gives that snapshot up.
     public mutating func expect(
         _ flush: HistoryFlush?, _ contents: FlushedContents = FlushedContents(),
         of group: ReplicaGroupID,
@@ -329,7 +341,8 @@ public struct HistoryStore: Sendable {
             $0.awaited = contents
             $0.hasArrived = false
         }
-        // A run of the replica's own seals belongs to its history, whatever snapshot comes.
+        // The new snapshot may be of another history, so a running download must be confirmed
+        // again. A file of flushes that the replica has already needs no confirmation.
         if let state = groups[group], let job = state.fetching,
             case .fetching(var fetching)? = jobs[job],
             fetching.download?.run.name.reach ?? 0 > state.runs.flush.number
@@ -358,7 +371,9 @@ public struct HistoryStore: Sendable {
         handle(.outOfSpace, for: HistoryJob(token.number), at: now)
     }
 
-    /// - Parameter isAmple: whether merges may use space.
+    /// Reports the disk's free space. Call it about once a second.
+    ///
+    /// - Parameter isAmple: false while the disk is low, which stops merges and indexing.
     public mutating func measured(freeBytes: Int, isAmple: Bool, at now: Instant) {
         space = (freeBytes, isAmple)
         cold.health.forgetOldFailures(at: now)
@@ -497,7 +512,7 @@ public struct HistoryStore: Sendable {
 
     // MARK: Files
 
-    /// `written` or `outOfSpace` follows.
+    /// Writes the next piece of a file. The job then gets the event `written` or `outOfSpace`.
     mutating func write(
         _ piece: Bytes, isLast: Bool, to output: inout RunOutput, by job: HistoryJob
     ) {
@@ -511,12 +526,12 @@ public struct HistoryStore: Sendable {
         directives.append(.disk(files.map(StorageDirective.remove) + [.synchronizeDirectory]))
     }
 
-    /// Nil unless a replica reads the run, and knows of no damage.
+    /// Nil unless a replica reads the history file, and knows of no damage.
     func intactRun(_ name: RunName) -> Run? {
         groups.values.lazy.compactMap { $0.runs.intact.first { $0.name == name } }.first
     }
 
-    /// Returns false if the run is gone, or was known to be damaged.
+    /// Returns false if the history file is gone, or was known to be damaged.
     @discardableResult
     mutating func recordDamage(_ damage: RunDamage, at now: Instant) -> Bool {
         guard intactRun(damage.run) != nil else { return false }
@@ -526,7 +541,7 @@ public struct HistoryStore: Sendable {
         return true
     }
 
-    /// Counts and reports damage, also of files that are no runs.
+    /// Counts and reports the damage of any kind of file.
     public mutating func recordDamage(of file: FileName, _ what: String) {
         counts.damagedCount += 1
         directives.append(.observe(.damaged(file, what: what)))

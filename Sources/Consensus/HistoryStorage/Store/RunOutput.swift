@@ -2,7 +2,8 @@ import Base
 import LogStorage
 import Settings
 
-/// A run or its index while it is written under another name. Only a whole file gets its own.
+/// A history file (run) or a search index while it is written under a temporary name. It gets its
+/// final name only when it is complete and synced.
 struct RunOutput: Sendable {
     private static let fetchedSuffix = ".fetched" + RunName.unfinishedSuffix
 
@@ -11,7 +12,7 @@ struct RunOutput: Sendable {
     private let finalFile: FileName
     private(set) var bytes = 0
     private var unsyncedBytes = 0
-    /// Whether the directives that give it its name are on their way.
+    /// Whether the directives that give the file its final name have been issued.
     private(set) var isNamed = false
 
     init(_ name: RunName, as other: FileName? = nil, by job: HistoryJob) {
@@ -20,7 +21,8 @@ struct RunOutput: Sendable {
         file = FileName(made: "\(finalFile).\(job.digits)\(RunName.unfinishedSuffix)")
     }
 
-    /// A fetched run has the same file in each job and process, so that a later one continues it.
+    /// A fetched history file has the same file in each job and process, so that a later one
+    /// continues it.
     init(fetching name: RunName) {
         self.name = name
         finalFile = name.file

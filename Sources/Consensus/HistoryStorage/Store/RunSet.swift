@@ -1,28 +1,33 @@
 import Base
 import Settings
 
-/// The runs of one group on this disk, with those that it has inherited. Their names say what they
-/// cover, so no manifest exists.
+/// Tracks the history files (runs) of one group on this disk, including those that it has inherited
+/// in a split. Their names say which flushes they cover, so there is no manifest. A hole is a range
+/// of flushes that no intact file covers.
 struct RunSet: Sendable {
-    /// Ascending. None contains another.
+    /// The files that readers use, ascending. None has all flushes of another.
     private(set) var intact: [Run] = []
-    /// Runs with a damaged block. Their other blocks are still read, until intact runs cover them.
+    /// History files with a damaged block. Their other blocks are still read, until intact files
+    /// cover them.
     private(set) var damaged: [Run] = []
-    /// Runs within a larger one that reaches `until`. A start with an older snapshot needs them.
+    /// Files that a larger one has replaced. They stay until the durable snapshot reaches the flush
+    /// `until`, because a start with an older snapshot needs them.
     private var displaced: [(run: Run, until: UInt64)] = []
-    /// Runs that reach beyond `flush`. They may be of a history that has branched off, so nothing
-    /// reads them.
+    /// Files with flushes after `flush`, or that no replica has confirmed yet. They may have
+    /// messages that a recovery or restore gave up, so nothing reads them.
     private(set) var ahead: [Run] = []
-    /// The runs of `ahead` that another replica has named as belonging to the awaited history.
+    /// The history files of `ahead` that another replica has named as belonging to the awaited
+    /// history.
     private var confirmed: [RunName] = []
-    /// The replica's state needs runs up to here.
+    /// The replica's last flush. Its state needs the files up to here.
     private(set) var flush = HistoryFlush.none
-    /// The last seal in the replica's durable snapshot. A start trusts runs only that far, so only
-    /// these are merged.
+    /// The last flush in the replica's durable snapshot. A start trusts history files only that
+    /// far, so only these are merged.
     private(set) var keptCount: UInt64 = 0
-    /// The last seal of a received snapshot, which waits for its runs.
+    /// The last flush of a received snapshot, which waits for its history files.
     private(set) var awaited: HistoryFlush?
-    /// Seals at which, by the word of other nodes, a run or a hole of theirs begins.
+    /// Flushes at which other nodes say that one of their files or holes begins. A hole is asked
+    /// for in sections between them.
     private var foreignEdges: [UInt64] = []
 
     var readable: [Run] { damaged.isEmpty ? intact : intact + damaged }
@@ -30,18 +35,18 @@ struct RunSet: Sendable {
 
     func lists(_ name: RunName) -> Bool { all.contains { $0.name == name } }
 
-    /// Whether the seal is known to be of the history that the replica has or awaits.
+    /// Whether the flush is known to be of the history that the replica has or awaits.
     func knows(_ flush: HistoryFlush) -> Bool {
         intact.contains { $0.name.last == flush } || confirmed.contains { $0.last == flush }
     }
 
-    /// Runs that only a transfer still needs.
+    /// Replaced files that stay only because a transfer still reads them.
     var lingering: [Run] { displaced.filter { $0.until <= keptCount }.map(\.run) }
 
-    /// The seal up to which runs are wanted.
+    /// The flush up to which history files are wanted.
     var wanted: HistoryFlush { awaited.flatMap { $0.number > flush.number ? $0 : nil } ?? flush }
 
-    /// The seals up to `wanted` that no intact or confirmed run covers, ascending.
+    /// The flushes up to `wanted` that no intact or confirmed history file covers, ascending.
     var holes: [ClosedRange<UInt64>] {
         var holes: [ClosedRange<UInt64>] = []
         var next: UInt64 = 1
@@ -54,7 +59,7 @@ struct RunSet: Sendable {
         return holes.filter { $0.lowerBound <= end }
     }
 
-    /// Whether exactly the needed runs are here, all intact, and no snapshot is awaited.
+    /// Whether exactly the needed files are here, all intact, and no snapshot is awaited.
     var isTidy: Bool {
         guard damaged.isEmpty, displaced.isEmpty, ahead.isEmpty, awaited == nil,
             foreignEdges.isEmpty, holes.isEmpty
@@ -64,7 +69,8 @@ struct RunSet: Sendable {
         }
     }
 
-    /// Stops the process if a replica could read a run that is not known to be of its history.
+    /// Stops the process if a replica could read a history file that is not known to be of its
+    /// history.
     func checkInvariants(of group: ReplicaGroupID) {
         invariant(keptCount <= flush.number, "\(group) keeps seal \(keptCount) of \(flush.number)")
         let starts = intact.map(\.name.first)
@@ -81,7 +87,8 @@ struct RunSet: Sendable {
 
     // MARK: Transfers
 
-    /// Where a hole begins, and where a run is known to begin or end within one; ascending.
+    /// The flushes for which to ask other replicas, ascending: the first of each hole, and those
+    /// within a hole at which some file is known to begin.
     var flushesToAskFor: [UInt64] {
         let ownEdges = damaged.flatMap { [$0.name.first, $0.name.last.number + 1] }
         let edges = (ownEdges + foreignEdges).sorted()
@@ -99,18 +106,19 @@ struct RunSet: Sendable {
 
     mutating func forgetEdges() { foreignEdges = [] }
 
-    /// The run of this name, also if a merge has replaced it.
+    /// The history file of this name, also if a merge has replaced it.
     func lendable(_ name: RunName) -> Run? {
         intact.first { $0.name == name } ?? displaced.first { $0.run.name == name }?.run
     }
 
-    /// The runs that may have chunks of this one. They need not be trusted: checksums decide.
+    /// The history files that may have chunks of this one. They need not be trusted: checksums
+    /// decide.
     func donors(for name: RunName) -> [Run] {
         (readable + ahead).filter { $0.name.flushes.overlaps(name.flushes) }
     }
 
-    /// Whether a file that was put into the directory fills a hole, and belongs to the replica's
-    /// history.
+    /// Whether a file that was put into the directory has missing flushes, and belongs to the
+    /// replica's history.
     func canAdopt(_ name: RunName, into history: KnownHistory) -> Bool {
         history.verdict(on: name) == .belongs && !ahead.contains { $0.name == name }
             && holes.contains { $0.overlaps(name.flushes) }
@@ -118,7 +126,8 @@ struct RunSet: Sendable {
 
     // MARK: The replica's state
 
-    /// A replica begins with a snapshot of this history, and reads the runs that belong to it.
+    /// A replica begins with a snapshot of this history, and reads the history files that belong to
+    /// it.
     mutating func open(_ history: KnownHistory) {
         (flush, keptCount) = (history.flush, history.flush.number)
         var trusted = ahead.filter { history.verdict(on: $0.name) == .belongs }
@@ -136,7 +145,7 @@ struct RunSet: Sendable {
         ahead = files
     }
 
-    /// The replica has written the run of its next seal.
+    /// The replica has written the history file of its next flush.
     mutating func flushed(_ run: Run) {
         if run.name.last.number > flush.number { flush = run.name.last }
         add(run, isConfirmed: true)
@@ -149,8 +158,8 @@ struct RunSet: Sendable {
         for run in ahead where confirmed.contains(run.name) { add(run, isConfirmed: true) }
     }
 
-    /// The next snapshot may be of another history. So the fetched runs stay, but a replica must
-    /// name them again.
+    /// Starts waiting for another snapshot, which may be of another history. So the fetched files
+    /// stay, but a replica must name them again before they are used.
     mutating func expect(_ flush: HistoryFlush?) {
         awaited = flush
         confirmed = []
@@ -158,7 +167,8 @@ struct RunSet: Sendable {
 
     // MARK: Files
 
-    /// The file is durable under its name.
+    /// Adds a file that is durable under its final name. It is read only if `isConfirmed`, which
+    /// means that it is known to belong to the replica's history.
     mutating func add(_ run: Run, isConfirmed: Bool) {
         let name = run.name
         ahead.removeAll { $0.name == name }
@@ -174,14 +184,15 @@ struct RunSet: Sendable {
         intact.insert(run, at: intact.indices.lowerBound { intact[$0].name.first < name.first })
     }
 
-    /// This group or another one has found damage in the run. A group that reads the run keeps it
-    /// as damaged, and a group that had it only ahead drops it.
+    /// This group or another one has found damage in the history file. A group that reads the file
+    /// keeps it as damaged, and a group that had it only ahead drops it.
     mutating func recordDamage(of name: RunName) {
         confirmed.removeAll { $0 == name }
         dropUnconfirmed(name)
         guard let index = intact.firstIndex(where: { $0.name == name }) else { return }
         damaged.append(intact.remove(at: index))
-        // The runs that it was to replace may be the only intact copies now.
+        // Use the smaller files again that it was to replace. They may be the only intact copies
+        // now.
         for (run, _) in displaced where name.contains(run.name) {
             add(run, isConfirmed: true)
         }
@@ -191,7 +202,7 @@ struct RunSet: Sendable {
         if !confirmed.contains(name) { ahead.removeAll { $0.name == name } }
     }
 
-    /// Takes the damaged runs whose seals are covered again.
+    /// Takes the damaged history files whose flushes are covered again.
     mutating func takeRepaired() -> [Run] {
         guard !damaged.isEmpty else { return [] }
         let holes = holes
@@ -203,8 +214,9 @@ struct RunSet: Sendable {
         return repaired
     }
 
-    /// Takes the runs that are ahead and within a confirmed one. Also takes unconfirmed ones that
-    /// a start with a snapshot at `end` would trust or refuse, or that a purge covers.
+    /// Takes out the files of `ahead` that must go: those within a confirmed file, and some
+    /// unconfirmed ones. An unconfirmed file must go if a purge covers it, or if a start with a
+    /// snapshot at `end` would either trust it or refuse to run because of it.
     mutating func takeUselessAhead(at end: HistoryFlush, purge: (any HistoryPurge)?) -> [Run] {
         let useless = ahead.filter { run in
             let name = run.name
@@ -219,7 +231,8 @@ struct RunSet: Sendable {
         return useless
     }
 
-    /// Takes the runs within a larger one that the durable snapshot covers, unless they are in use.
+    /// Replaces files by a larger one that has their flushes. Returns those that may be removed:
+    /// the durable snapshot covers the larger file, and no transfer uses them.
     mutating func takeDisplaced(sparing inUse: [RunName]) -> [Run] {
         var kept: [Run] = []
         for run in intact {
@@ -240,11 +253,11 @@ struct RunSet: Sendable {
 
     // MARK: Merges
 
-    /// Groups of runs that can become one, the smallest first.
+    /// The sets of history files that are due to be merged, the smallest first.
     ///
-    /// Seals 1 to 8, 9 to 16, ..., then 1 to 64, and so on: every node merges the same ranges, each
-    /// at its own time. A node that is behind skips the smaller ones. No run has the seals of two
-    /// groups.
+    /// Flushes 1 to 8, 9 to 16, ..., then 1 to 64, and so on: every node merges the same ranges,
+    /// each at its own time. A node that is behind skips the smaller ones. No file has the flushes
+    /// of two groups.
     func merges(under settings: HistorySettings) -> [[Run]] {
         var merges: [(runs: [Run], bytes: Int)] = []
         var start = 0

@@ -1,14 +1,15 @@
 import Base
 
-/// Ranges of a run that are asked for in pieces, several at a time. Answers come in any order.
+/// Ranges of a history file that are asked for in pieces, several at a time. Answers come in any
+/// order.
 struct WantedBytes: Sendable {
     static let questionsMaximum = 64
 
     private var pieces: [Range<Int>] = []
     private var arrived: [Bytes?]
-    /// The pieces before it are here.
+    /// The pieces before this index have arrived.
     private var firstMissing = 0
-    /// The pieces before it were asked for.
+    /// The pieces before this index were asked for.
     private var firstUnasked = 0
 
     /// - Parameter ranges: ascending.
