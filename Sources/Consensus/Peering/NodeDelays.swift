@@ -9,7 +9,7 @@ public struct NodeDelays: Sendable {
 
     /// How long a sync of its log takes; zero on a sound disk.
     public var sync: Duration = .zero
-    /// Only those of at least `roundTripMinimum`.
+    /// The round trip to each peer, if it is at least `roundTripMinimum`.
     public var roundTrips = SortedMap<NodeID, Duration>()
     /// The peers without a measurement: they are silent, or run a version before 0.7.
     public var unmeasured: [NodeID] = []

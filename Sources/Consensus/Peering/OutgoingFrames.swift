@@ -1,6 +1,6 @@
 public import Base
 
-/// The sections that wait for the next frame to each peer and channel.
+/// Collects the messages (sections) for each peer and channel, so that they share one frame.
 ///
 /// A frame costs a system call at both ends and wakes the peer, whatever it holds. So deferrable
 /// sections wait for another section if the last frame left less than `deferralMaximum` ago, but
@@ -18,7 +18,7 @@ public struct OutgoingFrames: Sendable {
     private struct Waiting: Sendable {
         /// Keeps its capacity when a frame leaves.
         var sections: [PeerSection] = []
-        /// Whether one of them is not deferrable.
+        /// Whether one of the sections is not deferrable.
         var isUrgent = false
         var deferralEnd = Instant(nanoseconds: .min)
 

@@ -3,8 +3,9 @@ import Base
 
 /// Proves and checks knowledge of the cluster's secret, for one connection.
 ///
-/// A code covers both nonces, both nodes with their incarnations, the channel, who speaks and the
-/// speaker's cluster id. So none can be replayed on another connection or reflected to its maker.
+/// The proof is an HMAC, called a code. It covers both nonces, both nodes with their incarnations,
+/// the channel, who speaks and the speaker's cluster id. So no code can be replayed on another
+/// connection, or reflected to the node that made it.
 struct PeerAuthenticator: Sendable {
     enum Speaker: UInt8 { case dialer = 1, acceptor = 2 }
 

@@ -1,8 +1,9 @@
 public import Base
 
-/// What a call has brought, at either end.
+/// An event of a call, at either end. A call is one question and its answer on a connection of its
+/// own, between nodes that need not be peers.
 public enum PeerCallEvent: Hashable, Sendable {
-    /// A process has proved the secret and asks this. `answer` replies.
+    /// A caller has proved that it knows the secret, and asks this. Reply with `answer`.
     case asked(ConnectionID, by: PeerCaller, Bytes)
     /// This node's call is over.
     case ended(PeerCallResult)
@@ -22,7 +23,8 @@ public struct PeerCaller: Hashable, Sendable {
 
 /// How a call ended. Only an answer comes from a node that has proved the secret.
 public enum PeerCallResult: Hashable, Sendable {
-    /// The caller must compare the ids: a call is answered also if they do not fit.
+    /// The answer, with the other node's cluster id. The caller must compare that with its own,
+    /// because nodes of different clusters answer too.
     case answered(Bytes, by: ClusterID)
     /// The address is one of this very process.
     case reachedItself
@@ -42,7 +44,7 @@ struct PeerCall: Sendable {
     let nonce: PeerNonce
     var deadline: Instant
     var decoder = PeerFrameDecoder()
-    /// The id in the challenge; nil until that has come.
+    /// The cluster id in the challenge; nil until that has come.
     var acceptorID: ClusterID?
 
     var isChallenged: Bool { acceptorID != nil }

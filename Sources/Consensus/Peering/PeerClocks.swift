@@ -5,8 +5,9 @@ import Settings
 /// from the others.
 ///
 /// A leader gives each command a time, and expiry, silences and message ids are judged by it. If
-/// the leader used its own clock, one wrong clock would decide for the whole group. So each node
-/// keeps the offsets that its peers' frames show, and derives three times from them:
+/// the leader used its own clock, one wrong clock would decide for the whole group. Every frame
+/// carries its sender's wall clock. So each node keeps its peers' offsets, and derives three times
+/// from them:
 ///
 /// - `GroupTimes.stamp` is the time for new commands. It is this node's clock, kept between 100 ms
 ///   behind and 1 s ahead of the median of the group's voters.
@@ -36,8 +37,8 @@ public struct PeerClocks: Sendable {
     public struct GroupTimes: Sendable {
         /// The time that this node may put into the log.
         public let stamp: WallTime
-        /// The earliest time that most clocks have not passed. Nil if too few are known, or if the
-        /// voters decide and this node is not one of them.
+        /// The earliest time that most clocks have not passed. Nil if too few clocks are known, or
+        /// if only the voters' clocks count and this node is no voter.
         public let majority: WallTime?
     }
 
@@ -46,10 +47,12 @@ public struct PeerClocks: Sendable {
     private struct Comparison: Sendable {
         let madeAt: Moment
         let clocksCount: Int
-        /// With an even number of clocks, the lower of the two in the middle. But see `choose`.
+        /// The median of the offsets. With an even number of clocks it is the lower of the two in
+        /// the middle, except that `choose` decides between exactly two.
         var medianOffsetMilliseconds: Int64
-        /// Nil unless the known clocks are those of a majority of the nodes. Also nil if this node
-        /// is not among them, because its clock must not count towards their majority.
+        /// The smallest offset that most of the clocks do not exceed. Nil unless a majority of the
+        /// clocks is known. Also nil if this node is not one of the nodes, because its clock must
+        /// not count towards their majority.
         let majorityOffsetMilliseconds: Int64?
     }
 
@@ -65,15 +68,16 @@ public struct PeerClocks: Sendable {
             moment.monotonic - measuredAt.monotonic <= freshness
         }
 
-        /// The peer's clock minus this one.
+        /// The peer's clock minus this node's clock.
         func offset(at moment: Moment) -> Int64 {
-            // Otherwise the peer would seem to jump with this node's clock, until it reports again.
+            // If this node's clock was set since the reading, take that out. Otherwise the peer's
+            // clock would seem to have jumped too, until its next frame.
             let jump = moment.jumpMilliseconds(since: measuredAt)
             return offsetMilliseconds &- (abs(jump) > jumpMinimumMilliseconds ? jump : 0)
         }
 
-        /// Whether a frame with this offset may have waited on its way, or during a pause of this
-        /// process.
+        /// Whether a frame with this offset was probably delayed, on its way or by a pause of this
+        /// process. Such a frame makes its sender's clock look slow.
         func looksLate(_ offset: Int64, at moment: Moment) -> Bool {
             let behind = offsetMilliseconds &- moment.jumpMilliseconds(since: measuredAt) &- offset
             let waitMaximum = moment.monotonic - measuredAt.monotonic + overtakingMaximum
@@ -81,11 +85,12 @@ public struct PeerClocks: Sendable {
         }
     }
 
-    /// A leader's stamps stay within these two of the voters' median.
+    /// A leader's log time stays within these two distances of the voters' median.
     private static let aheadMaximumMilliseconds: Int64 = 1_000
     private static let behindMaximumMilliseconds: Int64 = 100
     private static let offMaximumMilliseconds: Int64 = 5_000
-    /// Frames that were under way for different times look like smaller jumps.
+    /// A smaller change of an offset does not count as a clock being set, because varying network
+    /// delays look the same.
     private static let jumpMinimumMilliseconds: Int64 = 1_000
     /// Older readings do not count.
     private static let freshness: Duration = .seconds(10)
@@ -103,7 +108,8 @@ public struct PeerClocks: Sendable {
     private static let overtakingMaximum: Duration = .seconds(30)
 
     private var reportedAt: Instant?
-    /// Timers and turns ask for it, and a cluster can have hundreds of nodes.
+    /// A cache, because every iteration of the event loop may need the comparison, and a cluster
+    /// can have hundreds of nodes.
     private var lastClusterComparison: Comparison?
     private var readings: SortedMap<NodeID, Reading> = SortedMap()
     /// The cluster's last known time. The monotonic clock carries it forward, however the wall
@@ -113,14 +119,16 @@ public struct PeerClocks: Sendable {
 
     public init() {}
 
-    /// Returns whether one of the two clocks was set since the last reading. Without a reading that
-    /// still counts, it returns whether the clocks differ.
+    /// Records the wall clock in a peer's frame. Returns whether the peer's or this node's clock
+    /// was set since the last reading. Without a fresh reading, it returns whether the clocks
+    /// differ.
     public mutating func received(_ wall: WallTime, from node: NodeID, at moment: Moment) -> Bool {
         // No clock is a thousand years off. Larger numbers would overflow sums.
         let bound: Int64 = 1 << 45
         let offset = min(max(wall.milliseconds &- moment.wall.milliseconds, -bound), bound)
         let (earlier, now) = (readings[node], moment.monotonic)
-        // If both clocks were set alike, the offset does not show it.
+        // Check this node's clock separately: if both clocks were set alike, the offset does not
+        // show it.
         let hasJumped = earlier.map { Self.hasJumped(since: $0.measuredAt, at: moment) } ?? false
         // Believing a late frame would set this node's time back, and show expired messages again.
         if var kept = earlier, kept.looksLate(offset, at: moment),
@@ -142,11 +150,11 @@ public struct PeerClocks: Sendable {
     /// second, and when `received` returns true.
     ///
     /// Two nodes must choose the same clock, or one would refuse the message ids that the other
-    /// makes. So what they have in common, their logs, takes precedence over what each remembers:
-    /// when log time advances, and while a node hears nobody, it becomes the last known time.
+    /// makes. They share their logs, but not their memories. So log time becomes the last known
+    /// time whenever it advances, and while a node hears no peer.
     ///
-    /// - Parameter logTime: of the newest entry in this node's logs. Without it, the earlier of two
-    ///   clocks always counts.
+    /// - Parameter logTime: the time of the newest entry in this node's logs. Without it, the
+    ///   earlier of two clocks always counts.
     public mutating func follow(
         _ nodes: [NodeID], own: NodeID, logTime: WallTime?, at moment: Moment
     ) {
@@ -180,7 +188,8 @@ public struct PeerClocks: Sendable {
             let cluster = clusterComparison(of: nodes, own: own, at: moment)
             if cluster.clocksCount > chosen.clocksCount { chosen = cluster }
         }
-        // One entry with a wrong clock's time would make that clock look right (see `follow`).
+        // With no fresh reading, as after a pause, go by the old ones. If this node's clock is
+        // wrong, one entry with its time would make that clock look right (see `follow`).
         if chosen.clocksCount == 1, voters.count > 1 {
             let old = comparison(of: nodes, own: own, at: moment, countsOldReadings: true)
             chosen.medianOffsetMilliseconds = old.medianOffsetMilliseconds
@@ -249,7 +258,8 @@ public struct PeerClocks: Sendable {
         return fresh
     }
 
-    /// Each turn compares the voters of its groups, so the few offsets stay on the stack.
+    /// Every iteration of the event loop compares the voters of its groups, so the offsets stay on
+    /// the stack.
     private func comparison(
         of nodes: [NodeID], own: NodeID, at moment: Moment, countsOldReadings: Bool = false
     ) -> Comparison {
@@ -275,16 +285,16 @@ public struct PeerClocks: Sendable {
         }
     }
 
-    /// Of two clocks that are far apart, the later one if the last known time is within half their
-    /// gap of it. Of two that are close, always the earlier one: otherwise each node would follow
-    /// its own clock as the two drift apart.
+    /// Chooses between the offsets of exactly two clocks. If they are far apart, the later one wins
+    /// if the last known time is within half their gap of it. If they are close, the earlier one
+    /// always wins. Otherwise each node would follow its own clock as the two drift apart.
     private func choose(earlier: Int64, later: Int64, at moment: Moment) -> Int64 {
         guard let lastKnown, later - earlier > Self.offMaximumMilliseconds else { return earlier }
         let error = later &+ moment.jumpMilliseconds(since: lastKnown)
         return error.magnitude < (later - earlier) / 2 ? later : earlier
     }
 
-    /// Whether this node's clock was set in between.
+    /// Whether this node's wall clock was set between the two moments.
     private static func hasJumped(since earlier: Moment, at moment: Moment) -> Bool {
         abs(moment.jumpMilliseconds(since: earlier)) > jumpMinimumMilliseconds
     }

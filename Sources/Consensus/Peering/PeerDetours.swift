@@ -1,8 +1,10 @@
 import Base
 
-/// The connections of other nodes that this node passes on, because they cannot reach each other.
+/// The connections that this node relays between two other nodes, which cannot reach each other
+/// directly. The code calls such a relayed connection a detour.
 struct PeerDetours: Sendable {
-    /// A peer will connect to this node and mean another one.
+    /// A peer's announcement that it will open a connection to this node, to be relayed to
+    /// `acceptor`.
     private struct Request: Sendable {
         let dialer: NodeID
         let acceptor: NodeID
@@ -12,7 +14,8 @@ struct PeerDetours: Sendable {
 
     private struct End: Sendable {
         let other: ConnectionID
-        /// Sent when the connection is there; nil from then on.
+        /// The dialer's first frame, which is forwarded once this connection is established; nil
+        /// from then on.
         var hello: Bytes?
     }
 
@@ -37,23 +40,24 @@ struct PeerDetours: Sendable {
         return place != nil
     }
 
-    /// Passes on between `accepted` and `dialled`, which is not there yet.
+    /// Starts relaying between `accepted` and `dialled`, which is not established yet.
     mutating func join(_ accepted: ConnectionID, _ dialled: ConnectionID, hello: Bytes) {
         ends[accepted] = End(other: dialled)
         ends[dialled] = End(other: accepted, hello: hello)
     }
 
-    /// What to send first over a connection that is there now; nil if it is no detour.
+    /// What to send first over a connection that has just been established; nil if it is not
+    /// relayed.
     mutating func connected(_ connection: ConnectionID) -> Bytes? {
         guard let hello = ends[connection]?.hello else { return nil }
         ends[connection]?.hello = nil
         return hello
     }
 
-    /// Where the bytes of this connection go; nil if it is no detour.
+    /// The connection to which this one's bytes are forwarded; nil if it is not relayed.
     func other(than connection: ConnectionID) -> ConnectionID? { ends[connection]?.other }
 
-    /// Ends the detour; returns the other connection, which must be closed.
+    /// Ends the relay; returns the other connection, which must be closed.
     mutating func end(_ connection: ConnectionID) -> ConnectionID? {
         guard let end = ends.removeValue(forKey: connection) else { return nil }
         ends.removeValue(forKey: end.other)

@@ -2,19 +2,19 @@
 public enum PeerDrop: String, Hashable, Sendable, CaseIterable {
     case otherCluster = "other_cluster"
     case otherVersion = "other_version"
-    /// Of an earlier incarnation of either side.
+    /// The frame is from or for an earlier process of one of the two nodes.
     case otherIncarnation = "other_incarnation"
     case unknownNode = "unknown_node"
     case wrongSecret = "wrong_secret"
-    /// Nothing that this version sends, or not whole.
+    /// The frame is damaged, or of a kind that this version does not know.
     case malformed = "malformed"
-    /// A repeat, or one that overtook another, in a greeting.
+    /// A frame of the handshake came twice, or out of order.
     case unexpected = "unexpected"
     /// Another process of the same node is connected.
     case secondProcess = "second_process"
 }
 
-/// How often, by reason.
+/// How many frames and connections were dropped, by reason.
 public struct PeerDropCounts: Hashable, Sendable {
     private var counts: [UInt64] = []
 
@@ -32,7 +32,7 @@ public struct PeerDropCounts: Hashable, Sendable {
 }
 
 extension PeerRejection {
-    /// Under which reason it is counted.
+    /// The reason under which the rejection is counted.
     var drop: PeerDrop {
         switch self {
         case .otherCluster, .otherClusterID: .otherCluster

@@ -1,6 +1,6 @@
 import Base
 
-/// One channel to one peer.
+/// The connection for one channel to one peer. `greeting` is the handshake.
 ///
 ///     idle ──dial──▶ dialing ──connected──▶ greeting ──welcomed──▶ open
 ///       ▲               │failed                │refused, late         │closed, stuck
@@ -18,31 +18,33 @@ struct PeerLink: Sendable {
         case open(ConnectionID, peer: Incarnation)
     }
 
+    /// The dialer's state during the handshake.
     struct Greeting: Sendable {
         var deadline: Instant
         var ownNonce: PeerNonce
         var peer: Incarnation
-        /// Waits for the pong.
+        /// The dialer's proof of the secret, which it sends when the pong has arrived.
         var proof: PeerProof?
         var provedAt: Instant?
-        /// The ids in the challenge and in the proof.
+        /// The cluster ids in the challenge and in the proof.
         var ids = (peer: ClusterID.unknown, own: ClusterID.unknown)
     }
 
-    /// What the checks of the present connection have found.
+    /// The results of the checks that the present connection gets once a second.
     struct Watch: Sendable {
         /// Nil until the link has opened.
         var checkAt: Instant?
         /// Checks since the last byte arrived.
         var silentChecks = 0
-        /// Checks in a row at which a detour would have been far quicker.
+        /// Checks in a row at which a relay would have been far quicker.
         var laggingChecks = 0
     }
 
-    /// The way through another node.
+    /// A relay: the connection leads through a third node, the helper.
     struct Detour: Sendable {
         let helper: NodeID
-        /// Tells the helper that this connection was announced.
+        /// The dialer has announced this nonce to the helper, which recognises the connection by
+        /// it.
         let nonce: PeerNonce
     }
 
@@ -51,32 +53,33 @@ struct PeerLink: Sendable {
     /// Whether this node is the one that dials.
     let dials: Bool
     var state: State
-    /// Since when the direct way works, or does not.
+    /// Since when a direct connection has worked, or has not.
     var since: Instant
-    /// Of the direct way, also while the link takes a detour.
+    /// The state of the direct path, even while the link is relayed.
     var condition = PeerLinkStatus.Condition.down
     var refusal: PeerLinkStatus.Refusal?
     var watch = Watch()
     /// How the present connection, or the attempt, reaches the peer; nil if directly.
     var detour: Detour?
-    /// When to look next whether the peer can be reached directly.
+    /// While the link is relayed: when to test next whether the peer can be reached directly.
     var directAt: Instant?
-    /// Of the present connection, as its acceptor chose it.
+    /// The cluster format of the present connection, as its acceptor chose it.
     var format: ClusterFormat = PeerFrame.commonFormat
     /// What the peer has last said of its cluster's id on the present connection.
     var peerID = ClusterID.unknown
-    /// With whom the link was open last.
+    /// The peer's process with which the link was last open.
     var lastPeer: Incarnation?
     /// When the last frame of the present connection arrived.
     var heardAt: Instant?
     /// The peer's process takes part in groups, so no other process may take its place while it
     /// lives.
     var isConfirmed = false
-    /// No process has listened there since the link was last open. Reported once.
+    /// Whether the peer's port has refused a connection since the link was last open. That is
+    /// reported only once.
     var isFoundGone = false
     /// When the side that does not dial probes again whether a process listens.
     var probeAt: Instant?
-    /// Dials or probes in a row that led to nothing; the next waits longer.
+    /// Failed dials or probes in a row. Each makes the next wait longer.
     var failures = 0
     var decoder = PeerFrameDecoder()
     /// Bytes that the present connection's socket has not taken.

@@ -5,10 +5,10 @@ public import Base
 /// The node with the smaller id dials, so it knows more: the other one reports a link that never
 /// opens as `down`.
 public struct PeerLinkStatus: Hashable, Sendable {
-    /// The state of the direct way. A later case says more about the cause than an earlier one.
+    /// The state of the direct path. A later case says more about the cause than an earlier one.
     public enum Condition: Hashable, Comparable, Sendable {
         case works
-        /// The connection has ended, or none comes about.
+        /// The connection has ended, or cannot be established.
         case down
         /// Connections open and carry nothing. A peer whose process hangs looks the same.
         case stuck
@@ -16,7 +16,7 @@ public struct PeerLinkStatus: Hashable, Sendable {
         case losesLargeFrames
     }
 
-    /// Why a greeting failed.
+    /// Why a handshake failed.
     public enum Refusal: Hashable, Sendable {
         case rejected(PeerRejection)
         case failedTLS(reason: String)
@@ -33,15 +33,17 @@ public struct PeerLinkStatus: Hashable, Sendable {
     }
 
     public let peer: NodeID
-    /// Of the worse channel.
+    /// The condition of the worse channel.
     public let condition: Condition
     /// Since when both channels work directly, or since when one of them does not.
     public let since: Instant
     /// Whether both channels are open, directly or not.
     public let isReached: Bool
-    /// The nodes through which open channels lead. The peer is lost if one of them stops.
+    /// The nodes that relay an open channel. The connection to the peer breaks if one of them
+    /// stops.
     public let helpers: [NodeID]
-    /// The last one since the direct way has worked or the peer's process was found gone.
+    /// Why the last handshake failed. It is cleared when a direct connection works, or when the
+    /// peer's process is found gone.
     public let refusal: Refusal?
 }
 

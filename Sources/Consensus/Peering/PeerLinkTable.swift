@@ -2,8 +2,9 @@ import Base
 
 /// A node's links, in the order of their peers.
 ///
-/// Each frame looks for its link, and each turn asks for the earliest deadline. Links are large and
-/// a node may have hundreds, so the table answers both from small copies of their fields.
+/// Each frame needs its link looked up, and each iteration of the event loop asks for the earliest
+/// deadline. Links are large and a node may have hundreds, so the table answers both from small
+/// copies of their fields.
 struct PeerLinkTable: RandomAccessCollection, Sendable {
     private struct Summary: Sendable {
         let peer: NodeID
@@ -92,7 +93,8 @@ struct PeerLinkTable: RandomAccessCollection, Sendable {
         if new.backlogBytes != old.backlogBytes { bulkBacklogs[new.peer] = new.backlogBytes }
         let (before, deadline) = (old.deadline, new.deadline)
         guard deadline != before else { return }
-        // One turn checks all links in order, so the next link usually has the old deadline too.
+        // All links are checked together and in order, so the next link usually still has the old
+        // deadline. That saves the search for the earliest one.
         let isShared = index + 1 < summaries.count && summaries[index + 1].deadline == before
         nextDeadline =
             before == nextDeadline && !isShared

@@ -9,16 +9,17 @@ public enum PeeringDirective: Sendable {
     case close(ConnectionID)
     /// The channel carries sections from now on.
     case opened(NodeID, PeerChannel)
-    /// It no longer does.
+    /// The channel no longer carries sections.
     case lost(NodeID, PeerChannel)
     /// No process listens at the peer's address.
     case refused(NodeID)
-    /// Another process answers there than before: what the one before promised is void.
+    /// The peer has restarted: another process answers at its address.
     case replaced(NodeID)
-    /// The address at which the peer was last dialled for this channel took the connection, but
-    /// the greeting or the trial failed.
+    /// The peer's address accepted the connection, but the handshake failed. The next dial should
+    /// try another of its addresses.
     case greetingFailed(NodeID, PeerChannel)
-    /// This node knows more of its cluster's id. It must save that before anything that follows.
+    /// This node has learnt more of its cluster's id. It must save the id before it acts on any
+    /// later directive.
     case identified(ClusterID)
     /// The process at the peer's address has proved the secret, but has this other id.
     case metOtherCluster(NodeID, ClusterID)
@@ -41,15 +42,16 @@ public enum PeerRejection: Hashable, Sendable {
     /// The peer's cluster has the same name and secret, but another id.
     case otherClusterID(NodeID, ClusterID, own: ClusterID)
     case unknownNode(NodeID)
-    /// Dialled as another node than this one.
+    /// The dialer wanted to reach another node than this one.
     case wrongAddressee(NodeID)
     /// The peer's program reads other formats than this one, or not the one in force.
     case noCommonFormat(NodeID, ClosedRange<ClusterFormat>, own: ClosedRange<ClusterFormat>)
     case wrongSecret(NodeID)
     case staleIncarnation
-    /// The node is connected already, as another process that lives.
+    /// Another live process with the dialer's node id is connected already.
     case secondProcess(NodeID, running: Incarnation)
-    /// The peer says the same of this process.
+    /// The peer has refused this process, because it is connected to another one with this node's
+    /// id.
     case alreadyRunning(by: NodeID, running: Incarnation)
     case unexpected(String)
     case frame(PeerFrameFailure)

@@ -1,7 +1,8 @@
 public import Base
 import Settings
 
-/// One question and its answer between two nodes that need not know each other.
+/// A call is one question and its answer between two nodes that need not be peers. A new node uses
+/// it, for example, to ask a seed for admission.
 ///
 ///     caller                                acceptor
 ///       ── hello for node 0 ──────────────────▶
@@ -16,7 +17,8 @@ extension PeeringInstance {
     /// No node has this id. A caller does not know who listens at a seed's address.
     static var anyNode: NodeID { NodeID(0) }
 
-    /// Begins a call, which ends with `.call(.ended)`. The caller has the connection dialled.
+    /// Begins a call, which ends with `.call(.ended)`. The caller must dial the returned
+    /// connection.
     ///
     /// - Parameter addressee: the node that should answer, if that is known.
     /// - Precondition: no other call is running.
@@ -146,7 +148,8 @@ extension PeeringInstance {
             directives.append(sending(.otherCluster, Bytes(), over: connection, at: moment))
             return reject(connection, .otherCluster(hello.cluster), at: moment, into: &directives)
         }
-        // The call goes on, so that its answer can tell the caller the cluster's format.
+        // Log the mismatch, but go on with the call, so that its answer can tell the caller the
+        // cluster's format.
         let misfit = PeerRejection.noCommonFormat(
             hello.dialer, hello.formats, own: identity.formats)
         if misfit.olderPeer != nil { directives.append(.observe(.rejected(connection, misfit))) }

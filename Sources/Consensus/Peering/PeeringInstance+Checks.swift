@@ -1,18 +1,19 @@
 import Base
 import Settings
 
-/// Deadlines of open links. The kernel notices a host that acknowledges nothing, but not a tunnel
-/// or a proxy that acknowledges bytes and passes none on.
+/// Detects open links that have stopped working. The kernel notices a host that acknowledges
+/// nothing, but not a tunnel or a proxy that acknowledges bytes and passes none on.
 ///
 /// Once a second a node checks each link and sends something over it. It counts checks instead of
 /// time, so a pause of its own process counts as one second, however long it was.
 extension PeeringInstance {
-    /// Checks in a row without a byte from the peer.
+    /// A link is closed after more checks than this without a byte from the peer.
     private static var silentChecksMaximum: Int { 5 }
     private static var pingPause: Duration { .seconds(5) }
 
-    /// One moment in the next second, so that one turn checks all links. It shifts from second to
-    /// second, or the measured round trips could always miss a peer's periodic pauses.
+    /// The time of the next check, in the next second. It is the same for all links, so that they
+    /// are checked together. It shifts from second to second, or the measured round trips could
+    /// always miss a peer's periodic pauses.
     static func nextCheck(after now: Instant) -> Instant {
         let second = Duration.seconds(1).nanoseconds
         let number = now.nanoseconds / second + 1
@@ -36,13 +37,13 @@ extension PeeringInstance {
     }
 
     /// Sends a large frame over each open link, because another one was lost. If this node's
-    /// network loses large packets, all its links now stick and end. Otherwise the node could go on
-    /// leading over links that have carried only heartbeats so far.
+    /// network loses large packets, all its links now hang and are closed. Otherwise the node could
+    /// go on leading over links that have carried only heartbeats so far.
     ///
     /// When a node of a large cluster dies, all others would ping each other. So they ping only the
     /// consensus channels of their `partners`, without which a node can neither lead nor stay
-    /// registered. Their rounds also lie some seconds apart, because a lost zone ends a hundred
-    /// links one after the other.
+    /// registered. Their rounds of pings also lie some seconds apart, because a lost zone ends a
+    /// hundred links one after the other.
     mutating func pingLinks(at moment: Moment, into directives: inout [PeeringDirective]) {
         pingAt = nil
         if isPlanted(.otherLinksNotPinged) { return }

@@ -1,10 +1,14 @@
 public import Base
 
-/// Keeps clusters apart that have the same name and secret.
+/// Keeps apart clusters that have the same name and secret, such as a cluster and its restored
+/// copy.
 ///
-/// A link is open only while the ids of its two nodes fit. Both ends of a link know each other
-/// from a roster or a file, so a node takes the halves that it lacks from the peer. It then tells
-/// all other peers before it sends them anything else, because these may have learnt another id.
+/// A `ClusterID` has two halves, and a node may not know them yet. Two ids fit unless they differ
+/// in a half that both have. A link is open only while the ids of its two nodes fit.
+///
+/// Both ends of a link know each other from the node list or a configuration file, so a node takes
+/// the halves that it lacks from the peer. It then tells all other peers before it sends them
+/// anything else, because these may have learnt another id.
 extension PeeringInstance {
     public var clusterID: ClusterID { identity.clusterID }
 
@@ -25,7 +29,8 @@ extension PeeringInstance {
         }
     }
 
-    /// The peer has proved that it has this id. Returns false if the connection was closed for it.
+    /// Handles the cluster id of an authenticated peer. Returns false if the id does not fit, and
+    /// the connection was closed.
     @discardableResult mutating func takeID(
         _ id: ClusterID, onLink index: Int, _ connection: ConnectionID, at moment: Moment,
         into directives: inout [PeeringDirective]

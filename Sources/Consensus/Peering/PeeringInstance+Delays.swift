@@ -1,7 +1,7 @@
 import Base
 import Settings
 
-/// Round trips to the peers, and the time limit of greetings, which must allow for them.
+/// Round trips to the peers, and the time limit of handshakes, which must allow for them.
 extension PeeringInstance {
     /// A peer that has been silent for more checks has no valid measurement.
     private static var measuredChecksMaximum: Int { 2 }
@@ -64,26 +64,28 @@ extension PeeringInstance {
         }
     }
 
-    /// The link has opened. The last exchange of its greeting is the first sample.
+    /// Starts measuring a link that has just opened. The last exchange of its handshake is the
+    /// first sample.
     mutating func beginMeasuring(_ index: Int, greetedAt: Instant, now: Instant) {
         guard links[index].channel == .consensus else { return }
         let peer = links[index].peer
         meters[peer] = RoundTripMeter(replacing: meters[peer], greetedAt: greetedAt, now: now)
     }
 
-    // MARK: Greetings
+    // MARK: Handshakes
 
-    /// The time for one step of a greeting on this link.
+    /// The time for one step of a handshake on this link.
     ///
-    /// A link that cannot open cannot be measured. So the limit also grows with the time for which
-    /// the direct way has not worked, which both ends know.
+    /// A link that cannot open cannot be measured. So that a very slow link can still open, the
+    /// limit also grows with the time for which the direct path has not worked. Both ends know that
+    /// time.
     func greetingTimeout(of index: Int, at now: Instant) -> Duration {
         let outage = links[index].condition == .works ? .zero : now - links[index].since
         let measured = meters[links[index].peer]?.roundTrip ?? .zero
         return greetingTimeout(outage: outage, roundTrip: measured)
     }
 
-    /// The same for a connection whose peer is not known yet.
+    /// The time for one step of a handshake on a connection whose peer is not known yet.
     func greetingTimeout(at now: Instant) -> Duration {
         var since = now
         for index in links.indices where links[index].condition != .works {

@@ -1,22 +1,24 @@
 import Base
 
-/// Links through a third node, for two nodes that cannot reach each other.
+/// Relays a link through a third node, the helper, if two nodes cannot reach each other. The code
+/// calls such a relayed link a `detour`.
 ///
 ///     dialer                     helper                     acceptor
 ///       ── detour: acceptor, nonce ─▶        (over their open link)
 ///       ── hello with this nonce ───▶  ── hello ───────────────▶
 ///       ◀═══════ challenge, proof, welcome, sections ══════════▶
 ///
-/// The helper passes bytes on as they are. The two others greet each other as on a direct
+/// The helper passes bytes on as they are. The two others authenticate each other as on a direct
 /// connection, so they need not trust it.
 extension PeeringInstance {
-    /// A detour with more bytes on their way is closed, so that a slow node costs no other one its
-    /// memory.
+    /// A relayed connection with more unsent bytes is closed, so that a slow node cannot fill its
+    /// helper's memory.
     private static var backlogBytesMaximum: Int { 64 << 20 }
 
     // MARK: The dialer
 
-    /// Every second attempt to reach a peer that does not answer leads through another one.
+    /// Dials the link's peer. While the peer does not answer, every second attempt goes through a
+    /// helper.
     mutating func dial(_ index: Int, at moment: Moment, into directives: inout [PeeringDirective]) {
         let connection = nextConnection()
         let timeout = greetingTimeout(of: index, at: moment.monotonic)
@@ -101,7 +103,8 @@ extension PeeringInstance {
         directives.append(.dial(next, hello.acceptor, hello.channel))
     }
 
-    /// Whether the connection belongs to a detour, which goes on now.
+    /// Forwards the hello if a relayed connection has just been established. Returns false for any
+    /// other connection.
     mutating func detourConnected(
         _ connection: ConnectionID, into directives: inout [PeeringDirective]
     ) -> Bool {
@@ -118,7 +121,7 @@ extension PeeringInstance {
         return true
     }
 
-    /// Bytes wait for one side of a detour.
+    /// Closes a relayed connection if too many bytes wait for its socket.
     mutating func limitDetour(
         _ connection: ConnectionID, backlog bytes: Int, into directives: inout [PeeringDirective]
     ) {

@@ -1,6 +1,7 @@
 import Base
 
-/// The greeting: hello, challenge with proof, ping, pong, proof, welcome.
+/// The handshake (greeting) that opens a link. Each side sends a nonce, D or A, and proves by an
+/// HMAC over both that it knows the cluster's secret. The diagram calls that a code.
 ///
 ///     dialer                                acceptor
 ///       ── hello: cluster, ids, formats, D ───▶   chooses the newest common format
@@ -13,12 +14,13 @@ import Base
 ///
 /// The challenge and the proof have the sender's cluster id.
 ///
-/// Neither side opens a link that loses large packets. So a node with a wrong MTU has no links and
-/// steps back like any node that is cut off, and a single such link takes a detour.
+/// The ping and the pong keep a link closed that loses large packets. So a node with a wrong MTU
+/// has no links, and stops serving like any node that is cut off. If only one link has that fault,
+/// it is relayed through a third node.
 extension PeeringInstance {
     /// Far more than a hello and a proof take.
     private static let greetingBytesMaximum = 4 << 10
-    /// After the challenge, a ping and a repeat of it may come as well.
+    /// After the challenge, a ping and a duplicate of it may come as well.
     private static let pingedBytesMaximum = greetingBytesMaximum + 2 * PeerPing.paddingBytes
 
     func hello(on link: PeerLink, _ nonce: PeerNonce) -> PeerHello {
@@ -46,7 +48,7 @@ extension PeeringInstance {
         send(.hello, hello.encoded(), to: Incarnation(0), onLink: index, moment, &directives)
     }
 
-    /// The first bytes of an accepted connection.
+    /// Handles bytes on an accepted connection whose dialer is not authenticated yet.
     mutating func meet(
         _ connection: ConnectionID, _ bytes: Bytes, at moment: Moment,
         into directives: inout [PeeringDirective]
@@ -68,7 +70,7 @@ extension PeeringInstance {
             if frame.kind == .ping, challenge.ping == nil {
                 return try answerPing(frame, challenge, connection, at: moment, into: &directives)
             }
-            // A repeat: the deadline settles it.
+            // Ignore a duplicate frame. If no proof follows, the deadline closes the connection.
             guard frame.kind == .proof else { return dropped.count(.unexpected) }
             return admit(frame, challenge, connection, at: moment, into: &directives)
         }
@@ -114,7 +116,8 @@ extension PeeringInstance {
         return nil
     }
 
-    /// Anybody can send a hello, so the link stays as it is.
+    /// Answers a hello with a challenge. Anybody can send a hello, so an open link to that node
+    /// stays as it is.
     mutating func challenge(
         _ hello: PeerHello, _ incarnation: Incarnation, _ connection: ConnectionID,
         at moment: Moment, into directives: inout [PeeringDirective]
@@ -160,7 +163,7 @@ extension PeeringInstance {
         directives.append(.send(connection, pong.encoded()))
     }
 
-    /// A frame on a link's own connection.
+    /// Handles a frame on the connection of a link.
     mutating func take(
         _ frame: PeerFrame, onLink index: Int, _ connection: ConnectionID, at moment: Moment,
         into directives: inout [PeeringDirective]
@@ -212,7 +215,8 @@ extension PeeringInstance {
         case (_, .hello), (_, .challenge), (_, .proof), (_, .welcome), (_, .sections),
             (_, .alreadyRunning), (_, .detour), (_, .ping), (_, .pong), (_, .question),
             (_, .answer), (_, .otherCluster), (_, .clusterID):
-            // A repeat, or one that overtook another: the greeting's deadline settles it.
+            // Ignore a duplicate or reordered frame. If the handshake stalls, its deadline closes
+            // the connection.
             dropped.count(.unexpected)
         }
     }
@@ -255,7 +259,8 @@ extension PeeringInstance {
         greeting.ids = (peerID, clusterID)
         links[index].format = frame.format
         guard greeting.ids.peer.fits(clusterID) else {
-            // The proof lets the other side report the misfit as well.
+            // Send the proof anyway, so that the other side can report the different cluster ids
+            // too.
             prove(greeting, index, connection, at: moment, into: &directives)
             return turnAway(greeting.ids.peer, onLink: index, connection, moment, &directives)
         }
@@ -277,7 +282,8 @@ extension PeeringInstance {
         send(.proof, proof.encoded(), to: greeting.peer, onLink: index, moment, &directives)
     }
 
-    /// A proved connection takes the place of an old one: the dialer knows best that that is gone.
+    /// Checks the dialer's proof, and opens the link. The new connection replaces an old one,
+    /// because a peer dials again only when it has lost the old connection.
     private mutating func admit(
         _ frame: PeerFrame, _ challenge: Challenge, _ connection: ConnectionID, at moment: Moment,
         into directives: inout [PeeringDirective]
@@ -293,7 +299,8 @@ extension PeeringInstance {
             let reason = PeerRejection.wrongSecret(hello.dialer)
             return reject(hello, connection, reason, at: moment, into: &directives)
         }
-        // A peer may have named the node's process since the hello.
+        // Check again, because since the hello a peer may have reported another process of that
+        // node.
         if let running = reportedProcess(of: hello.dialer, at: moment.monotonic),
             running != frame.sender
         {
@@ -330,8 +337,8 @@ extension PeeringInstance {
         links[index].failures = 0
         links[index].isFoundGone = false
         links[index].probeAt = nil
-        // A process that is started again at once may never be found missing. Said once, by the
-        // channel that votes and heartbeats take.
+        // A peer that restarts at once may never refuse a connection, so report its new process.
+        // Only the consensus channel does that, so that it is reported once.
         if let last = links[index].lastPeer, last != peer, links[index].channel == .consensus {
             directives.append(.replaced(links[index].peer))
         }

@@ -1,22 +1,24 @@
 import Base
 
-/// A link that falls far behind, but is never silent, gives way to a detour.
+/// Relays a link through a third node if it is very slow, but never silent.
 ///
-/// Both its nodes stay registered as long as they reach the leader of the coordination group, so
-/// nothing else would end the wait for what the link carries, such as revocations. For the same
-/// reason a quicker way exists: the one through that leader.
+/// Nothing else would end that state. Both nodes stay registered as long as they reach the leader
+/// of the coordination group, and others would keep waiting for what the link carries, such as
+/// revocations of tokens. Since both reach that leader, a quicker path exists through it.
 extension PeeringInstance {
-    /// With the default `greetingTimeout`, a trial of the direct way gets 2 s, or three round trips
-    /// of the detour. These two limits make it fail while the lag lasts, so the link does not go
+    /// A link is relayed if its round trip is longer than this, and `speedUpMinimum` times that of
+    /// the relay. With the default `greetingTimeout`, a test of the direct path gets 2 s, or three
+    /// round trips of the relay. So the test fails while the lag lasts, and the link does not go
     /// back and forth.
     private static var roundTripMaximum: Duration { .seconds(3) }
     private static var speedUpMinimum: Int { 3 }
-    /// After a pause of this process, and when the peer has become slow for everybody, the
-    /// measurements need a few seconds to show it.
+    /// A link must lag at more checks in a row than this. After a pause of this process, or when
+    /// the peer has become slow for everybody, the measurements need a few seconds to show that a
+    /// relay would not help.
     private static var laggingChecksMaximum: Int { 3 }
 
-    /// Part of each check. Only the dialer can take a detour, and only the consensus channel is
-    /// measured.
+    /// Closes a lagging link, so that its next dial goes through a helper. Only the dialer can do
+    /// that, and only the consensus channel is measured.
     mutating func checkLag(_ index: Int, at now: Instant, into directives: inout [PeeringDirective])
     {
         let peer = links[index].peer
@@ -41,7 +43,7 @@ extension PeeringInstance {
         }
     }
 
-    /// The round trip of a detour; nil unless both its parts are measured.
+    /// The round trip through a helper; nil unless both hops are measured.
     private func time(through helper: NodeID, to peer: NodeID, at now: Instant) -> Duration? {
         guard let meter = meters[helper], let first = meter.lag(at: now),
             let second = meter.peerDelays?.roundTrip(to: peer)

@@ -6,7 +6,7 @@ import Base
 /// without an answer. It names its own formats only in its hello, or in its answer to a hello that
 /// offers one of them. So each side must get one hello or answer that it cannot accept.
 extension PeeringInstance {
-    /// After the peer has closed a greeting, the next hello offers the old formats too. An older
+    /// After the peer has closed a handshake, the next hello offers the old formats too. An older
     /// peer then answers in its newest format. The link's decoder refuses that answer, so no link
     /// opens in an old format. Other peers choose the same format as for any hello.
     func offeredFormats(on link: PeerLink) -> ClosedRange<ClusterFormat> {
@@ -21,7 +21,8 @@ extension PeeringInstance {
         return ClusterFormat.supported.lowerBound...identity.formats.upperBound
     }
 
-    /// An answer to a hello in an old format is no damaged frame: it shows what the peer reads.
+    /// Why a frame that cannot be read closes the connection. An answer to a hello in an old format
+    /// is reported as a mismatch of formats, and not as a damaged frame.
     func rejection(for failure: PeerFrameFailure, on connection: ConnectionID) -> PeerRejection {
         guard case .version(let version) = failure, ClusterFormat(version) < .oldestServed,
             let index = links.index(with: connection), case .greeting = links[index].state
@@ -30,8 +31,9 @@ extension PeeringInstance {
         return .noCommonFormat(links[index].peer, format...format, own: identity.formats)
     }
 
-    /// Sends an older peer the hello of a trial, which offers only the formats that this node
-    /// accepts. The peer compares the formats before it checks which of the two nodes should dial.
+    /// Sends an older peer a hello that offers only the formats that this node accepts, so that the
+    /// peer logs them. That works whichever node should dial, because the peer compares the formats
+    /// first.
     mutating func showFormats(
         after reason: PeerRejection, at now: Instant, into directives: inout [PeeringDirective]
     ) {

@@ -57,7 +57,8 @@ extension PeeringInstance {
                 var link = PeerLink(
                     peer: peer, channel: channel, dials: own < peer, state: .idle(retryAt: now),
                     since: now)
-                // Whether a peer runs at all must be known soon, also one that dials this node.
+                // Probe a peer that should dial this node, to learn soon whether its process runs
+                // at all.
                 if !link.dials, channel == .consensus { link.probeAt = now }
                 return link
             }

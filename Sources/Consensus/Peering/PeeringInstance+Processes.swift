@@ -1,15 +1,16 @@
 public import Base
 import Settings
 
-/// One process for each node: two machines may use the same id, or copies of one data directory.
-/// The first process keeps its place as long as it lives.
+/// Admits only one process for each node id. By mistake, two machines may use the same id, or
+/// copies of one data directory. The first process stays connected as long as it lives, and the
+/// second is refused.
 extension PeeringInstance {
-    /// Processes that take part send something every second. One that is silent for longer may be
-    /// replaced.
+    /// A process that takes part in groups sends something every second. If it is silent for this
+    /// long, another process may replace it.
     static var silenceMaximum: Duration { .milliseconds(1_500) }
 
-    /// The process at the other end of the consensus channel takes part in groups. A channel that
-    /// another process of that node has opened meanwhile is closed.
+    /// Records that the process at the other end of the consensus channel takes part in groups. A
+    /// channel that another process of that node has opened meanwhile is closed.
     public mutating func confirm(
         _ node: NodeID, at moment: Moment, into directives: inout [PeeringDirective]
     ) {
@@ -45,8 +46,8 @@ extension PeeringInstance {
         return running
     }
 
-    /// A peer that has been here for longer says which processes it is connected to. Others of the
-    /// same nodes are turned away.
+    /// Takes a peer's word on which process of each node is running, because a node that has just
+    /// started cannot know which one was first. Other processes of those nodes are refused.
     public mutating func trust(
         _ running: SortedMap<NodeID, Incarnation>, at moment: Moment,
         into directives: inout [PeeringDirective]
@@ -77,7 +78,8 @@ extension PeeringInstance {
         }
     }
 
-    /// The process of this link lives: others of its node that wait for its place are turned away.
+    /// Bytes have arrived on this link, so its process lives. Refuses the other processes of that
+    /// node that wait to replace it.
     mutating func refuseOthers(
         than index: Int, at moment: Moment, into directives: inout [PeeringDirective]
     ) {

@@ -1,14 +1,14 @@
 import Base
 
-/// The way back from a detour. A port that accepts connections proves little, so the dialer greets
-/// the peer over a separate connection, and stops before the proof. The link stays as it is unless
-/// that trial succeeds.
+/// Tests whether a relayed link can be direct again. A port that accepts connections proves little.
+/// So the dialer begins a handshake over a separate connection, called a trial, and stops before
+/// the proof. The link stays as it is unless the trial succeeds.
 extension PeeringInstance {
     struct Trial: Sendable {
         var link: Int
         var deadline: Instant
         var decoder = PeerFrameDecoder()
-        /// What it means if the trial ends now.
+        /// The condition of the direct path if the trial ends now.
         var failure = PeerLinkStatus.Condition.down
 
         var isConnected: Bool { failure != .down }
@@ -26,7 +26,8 @@ extension PeeringInstance {
         directives.append(.dial(connection, links[index].peer, links[index].channel))
     }
 
-    /// Whether the connection belongs to a trial, which goes on now.
+    /// Sends the hello if a trial's connection has just been established. Returns false for any
+    /// other connection.
     mutating func trialConnected(
         _ connection: ConnectionID, at moment: Moment, into directives: inout [PeeringDirective]
     ) -> Bool {
@@ -65,7 +66,7 @@ extension PeeringInstance {
         }
     }
 
-    /// The peer can be reached directly: the link gives up its detour and dials again.
+    /// The peer can be reached directly, so the link closes its relayed connection and dials again.
     private mutating func passTrial(
         _ connection: ConnectionID, at now: Instant, into directives: inout [PeeringDirective]
     ) {

@@ -1,50 +1,51 @@
 public import Base
 import Settings
 
-/// All links of one node to its peers: dialling, greeting, authentication, back-off, loss.
+/// All links of one node to its peers: dialling, handshake, authentication, back-off, loss.
 ///
-/// It does not know what sections mean. Frames of an earlier incarnation of either side are
-/// dropped, so a delayed vote or acknowledgement of a process that has since lost its memory has no
-/// effect.
+/// A link carries frames, whose sections other modules define. Frames from or for an earlier
+/// process (incarnation) of either node are dropped, so a delayed vote or acknowledgement of a
+/// process that has since lost its memory has no effect.
 public struct PeeringInstance: Sendable {
     private let byAddress = PassedByAddress()
     var identity: PeeringIdentity
     let settings: PeeringSettings
     var authenticator: PeerAuthenticator { storedAuthenticator[0] }
-    /// One element. Only greetings need it, so it is on the heap and the node stays small.
+    /// One element. Only handshakes need it, so it is on the heap and the node stays small.
     private let storedAuthenticator: [PeerAuthenticator]
     var links: PeerLinkTable
     /// Accepted connections whose dialers have proved nothing yet.
     var unauthenticated: SortedMap<ConnectionID, UnauthenticatedConnection> = SortedMap()
-    /// Processes that other peers are connected to, and until when their word counts.
+    /// The processes that other peers have reported as running, and until when each report counts.
     var reportedProcesses: SortedMap<NodeID, (incarnation: Incarnation, until: Instant)> =
         SortedMap()
     /// Dialled only to find out whether a process listens.
     var probes: SortedMap<ConnectionID, (peer: NodeID, deadline: Instant)> = SortedMap()
-    /// Dialled only to find out whether a link still needs its detour.
+    /// Connections that only test whether a relayed link can be direct again.
     var trials: SortedMap<ConnectionID, Trial> = SortedMap()
     var call: PeerCall?
-    /// When a link was lost, until the others are pinged.
+    /// When to ping all links, because one was lost.
     var pingAt: Instant?
     /// In a large cluster, no further round of pings begins before this.
     var nextPingsAt: Instant?
-    /// Of other nodes, through this one.
+    /// The connections that this node relays for other nodes.
     var detours = PeerDetours()
     /// The round trips of the last consensus connection to each peer.
     var meters = SortedMap<NodeID, RoundTripMeter>()
-    /// As of the last `updateDelays`.
+    /// What this node has measured of its disk and links, as of the last `updateDelays`.
     public internal(set) var ownDelays = NodeDelays()
     /// In a large cluster, the voters of this node's groups and of the coordination group.
     public var partners = Set<NodeID>()
     var random: SeededRandom
-    /// Ids of connections made here are even; the shell's are odd.
+    /// The last connection id that this instance has made. These ids are even, and those of
+    /// accepted connections are odd.
     private var lastConnection: UInt64 = 0
     /// How far this node's log is durable. Every frame says so.
     public var durableFrame: UInt64 = 0
-    /// The node joins, and `setPeers` has not named its peers yet. They may dial it before that.
+    /// True while the node joins, and `setPeers` has not named its peers yet. They may dial it
+    /// before that.
     public var awaitsPeers = false
-    /// Frames that were not taken, by reason; those of another cluster, version or incarnation
-    /// among them.
+    /// The frames and connections that were dropped, by reason.
     public internal(set) var dropped = PeerDropCounts()
 
     struct Challenge: Sendable {
@@ -53,18 +54,19 @@ public struct PeeringInstance: Sendable {
         let process: Incarnation
         let transcript: PeerAuthenticator.Transcript
         let format: ClusterFormat
-        /// The id that the challenge has told.
+        /// The cluster id that this node sent in the challenge.
         let ownID: ClusterID
         /// When the challenge or the pong was sent.
         var sentAt: Instant
-        /// Nil until it has come.
+        /// The dialer's ping; nil until it has come.
         var ping: PeerPing?
     }
 
     struct UnauthenticatedConnection: Sendable {
         var deadline: Instant
         var decoder = PeerFrameDecoder()
-        /// Waits until the node's present process shows that it lives, or ends.
+        /// Set while another process of the dialer's node is connected. The hello waits until that
+        /// process shows that it lives, or ends.
         var waiting: (hello: PeerHello, incarnation: Incarnation)?
         /// What the dialer has to answer with its proof.
         var challenge: Challenge?
@@ -160,7 +162,8 @@ public struct PeeringInstance: Sendable {
     public mutating func accepted(_ connection: ConnectionID, at moment: Moment) {
         unauthenticated[connection] = UnauthenticatedConnection(
             deadline: moment.monotonic + greetingTimeout(at: moment.monotonic))
-        // It may be the probe of a peer that has just started, and that waits to be dialled.
+        // The connection may be the probe of a peer that has just started and waits to be dialled.
+        // So dial the absent peers soon.
         let soon = moment.monotonic + settings.redialMinimum / 2
         for index in links.indices where links[index].dials && links[index].isFoundGone {
             guard case .idle(let retryAt) = links[index].state, soon < retryAt else { continue }
@@ -209,7 +212,7 @@ public struct PeeringInstance: Sendable {
         if links[index].channel == .consensus {
             directives.append(.observe(.unreachable(links[index].peer)))
         }
-        // A helper that refuses says nothing of the peer.
+        // A failed connection to a helper says nothing about the peer.
         if links[index].detour == nil {
             links[index].record(.down, at: moment.monotonic)
             if wasRefused { find(index, goneInto: &directives) }
@@ -217,7 +220,8 @@ public struct PeeringInstance: Sendable {
         retreat(index, at: moment.monotonic, into: &directives)
     }
 
-    /// Not only the first dial after a loss counts: a process that dies may still have taken that.
+    /// Reports, once, that the peer's port refuses connections. Any dial can find that, not only
+    /// the first after a loss, because a dying process may still have accepted the first.
     private mutating func find(_ index: Int, goneInto directives: inout [PeeringDirective]) {
         guard !links[index].isOpen, !links[index].isFoundGone else { return }
         links[index].isFoundGone = true
@@ -326,7 +330,7 @@ public struct PeeringInstance: Sendable {
         for (connection, newcomer) in unauthenticated where newcomer.deadline <= now {
             unauthenticated.removeValue(forKey: connection)
             if let waiting = newcomer.waiting {
-                // The process before was silent, or has ended.
+                // The node's previous process was silent or has ended, so the new one may connect.
                 challenge(
                     waiting.hello, waiting.incarnation, connection, at: moment, into: &directives)
             } else {
@@ -383,8 +387,8 @@ public struct PeeringInstance: Sendable {
         links[index].probeAt = now + nextWait(of: index)
     }
 
-    /// The dialer's greeting has ended without a welcome. A failed detour says nothing about the
-    /// direct way.
+    /// The dialer's handshake has ended without a welcome. A failure through a helper says nothing
+    /// about the direct path.
     ///
     /// - Parameter refusal: nil if the time is up.
     private mutating func failGreeting(
@@ -404,7 +408,7 @@ public struct PeeringInstance: Sendable {
         }
     }
 
-    /// Back to idle, with a longer wait each time.
+    /// Makes the link idle until its next attempt, with exponential back-off.
     private mutating func retreat(
         _ index: Int, at now: Instant, into directives: inout [PeeringDirective]
     ) {
@@ -415,7 +419,7 @@ public struct PeeringInstance: Sendable {
         links[index].state = .idle(retryAt: now + nextWait(of: index))
     }
 
-    /// Notes a failure; how long to wait after it.
+    /// Counts a failure, and returns how long to wait after it.
     private mutating func nextWait(of index: Int) -> Duration {
         let doublings = min(links[index].failures, 6)
         let wait = min(settings.redialMinimum * (1 << doublings), settings.redialMaximum)
@@ -444,7 +448,7 @@ public struct PeeringInstance: Sendable {
     }
 
     /// Turns away the connection that `hello` began. Anybody can send a hello, so the reason is
-    /// noted only for a link that is closed anyway.
+    /// recorded only for a link that is closed anyway.
     mutating func reject(
         _ hello: PeerHello, _ connection: ConnectionID, _ reason: PeerRejection, at moment: Moment,
         into directives: inout [PeeringDirective]

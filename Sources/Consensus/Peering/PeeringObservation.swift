@@ -6,11 +6,11 @@ public enum PeeringObservation: Hashable, Sendable {
     case lost(NodeID, PeerChannel)
     /// The connection was open and carried nothing.
     case stuck(NodeID, PeerChannel)
-    /// The connections were closed, because a detour is far quicker.
+    /// The connections were closed, because a relay is far quicker.
     case lagging(NodeID, roundTrip: Duration)
     /// The peer answered the hello, but not the ping.
     case lostLargeFrame(NodeID)
-    /// The peer cannot be reached directly.
+    /// The peer cannot be reached directly, so another node relays the link.
     case detoured(NodeID, through: NodeID)
     /// The peer did not accept a connection.
     case unreachable(NodeID)
@@ -74,7 +74,8 @@ extension PeeringObservation: Loggable {
 }
 
 extension PeerRejection {
-    /// A node that was just started again may leave delayed messages of its greeting behind.
+    /// Some rejections are harmless: a node that has just restarted may leave delayed frames of its
+    /// handshake behind.
     fileprivate var level: LogLevel {
         switch self {
         case .staleIncarnation, .unexpected: .info
@@ -85,8 +86,8 @@ extension PeerRejection {
         }
     }
 
-    /// The configured node at the other end, as far as it is known. A node that is not configured
-    /// is none: anybody could claim thousands of ids and fill the log.
+    /// The configured node at the other end, if it is known. An id that is not configured gives
+    /// nil, because anybody could claim thousands of ids and fill the log.
     fileprivate var peer: NodeID? {
         switch self {
         case .wrongSecret(let node), .secondProcess(let node, _), .alreadyRunning(let node, _),

@@ -5,15 +5,16 @@ import Base
 /// Source: RFC 3550 §6.4.1 — the time since the echoed stamp, less the time that the peer held it.
 /// The two clocks need not agree.
 struct RoundTripMeter: Sendable {
-    /// A stamp waits for the next report of each side before it comes back.
+    /// An echo can take this long without any lag, because a time stamp waits for the next report
+    /// of each side.
     private static let waitMaximum: Duration = .seconds(3)
     private static let samplesCount = 4
 
-    /// The latest of this connection, the oldest first.
+    /// The latest round trips of this connection, the oldest first.
     private var samples: [Duration]
     /// The round trip of the connection that this one has replaced.
     private let earlier: Duration
-    /// The newest own stamp that has given a sample.
+    /// The newest of this node's time stamps whose echo has given a sample.
     private var sampledStamp: Int64
     private var received: (stamp: Int64, at: Instant)?
     /// What the peer has reported last.
@@ -26,12 +27,14 @@ struct RoundTripMeter: Sendable {
         sampledStamp = sentAt.nanoseconds
     }
 
-    /// A link that is slow in spells is replaced again and again, and each new connection opens
-    /// between two spells. So the earlier round trip counts until there are enough new samples.
+    /// The round trip to report. A link that is slow at times is replaced again and again, and each
+    /// new connection opens while it is fast. So the earlier connection's round trip counts until
+    /// there are enough new samples.
     var roundTrip: Duration { samples.count < Self.samplesCount ? max(sampled, earlier) : sampled }
 
-    /// The second longest sample. One pause of either process does not count, but a spell of two
-    /// samples stays visible for long enough that a reading each second cannot miss it.
+    /// The second longest sample. So one pause of either process does not count, but two slow
+    /// samples stay visible for long enough that a caller that looks once a second cannot miss
+    /// them.
     private var sampled: Duration { samples.sorted()[max(samples.count - 2, 0)] }
 
     /// The round trip of this connection, or more if an echo is overdue: a link that falls further

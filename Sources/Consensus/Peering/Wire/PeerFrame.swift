@@ -1,6 +1,6 @@
 public import Base
 
-/// One frame between two nodes: a fixed header, then a payload that its kind explains.
+/// One frame between two nodes: a fixed header, then a payload that depends on its kind.
 ///
 /// | offset | bytes | field |
 /// | --- | --- | --- |
@@ -27,14 +27,15 @@ public struct PeerFrame: Hashable, Sendable {
         /// Instead of a challenge: another process of the dialer's node is connected. The payload
         /// is its incarnation.
         case alreadyRunning = 6
-        /// The sender will open another connection, for the node that the payload names.
+        /// Asks the receiver to relay the sender's next connection to the node that the payload
+        /// names.
         case detour = 7
         /// A `PeerPing`, which asks for a `pong`.
         case ping = 8
         /// Has the size of a `ping`, and tests the other direction. On an open link it
         /// may be a `DelayReport` instead.
         case pong = 9
-        /// The sender's `ClusterID`, if it has learnt more of it after greeting.
+        /// The sender's `ClusterID`, if it has learnt more of it since the handshake.
         case clusterID = 10
         /// A caller's proof and its question, each with a length.
         case question = 96

@@ -2,11 +2,12 @@ public import Base
 
 /// Cuts a peer connection's bytes into frames.
 public struct PeerFrameDecoder: Sendable {
-    /// Received and not yet cut; whole arrivals, so that a frame within one shares its storage.
+    /// The received bytes that are not decoded yet. They are not copied, so a frame that arrived in
+    /// one read shares that read's storage.
     private var buffer = Bytes()
-    /// The pieces of a frame that comes in several arrivals.
+    /// Collects a frame that arrives in several reads.
     private var pieces = ByteWriter()
-    /// Bytes without which there is no next frame.
+    /// How many bytes must be buffered before the next frame can be decoded.
     private var awaitedBytes = PeerFrame.headerBytes
 
     private let formats: ClosedRange<ClusterFormat>

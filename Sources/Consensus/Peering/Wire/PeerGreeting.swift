@@ -56,12 +56,14 @@ public struct PeerHello: Hashable, Sendable {
     }
 }
 
-/// A proof of knowing the cluster's secret, with the other side's next question where there is one.
+/// A proof that the sender knows the cluster's secret, with the sender's nonce. In a challenge, the
+/// dialer needs that nonce for its own proof.
 public struct PeerProof: Hashable, Sendable {
     public var nonce: PeerNonce
     /// HMAC-SHA256, 32 bytes.
     public var code: Bytes
-    /// The sender's id, which the code covers. Nil in a call with a program that knows none.
+    /// The sender's cluster id, which the code covers. Nil in a call with a program that knows
+    /// none.
     public var clusterID: ClusterID?
 
     public init(nonce: PeerNonce, code: Bytes, clusterID: ClusterID? = nil) {

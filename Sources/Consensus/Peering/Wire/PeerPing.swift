@@ -11,7 +11,8 @@ struct PeerPing: Sendable {
         return Bytes((0..<paddingBytes).map { _ in UInt8(truncatingIfNeeded: random.next()) })
     }()
 
-    /// The node through which the connection leads. Only the dialer knows it.
+    /// The node that relays the connection, if any. Only the dialer knows it, so its ping tells the
+    /// acceptor.
     var helper: NodeID?
 
     init(helper: NodeID? = nil) { self.helper = helper }

@@ -1,13 +1,14 @@
 public import Base
 
-/// One group's part of a frame. The module that owns the kind defines the body.
+/// One message within a frame, about one replica group. The module that owns the kind defines the
+/// body.
 public struct PeerSection: Hashable, Sendable {
     public enum Kind: UInt8, Sendable {
         /// A Raft message.
         case consensus = 1
         /// A request for the group's leader.
         case request = 2
-        /// The answer to one.
+        /// The answer to a `request`.
         case reply = 3
         /// A node wants the group's entries streamed to it.
         case subscribe = 4
@@ -17,11 +18,11 @@ public struct PeerSection: Hashable, Sendable {
         case connectedUsers = 6
         /// A piece of a snapshot.
         case snapshot = 7
-        /// A snapshot's end, as the receiver saw it.
+        /// The receiver's answer to a piece of a snapshot.
         case snapshotResult = 8
         /// The leader's node asks the receiver to create a replica.
         case createReplica = 9
-        /// The receiver does: its id.
+        /// The answer to `createReplica`, with the new replica's id.
         case replicaCreated = 10
         /// The preferred leader asks for the leadership.
         case claim = 11
@@ -31,9 +32,9 @@ public struct PeerSection: Hashable, Sendable {
         case leads = 13
         /// A command of a client of the coordination service, for the group's leader.
         case proposal = 14
-        /// It came to nothing there.
+        /// A `proposal` has failed at the leader, or its result is unknown.
         case proposalFailed = 15
-        /// Sessions that the sender has heard lately.
+        /// The ZooKeeper sessions from which the sender has had requests lately.
         case touches = 16
         /// How far the logs of both nodes reach, as the sender knows it.
         case logReport = 17
@@ -41,21 +42,23 @@ public struct PeerSection: Hashable, Sendable {
         case offer = 18
         /// The sender knows all revocations of tokens up to this log index.
         case revocationsKnown = 19
-        /// The sender has stopped a stream whose command failed.
+        /// After a `proposalFailed`, the sender has stopped sending the commands of that
+        /// connection.
         case proposalsEnded = 20
         /// A `proposal` that only the leader of the named term may accept.
         case proposalInTerm = 21
         /// A client's `reconfig`, for the group's leader.
         case reconfiguration = 22
-        /// The leader refused it.
+        /// The leader has refused a `reconfiguration`.
         case reconfigurationRefused = 23
-        /// Sessions that were silent under the leader that transferred the group.
+        /// The ZooKeeper sessions that were silent under the previous leader, which has transferred
+        /// its leadership to the receiver.
         case silentSessions = 24
-        /// A question or an answer about runs.
+        /// A question or an answer about history files.
         case history = 25
         /// The sender has no space for the leader's commands.
         case noSpace = 26
-        /// The group has ended, and its stream with it.
+        /// The group has ended in a split, and so has its stream of entries.
         case streamEnd = 96
     }
 
