@@ -3,8 +3,8 @@ public import Base
 /// One step of a backup: the body of `POST /admin/v1/backup`.
 ///
 /// A backup captures the groups' states one after another, and those states must fit together. So
-/// it begins with a hold, during which the nodes keep what is in transit between groups: outboxes
-/// and cross-partition commands.
+/// it begins with a hold: a short pause in which membership changes stay in their outboxes, no
+/// cross-partition command is sent or removed, and no call begins to use an attachment.
 public struct BackupRequest: AdminShape {
     public enum Step: Hashable, Sendable {
         /// Ends any other backup on this node, and begins the hold.

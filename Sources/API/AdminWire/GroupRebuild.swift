@@ -1,7 +1,7 @@
 public import Base
 
-/// One step of rebuilding a group that has lost all its replicas: the body of `POST
-/// /admin/v1/groups/<group>/rebuild`. All steps go to one node, and each is safe to retry.
+/// One step of rebuilding a group that has lost all its replicas: the body of
+/// `POST /admin/v1/groups/<group>/rebuild`. All steps go to one node, and each is safe to retry.
 public struct RebuildRequest: AdminShape {
     public enum Step: Hashable, Sendable {
         /// Ends any other rebuild on this node. Without a backup, the group begins empty.

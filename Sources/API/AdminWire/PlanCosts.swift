@@ -55,8 +55,9 @@ public struct PlanCosts: AdminShape {
     /// Divides the time of a direct message among its replicas, its two deliveries (to the sender
     /// and the receiver), and its typing and receipts. Set `deliveryTime` first.
     ///
-    /// - Parameters: - microseconds: the processor time of all nodes together, with typing and
-    ///   receipts. - plainShare: the part of this that remains without typing and receipts.
+    /// - Parameters:
+    ///   - microseconds: the processor time of all nodes together, with typing and receipts.
+    ///   - plainShare: the part of this that remains without typing and receipts.
     public mutating func divideDirectMessage(
         microseconds: Double, plainShare: Double, replicas: Double
     ) {

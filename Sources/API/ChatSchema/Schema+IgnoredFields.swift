@@ -52,8 +52,8 @@ extension Contract {
 }
 
 extension Schema.Object {
-    /// The form as which a request is read. It is the object itself if that has no forms, or if
-    /// none fits.
+    /// The form that a node uses to read the request. It is the object itself if that has no forms,
+    /// or if none fits.
     fileprivate func form(of given: JSONObject) -> Schema.Object {
         let all = forms.lazy.map(\.asObject)
         if let name = decidingMember, given.value(of: name) != nil {

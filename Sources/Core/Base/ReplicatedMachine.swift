@@ -91,8 +91,8 @@ public protocol ReplicatedMachine: Sendable {
     /// entries say. It is valid until the next flush. The result is nil for nearly all commands.
     func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse?
 
-    /// The chat whose later commands must wait while this command waits for `lookUp`. Nil if any
-    /// command may overtake this one.
+    /// The chat whose commands must keep their order: while one of them waits for `lookUp`, the
+    /// later ones wait too. Nil if `command` may overtake any other, and be overtaken.
     func chat(keepingOrderOf command: Bytes) -> ChatID?
 
     /// The entries of the oldest flush that `adopt` has not completed yet.

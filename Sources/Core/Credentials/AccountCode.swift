@@ -6,8 +6,8 @@ public import Base
 /// the state of the account that using the code changes. So a code works once, and nothing is
 /// stored.
 public struct AccountCode: Sendable {
-    /// Each text begins the message that the HMAC covers. No token begins with the same byte, so
-    /// the HMAC of a code can never pass as the signature of a token.
+    /// The raw value is the start of the message that the HMAC covers. No token begins with the
+    /// same byte, so the HMAC of a code can never pass as the signature of a token.
     public enum Purpose: String, Sendable {
         case passwordReset = "rookery password reset"
         case emailConfirmation = "rookery email confirmation"

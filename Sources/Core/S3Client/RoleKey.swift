@@ -5,7 +5,8 @@ public import Base
 /// Its times count from its arrival, so the clocks of this machine and the server need not agree.
 public struct RoleKey: Sendable {
     static let lifetimeSeconds = 3_600
-    /// Well below the requested lifetime, because a service may shorten that to 15 minutes.
+    /// The key is renewed long before `lifetimeSeconds`, because a service may shorten its lifetime
+    /// to 15 minutes.
     private static let renewalInterval = Duration.seconds(600)
     private static let retryDelay = Duration.seconds(10)
 

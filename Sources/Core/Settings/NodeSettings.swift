@@ -25,8 +25,8 @@ public struct NodeSettings: Sendable {
     /// The names of the secrets with which apps sign assertions.
     public var appKeys: [String] = []
     public var issuers: [IssuerSettings] = []
-    /// The initial limits of a new cluster. From then on the limits that the cluster stores apply,
-    /// whatever the configuration file says.
+    /// The initial limits of a new cluster. The cluster stores them, and from then on follows its
+    /// stored limits, whatever the configuration file says.
     public var limits = MachineLimits()
     /// The names of the limits that the configuration file contains.
     public var limitsInFile: [String] = []

@@ -2,8 +2,8 @@ public import Base
 
 /// The query of `GET /readyz`.
 public struct ReadinessQuery: AdminInput {
-    /// Whether the node counts as ready only once all its replicas have caught up, which the API
-    /// calls whole.
+    /// Whether the node counts as ready only if its replicas have all caught up, at least once
+    /// since it started. The API calls such replicas whole.
     public let wantsWholeReplicas: Bool
 
     public init(wholeReplicas: Bool) { wantsWholeReplicas = wholeReplicas }

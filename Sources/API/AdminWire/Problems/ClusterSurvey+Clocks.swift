@@ -4,11 +4,11 @@ public import Base
 /// refuse all certificates, so that node has no links, and blames the certificates. So the program
 /// that collects the reports also compares the clocks.
 extension ClusterSurvey {
-    /// Smaller errors are ignored: the nodes' times are in whole seconds, and such an error closes
-    /// no link.
+    /// A clock that is off by no more than this is not reported: the nodes' times are in whole
+    /// seconds, and so small an error closes no link.
     private static let clockErrorMillisecondsMaximum: Int64 = 5_000
-    /// From this error on, a node's reports of expiring certificates are dropped. A clock that is
-    /// less far ahead makes such a report only a little early.
+    /// If a node's clock is ahead by this much or more, its reports of expiring certificates are
+    /// dropped. A clock that is less far ahead makes such a report only a little early.
     private static let misjudgingMillisecondsMinimum: Int64 = 3_600_000
 
     /// Adds `clock_off` for each node whose clock is wrong and that has not noticed it. If two

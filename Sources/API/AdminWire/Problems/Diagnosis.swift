@@ -84,8 +84,8 @@ public struct Diagnosis {
     /// One problem for each node, although both ends of a link may report it.
     private func slowNodes(_ code: ProblemCode) -> [Problem] {
         var reports = SortedMap<NodeID, [Symptom]>()
-        // A stalled disk is not also reported as slow. `disk_stalled` says more, but it ends
-        // whenever a sync returns.
+        // While a disk is stalled, only `disk_stalled` is reported, because it says more. That
+        // problem ends whenever a sync returns, so `disk_slow` is still needed in between.
         let stalled = code == .diskSlow ? seen(.diskStalled).map(\.node) : []
         for symptom in seen(code) where !stalled.contains(symptom.node) {
             if let node = symptom.node { reports[node, default: []].append(symptom) }
@@ -151,7 +151,8 @@ public struct Diagnosis {
             on: nil, seconds: link.seconds)
     }
 
-    /// For each secret, names the nodes whose keys differ from those of the majority.
+    /// For each secret, finds the node whose keys work with those of the most other nodes, and
+    /// names the nodes whose keys do not work with that node's.
     private var differingSecrets: [Problem] {
         var users = SortedMap<String, [(node: NodeID, prints: SecretPrints)]>()
         for report in survey.reports {

@@ -1,8 +1,9 @@
 public import Base
 public import ChatTypes
 
-// The input of a route that takes none. Each input type writes and reads its part of a request.
+// The inputs of routes. Each type writes and reads its part of a request.
 
+/// The input of a route that takes none.
 public struct NoInput: AdminInput {
     init() {}
     public var parts: AdminParts { AdminParts() }

@@ -10,7 +10,7 @@ public enum AdminRoutes {
     /// Whether the process still runs its loop.
     public static let health = Read<Bytes>(.get, "/healthz", for: .anybody)
     /// Whether the node serves clients. With `replicas=whole`, also whether its replicas have
-    /// caught up.
+    /// caught up at least once since it started.
     public static let readiness = AdminRoute<ReadinessQuery, Readiness>(
         .get, "/readyz", for: .anybody)
     public static let metrics = Read<Bytes>(.get, "/metrics")

@@ -12,8 +12,8 @@ public enum KeyPackageBounds {
     /// The most bytes of one device's packages in all suites together: the size of one full stock
     /// of the largest packages.
     public static let deviceBytesMaximum = (oneTimeMaximum + 1) * bytesMaximum
-    /// The most entries that changes of one user's devices may add to sealed chats in an hour.
-    /// Beyond that, a device may not refill an empty stock, because each refill can add an entry to
+    /// Once changes of one user's devices have added this many entries to sealed chats within an
+    /// hour, no device of that user may refill an empty stock. Each refill can add an entry to
     /// 10,000 chats.
     public static let noticesMaximum = 20_000
 }

@@ -11,8 +11,8 @@ public struct AssertionRequest: Hashable, Sendable {
     public var wantsCookie = false
 }
 
-/// The fields that only an app's server may give in the body of `POST /v1/users` or `POST
-/// /v1/chats`.
+/// The fields that only an app's server may give in the body of `POST /v1/users` or
+/// `POST /v1/chats`.
 public struct ExternalRequest: Hashable, Sendable {
     public var external: Bytes?
     /// When an imported chat began. It is read only together with `external`.

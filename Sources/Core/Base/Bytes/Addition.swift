@@ -1,4 +1,4 @@
-// Optional fields that format 3 added to stored values.
+// Optional fields that format 3 and later formats have added to stored values.
 //
 // A value that does not use the new field must keep the bytes of its older format. So the field is
 // written only if it is set, after a tag, and just before an existing boolean. A boolean is 0 or 1,

@@ -3,7 +3,8 @@
 /// The queue alternates between two arrays: the caller carries out the directives in one while the
 /// component fills the other. So an iteration of the event loop allocates no memory.
 public struct DirectiveQueue<Directive> {
-    /// The directives that have not been taken. Pass this array to code that appends to one.
+    /// The directives that have not been taken yet. Pass this array to instances that append their
+    /// directives to an `inout` array.
     public var waiting: [Directive] = []
     @usableFromInline var buffers = DoubleBuffer<Directive>()
 

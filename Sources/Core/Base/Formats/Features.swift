@@ -84,8 +84,8 @@ extension Feature {
 
     // MARK: Format 4
 
-    /// A change of what counts as unread has the effect `countingChanged`. Before, such a change
-    /// had no effect.
+    /// A change of what counts as unread has the effect `countingChanged`. Before, `apply` returned
+    /// no effect for such a change.
     @inlinable public static var badgeCorrections: Self { Self(since: .fourth) }
     /// A large chat streams the delivery and read receipts of one command together. Before, each
     /// receipt had its own list of readers.

@@ -4,8 +4,8 @@
 /// Source: the Unicode 17 data in the standard library of Swift 6.3, which has no public call for
 /// it. Korean syllables follow from arithmetic.
 enum CanonicalMappings {
-    /// Each line has a combining character, followed by pairs of a base character and the character
-    /// that the two compose to.
+    /// Each line begins with a second character, usually a combining mark. Pairs follow: a first
+    /// character, and the character that the two compose to.
     static let pairs = """
         300 41 C0 45 C8 49 CC 4F D2 55 D9 61 E0 65 E8 69 EC 6F F2 75 F9 DC 1DB FC 1DC 4E 1F8 6E \
         1F9 415 400 418 40D 435 450 438 45D 112 1E14 113 1E15 14C 1E50 14D 1E51 57 1E80 77 1E81 \

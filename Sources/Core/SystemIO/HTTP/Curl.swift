@@ -224,8 +224,9 @@ public struct Curl: Sendable {
         return code == 0 ? value : 0
     }
 
-    /// The next transfer of the pool that has ended. Source: CURLMsg in curl/multi.h, which has no
-    /// other kind of message.
+    /// The next transfer of the pool that has ended.
+    ///
+    /// Source: CURLMsg in curl/multi.h, which has no other kind of message.
     func nextFinished(in pool: Handle) -> (transfer: Handle, code: Int32)? {
         var left: Int32 = 0
         guard let message = nextMessage(pool, &left) else { return nil }

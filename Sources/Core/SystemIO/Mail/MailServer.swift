@@ -58,8 +58,9 @@ public struct MailServer: Sendable {
 
     /// Blocks this thread, since libcurl waits for some replies of SMTP even in a pool.
     ///
-    /// - Parameters: - text: headers and body with CRLF. libcurl doubles a dot at the start of a
-    ///   line. - secret: a part of `text` that a failure must not quote. Empty for none.
+    /// - Parameters:
+    ///   - text: headers and body with CRLF. libcurl doubles a dot at the start of a line.
+    ///   - secret: a part of `text` that a failure must not quote. Empty for none.
     public func send(_ text: Bytes, to recipient: String, hiding secret: String) throws(Failure) {
         guard (sender + recipient).utf8.allSatisfy({ $0 > 0x20 && !"<>".utf8.contains($0) }) else {
             throw Failure(reason: "an address would end its command of SMTP", isFinal: true)

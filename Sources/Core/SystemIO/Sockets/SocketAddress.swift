@@ -3,9 +3,9 @@ import Glibc
 
 /// A numeric IPv4 or IPv6 address with a port.
 public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
-    /// The prefix of IPv4-mapped addresses (RFC 4291 §2.5.5.2), as which a socket on `::` sees IPv4
-    /// clients. They are converted to IPv4, because as IPv6 addresses they would all be in one
-    /// network and share its rate limits.
+    /// A socket on `::` sees IPv4 clients as IPv6 addresses with this prefix (RFC 4291 §2.5.5.2).
+    /// They are converted to IPv4, because as IPv6 addresses they would all be in one network and
+    /// share its limits.
     private static let mappedPrefix: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255]
 
     /// 4 or 16 bytes.
