@@ -14,9 +14,9 @@ public struct AdminFacts: Sendable {
     let accounts: PartitionMap
     let limits: MachineLimits
     public var clusterID: ClusterID?
-    /// The wall time that the nodes agree on. `clientTime` is the time by which tokens and codes
-    /// expire.
+    /// The wall time that the nodes agree on.
     public var agreedTime: WallTime = WallTime(milliseconds: 0)
+    /// The time by which tokens and codes expire.
     public var clientTime: WallTime = WallTime(milliseconds: 0)
     public var isTestingMail: Bool = false
     public var hasAllPushTests: Bool = false

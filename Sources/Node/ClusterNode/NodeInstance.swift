@@ -168,9 +168,10 @@ public struct NodeInstance: Sendable {
         endStopIfDue(at: moment, into: &directives)
     }
 
-    /// Comes before any other work, because the process may have been stopped for long, or its wall
-    /// clock may have been set. Clients get that clock's time plus an offset. If a clock that was
-    /// 200 days behind is set right, the old offset would make all tokens look expired.
+    /// Runs before any other work, for two reasons. The process may have been paused for so long
+    /// that the node must be fenced. And its wall clock may have been set. Clients get that clock's
+    /// time plus an offset, so if a clock that was 200 days behind is set right, the old offset
+    /// would make all tokens look expired.
     private mutating func checkClocks(at moment: Moment) {
         if peers.wasOwnClockSet(at: moment) { followClocks(at: moment) }
         keepFence(at: moment)

@@ -126,8 +126,8 @@ enum IssuerListReader {
         return web
     }
 
-    /// Reads an issuer's URL, which must use TLS. Otherwise anybody on the way could replace the
-    /// keys and log in as any user.
+    /// Reads an issuer's URL, which must use TLS unless its host is this machine. Without TLS,
+    /// anybody on the way could replace the keys and log in as any user.
     private static func address(_ key: String, _ reader: inout ObjectReader) -> String? {
         guard let url = reader.text(key) else { return nil }
         if let address = HookAddress(url),

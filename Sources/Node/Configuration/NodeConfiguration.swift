@@ -39,7 +39,8 @@ public struct NodeConfiguration: Hashable, Sendable {
         publicURL ?? (hasTLS ? "https://" : "http://") + HostName.join(host, clientPort)
     }
 
-    /// The URL to which apps are redirected; empty if the node's host is a wildcard address.
+    /// The URL to which apps are redirected; empty if the node has no `publicURL` and its host is a
+    /// wildcard address.
     var announcedURL: String {
         publicURL == nil && ["0.0.0.0", "::"].contains(host) ? "" : clientURL
     }

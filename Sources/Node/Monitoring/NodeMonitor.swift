@@ -142,7 +142,7 @@ public struct NodeMonitor: Sendable {
 
     // MARK: Reports
 
-    /// Nil if monitoring is off, as in the simulator.
+    /// Nil until `begin` has turned monitoring on.
     public mutating func health(_ readings: NodeReadings) -> NodeHealth? {
         guard isOn else { return nil }
         var health = NodeHealth()

@@ -46,9 +46,10 @@ public struct ReplicaSet: Sendable {
     /// Whether a replica that has since been removed erased an account that `takeErasures` has not
     /// reported yet.
     private var hasErased = false
-    /// Whether a request has arrived since the end of the last loop iteration.
+    /// Whether a request has arrived since the replicas last handled their queued requests, which
+    /// they do near the end of each loop iteration.
     public var isAsked = false
-    /// Whether a replica has refused a request as overloaded since the end of the last iteration.
+    /// Whether a request was refused as overloaded since that same moment.
     public var isOverloaded = false
     /// Limits the snapshots that all replicas send together.
     private var snapshotLimiter: SnapshotRateLimiter

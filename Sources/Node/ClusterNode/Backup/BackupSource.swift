@@ -298,8 +298,8 @@ package struct BackupSource: Sendable {
         holdsUntil = now + Self.holdMaximum
     }
 
-    /// Extends the life of the open backup after a request. Returns false if the request belongs to
-    /// another backup.
+    /// Restarts the time-out of the open backup after a request. Returns false if the request
+    /// belongs to another backup.
     package mutating func continues(_ backup: UInt64, at now: Instant) -> Bool {
         guard open?.backup == backup else { return false }
         open = (backup, now + Self.silenceMaximum)

@@ -334,8 +334,8 @@ package struct ClusterSession: Sendable {
             directives.append(.send(encode(.delete(DeleteRequest(path: path)))))
             directives.append(create(at: now))
         case (.inspection, .noNode?):
-            // The znode has never existed, or was deleted. In that case the controller takes this
-            // node for lost.
+            // The znode has never existed, or was deleted. After a deletion the controller takes
+            // this node for lost.
             stage = .registering
             confirmedUntil = nil
             for path in Self.persistentPaths {

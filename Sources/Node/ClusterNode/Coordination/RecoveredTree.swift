@@ -8,7 +8,7 @@ import ZooKeeperWire
 
 /// Repairs the tree after a recovery of the coordination group. The recovered tree may have lost
 /// entries that clients, nodes and other groups have already seen. The leader takes no other
-/// command before that.
+/// command before the repair.
 ///
 /// - The sessions of ZooKeeper's clients end, because the tree may have kept a session and lost its
 ///   lock. The nodes keep theirs: each checks its own registration, and creates it again.

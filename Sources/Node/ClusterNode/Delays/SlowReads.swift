@@ -12,8 +12,8 @@ package struct SlowReads: Sendable {
     private static let countedSecondsMaximum: Int = 3
 
     package private(set) var verdict: SlowVerdict = SlowVerdict()
-    /// How many of the next checks count as slow. A long read counts for several, because no other
-    /// read may end meanwhile.
+    /// How many of the next checks count as slow. A long read counts for several, because the next
+    /// read may take as long, and is reported only when it ends.
     private var slowChecksCount: Int = 0
     private var lastTime: Duration = .zero
     /// When the current slow period began.

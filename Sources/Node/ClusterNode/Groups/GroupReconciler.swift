@@ -5,8 +5,8 @@ import Raft
 
 /// Brings groups to their wanted leaders and voters, and carries operators' changes to their end.
 ///
-/// Each of its fields gets `GroupFacts` and returns what it wants done. `GroupBootstrap`,
-/// `LeaderSearch` and `LostMajority` decide in the same way and need no state.
+/// `leaders`, `voters` and `changes` each get `GroupFacts`, and return what they want done.
+/// `GroupBootstrap`, `LeaderSearch` and `LostMajority` decide in the same way and need no state.
 package struct GroupReconciler: Sendable {
     private static let checkInterval: Duration = .seconds(1)
 

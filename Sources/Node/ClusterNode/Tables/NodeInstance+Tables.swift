@@ -105,7 +105,8 @@ extension NodeInstance {
         }
     }
 
-    /// Raises or lowers the fence, by how long the node's registration is confirmed.
+    /// Fences the node when the confirmation of its registration has run out, and ends the fence
+    /// when the registration is confirmed again.
     mutating func keepFence(at moment: Moment) {
         let until = coordination?.session.confirmedUntil
         let isUp = Fence.isUp(wasUp: isFenced, confirmedUntil: until, at: moment.monotonic)

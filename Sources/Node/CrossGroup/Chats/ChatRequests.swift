@@ -353,8 +353,8 @@ extension ChatRequests.PendingList {
     }
 
     /// The message groups to drop from the cursor: those that the map no longer has, and those in
-    /// which the user has left the last chat. If the user has rejoined, the cross-partition command
-    /// that lists the chat again may still be on its way.
+    /// which the user has left the last chat. The user may have rejoined it without the account
+    /// knowing yet. Without a position in the cursor, a later list gets all rows of that group.
     private func endedGroups() -> [ReplicaGroupID] {
         guard let serving = partitions?.messageGroups else { return [] }
         // A group that has answered is in the map, which saves a pass over all groups.

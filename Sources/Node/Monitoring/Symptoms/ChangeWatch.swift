@@ -1,7 +1,8 @@
 import AdminWire
 import Base
 
-/// A replica move, a node removal or a split in progress, and how far this node knows it to be.
+/// A replica move, a node removal or a split in progress, with what this node knows of its
+/// progress.
 public struct RunningChange: Sendable {
     /// The symptom that describes the change. `ChangeWatch` adds its age.
     let symptom: Symptom

@@ -243,8 +243,8 @@ final class NodeShell {
         into directives: inout [NodeDirective]
     ) throws(ShellFailure) -> NodeInstance {
         let now = SystemClock.now()
-        // The time is probably a new incarnation. If the log has seen this number, it takes a
-        // larger one.
+        // Each start needs a higher incarnation number, and the clock usually gives one. If the log
+        // already has this number or a higher one, its recovery chooses a number above that.
         let incarnation = Incarnation(UInt64(max(1, now.wall.milliseconds)))
         do throws(NodeStartFailure) {
             return try NodeInstance.start(

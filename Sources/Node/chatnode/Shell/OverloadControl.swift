@@ -17,12 +17,14 @@ public struct OverloadControl {
     }
 
     public enum ClientKind: Int, CaseIterable, Sendable {
-        /// A chat client that does not flood. Only the wait of these clients is a sign of overload.
+        /// A chat client that is quiet or brings real work (`ReadPattern.isOrdinary`). Only the
+        /// wait of these clients is a sign of overload.
         case ordinary
         case admin
         /// A connection that has never been read, so it may be the probe of a load balancer.
         case new
-        /// Any other client, such as a flooding one. The `FairQueue` may hold it back on purpose.
+        /// Any other client, such as a ZooKeeper client, or one that floods without bringing work.
+        /// The `FairQueue` may hold it back on purpose.
         case other
     }
 

@@ -59,7 +59,8 @@ struct JoinTests {
     }
 
     /// A node with a wiped disk has links to the nodes of its file. If a node that joined later
-    /// leads the coordination group, these links do not help, and only the roster names that node.
+    /// leads the coordination group, these links do not help, and only the node list names that
+    /// node.
     @Test("a fenced node without a roster asks for it, although all its links are open")
     func fencedNodeAsksForRoster() {
         let start = Instant(nanoseconds: 0)

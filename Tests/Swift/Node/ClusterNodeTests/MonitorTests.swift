@@ -67,7 +67,7 @@ struct MonitorTests {
     @Test("answers without the part of a node that hangs")
     func hangingNode() throws {
         var cluster = try cluster(commits: [nil, nil, nil])
-        // Its connections stay open, but it has no more turns.
+        // Its connections stay open, but its event loop stands still.
         cluster.nodes[2].isFinished = true
         let survey = try survey(&cluster)
         #expect(survey.reports.map(\.node.node) == [NodeID(1), NodeID(2)])

@@ -84,7 +84,7 @@ struct PeerTests {
         }
         #expect(isLogged)
 
-        // The leader has stored the message, so the client's repeat must not add it again.
+        // The leader has stored the message, so the client's retry must not add it again.
         cluster.foreignAnswer = nil
         let receipt: SendReceipt = try cluster.get(.postMessage(chat), draft, by: anna, at: node)
         #expect(receipt.isDuplicate)

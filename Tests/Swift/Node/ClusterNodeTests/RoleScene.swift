@@ -199,7 +199,8 @@ struct RoleScene {
         try change("POST", "/v1/chats/\(chat.digits)/messages", reaction, person)
     }
 
-    /// The body of an amendment of the chat's message, or of its first entry.
+    /// The body of an edit, deletion, reaction or pin. It refers to the chat's message, or else to
+    /// its first entry.
     private func amendment(_ members: String, in chat: ChatID) throws -> Bytes {
         let draft = try #require(cluster.draft(3, "").text)
         return Bytes(

@@ -9,7 +9,7 @@ import Testing
 @Suite("Requests for which a leader has no room")
 struct ShedRequestTests {
     /// A leader without a majority refuses the requests of its own node too. If the node sent them
-    /// again at once, it would take turn after turn until the leader steps down.
+    /// again at once, its event loop would spin until the leader steps down.
     @Test("let the leader's own node rest")
     func ownNodeRests() throws {
         var cluster = try Cluster(3, shards: 1) { $0.replica.raft.uncommittedEntriesMaximum = 2 }
@@ -25,7 +25,7 @@ struct ShedRequestTests {
             cluster.pass(.milliseconds(20))
         }
         _ = try cluster.begin(.postMessage(chat), cluster.draft(3, "a"), by: anna, at: leader)
-        // No time passes in these turns.
+        // No time passes in these loop iterations.
         for _ in 0..<10 { cluster.turn(leader) }
         let node = try #require(cluster.nodes[leader].instance)
         let deadline: Instant = try #require(node.nextDeadline)
@@ -39,7 +39,7 @@ struct ShedRequestTests {
         let anna = try cluster.register("anna")
         let chat = try cluster.createGroup(anna, [], at: 0)
         cluster.pass(.seconds(1))
-        // All arrive in one turn, so none has its answer before the last one.
+        // All arrive in one loop iteration, so none has its answer before the last one.
         var sockets: [Socket] = []
         for number in 1...10 as ClosedRange<UInt64> {
             let draft = cluster.draft(number, "\(number)")

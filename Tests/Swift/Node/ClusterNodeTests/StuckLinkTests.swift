@@ -62,7 +62,7 @@ struct StuckLinkTests {
         var cluster = try Cluster()
         let isLed = cluster.waitForLeaders()
         #expect(isLed)
-        // A finished node takes no turns, and its events wait.
+        // A finished node runs no loop iterations, and its events wait.
         cluster.nodes[2].isFinished = true
         cluster.pass(.seconds(20))
         cluster.nodes[2].isFinished = false

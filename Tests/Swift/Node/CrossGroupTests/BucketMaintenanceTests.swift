@@ -5,7 +5,7 @@ import Messages
 import Settings
 import Testing
 
-/// A leader with one group, and a bucket in memory. Each test begins with 100 unsealed files.
+/// A leader with one group, and a bucket in memory. Each test begins with 100 unflushed files.
 @Suite("The maintenance of a bucket")
 struct BucketMaintenanceTests {
     private static let content: Bytes = "abc"

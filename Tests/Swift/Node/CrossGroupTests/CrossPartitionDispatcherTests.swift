@@ -84,7 +84,8 @@ private struct Accounts {
 
     // MARK: Calls
 
-    /// The last user of the first group blocks the first user of another. That takes notes.
+    /// The last user of the first group blocks the first user of another. That takes
+    /// cross-partition commands.
     func block(inGroupAt place: Int = 1) throws -> MembershipCommand {
         let users = (UInt64(1)...64).map { UserID($0) }
         let anna = try #require(users.last { map.accountsGroup(of: $0) == groups[0] })
@@ -107,7 +108,7 @@ private struct Accounts {
         return nil
     }
 
-    /// Commits the command, and leaves its notes in the queue.
+    /// Commits the command, and leaves its cross-partition commands in the queue.
     mutating func record(_ command: MembershipCommand) throws {
         var requests = AccountRequests<Int>(timeout: .seconds(10))
         requests.begin(.record(command), for: 0, map, at: now)
@@ -115,7 +116,7 @@ private struct Accounts {
         #expect(response == .membership(.recorded))
     }
 
-    // MARK: Notes
+    // MARK: Cross-partition commands
 
     mutating func take() -> [Request] {
         var taken: [Request] = []

@@ -4,8 +4,8 @@ import chatnode
 
 @Suite("Overload control")
 struct OverloadControlTests {
-    /// A node whose turns accept up to 50 messages. Accepting one takes 200 microseconds, so its
-    /// capacity is 5,000 a second. Refusing one takes 20.
+    /// A node whose loop iterations (turns) accept up to 50 messages. Accepting one takes 200
+    /// microseconds, so its capacity is 5,000 a second. Refusing one takes 20.
     private struct Model {
         var control = OverloadControl()
         var now = Instant(nanoseconds: 0)

@@ -56,7 +56,8 @@ struct CostTests {
         let counts = cluster.counts
         // Without sharing, three commits on three nodes would take nine syncs.
         #expect(Double(counts.syncs) / 300 <= 8, "\(counts)")
-        // A typing takes two reads, and each batch of receipts one. They share their rounds.
+        // A typing event takes two linearizable reads, and each batch of delivery or read receipts
+        // takes one. The reads share their rounds of confirmations.
         #expect(Double(counts.peerWrites) / 300 <= 30, "\(counts)")
         #expect(Double(counts.clientWrites) / 300 <= 6, "\(counts)")
         #expect(Double(counts.turns) / 300 <= 42, "\(counts)")

@@ -160,7 +160,7 @@ struct DeliveryTests {
         let home = try scene.cluster.follower(of: scene.group)
         var phone = try Phone(scene.persons[home], at: home, in: &scene.cluster)
         var sender = try Phone(scene.persons[leader], at: leader, in: &scene.cluster)
-        // All of them in one turn, so that they are applied together.
+        // All of them in one loop iteration, so that they are applied together.
         for number: UInt64 in 1...20 {
             let draft = try MessageDraft(decoding: scene.cluster.draft(number, "\(number)"))
             sender.say(

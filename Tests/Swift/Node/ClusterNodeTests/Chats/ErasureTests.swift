@@ -12,7 +12,7 @@ struct ErasureTests {
     private var cluster: Cluster
     private let anna: Person
     private let bert: Person
-    /// Entry 2 is Anna's secret, 3 is Bert's, and most entries are sealed.
+    /// Entry 2 is Anna's secret, 3 is Bert's, and most entries are flushed.
     private let chat: ChatID
     private let secret: Bytes
 

@@ -101,7 +101,7 @@ struct MembershipTests {
         #expect(bodies[0] == bodies[1])
     }
 
-    /// The repeat is in the log before the command that takes the change out of the outbox. It is
+    /// The retry is in the log before the command that takes the change out of the outbox. It is
     /// applied after the message group has replied.
     @Test("that is repeated while the message group replies is answered as well")
     func repeatedLate() throws {

@@ -5,7 +5,7 @@ import HTTPWire
 import Placement
 import Testing
 
-/// What concerns one user: tokens, friends, blocks and settings, on all nodes.
+/// What belongs to one user: tokens, friends, blocks and settings, on all nodes.
 @Suite("People on a cluster")
 struct PeopleTests {
     private static let logOut = APIRoute("DELETE", "/v1/sessions/current")

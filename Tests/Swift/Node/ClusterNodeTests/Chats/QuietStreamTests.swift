@@ -33,7 +33,7 @@ struct QuietStreamTests {
     /// Pauses the leader without closing its connections, and returns the next one.
     private mutating func loseLeaderSilently() throws -> Int {
         let (group, old) = (group, try #require(cluster.leader(of: group)))
-        // A finished node takes no turns, and its events wait.
+        // A finished node runs no loop iterations, and its events wait.
         cluster.nodes[old].isFinished = true
         let isReplaced = cluster.run { $0.leader(of: group) != old }
         try #require(isReplaced)

@@ -47,7 +47,7 @@ extension Cluster {
         let _: SendReceipt = try get(.postMessage(chat), deletion.encoded(), by: person, at: 0)
     }
 
-    /// Lets time pass for the upkeep, while all nodes measure ample space once a second.
+    /// Lets time pass for maintenance, while all nodes measure ample space once a second.
     mutating func runMaintenance(seconds: Int) {
         for _ in 0..<seconds {
             for node in nodes.indices where nodes[node].instance != nil {

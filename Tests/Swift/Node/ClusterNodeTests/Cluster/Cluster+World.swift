@@ -83,7 +83,7 @@ extension Cluster {
 
     private mutating func dial(_ connection: ConnectionID, _ peer: NodeID, from node: Int) {
         let other = Int(peer.rawValue) - 1
-        // The roster may keep an id for a node that has no machine yet.
+        // The node list may keep an id for a node that has no machine yet.
         if other >= nodes.count || nodes[node].isCutOff || nodes[other].isCutOff {
             return tell(node, .peerDialFailed(connection, wasRefused: false))
         }

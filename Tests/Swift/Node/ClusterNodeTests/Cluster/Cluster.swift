@@ -173,7 +173,8 @@ struct Cluster {
         perform(directives, of: node)
     }
 
-    /// The process ends between two turns. Its disk keeps everything written.
+    /// The process ends between two iterations of its event loop. Its disk keeps everything
+    /// written.
     mutating func kill(_ node: Int) {
         nodes[node].instance = nil
         nodes[node].inbox = []
@@ -205,7 +206,8 @@ struct Cluster {
         nodes[node].inbox.append(event)
     }
 
-    /// Runs turns until no node has anything to do before time passes.
+    /// Runs iterations of the event loops (turns) until no node has anything to do before time
+    /// passes.
     mutating func settle() {
         var isBusy = true
         while isBusy {

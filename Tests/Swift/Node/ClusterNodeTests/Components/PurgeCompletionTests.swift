@@ -4,7 +4,7 @@ import LogStorage
 import Testing
 
 struct PurgeCompletionTests {
-    /// - Parameter moments: the numbers of doomed parts by group, after the runs were purged.
+    /// - Parameter moments: for each moment after the purge, the pending deletions by group.
     private func reports(_ moments: [UInt32: Int]...) -> [Bool] {
         var purge = PurgeCompletion()
         let token = StorageToken(.snapshot, number: 1)

@@ -20,7 +20,7 @@ private struct Caller {
     /// All but the calls and the observations.
     var directives: [RosterKeeper.Directive] = []
 
-    /// - Parameter isMember: whether it has saved a roster of three nodes.
+    /// - Parameter isMember: whether it has saved a list of three nodes.
     init(seeds: [String] = [], id: ClusterID = .unknown, isMember: Bool = false) {
         var plan = Cluster.plans(1, shards: 1)[0]
         plan.seeds = seeds

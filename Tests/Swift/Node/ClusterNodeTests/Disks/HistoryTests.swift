@@ -102,7 +102,7 @@ struct HistoryTests {
     @Test(.needsOptimizer) func `keeps the order of messages that wait for a lookup`() throws {
         var story = try Story()
         let now = Cluster.wallStart + story.cluster.now / 1_000_000
-        // The first id is older than sealed ones, the second is not.
+        // The first id is older than flushed ones, the second is not.
         let sockets = try [now - 60_000, now].map { time in
             let id = ClientMessageID(time: WallTime(milliseconds: time), random: (9, 9))
             story.texts.append("at \(time)")
@@ -176,7 +176,8 @@ struct HistoryTests {
     @Test(.needsOptimizer) func `leaves a node with its replica`() throws {
         var story = try Story()
         #expect(try story.cluster.change(Self.group, .remove, 3) == "done")
-        // The node offers its runs in its next upkeep, and the leader reads its own first.
+        // The node offers its history files in its next maintenance, and the leader reads its own
+        // first.
         let hasLeft = story.cluster.run(atMost: .seconds(3)) {
             !$0.nodes[2].files.keys.contains(where: RunName.isHistory)
         }
@@ -306,7 +307,7 @@ struct HistoryTests {
         #expect(story.cluster.nodes[1].files == files)
     }
 
-    /// Before format 7 the node cannot tell which of the two runs is its own.
+    /// Before format 7 the node cannot tell which of the two history files is its own.
     @Test(.needsOptimizer, arguments: [ClusterFormat.sixth, .seventh])
     func `of an abandoned history displaces nothing at a start`(format: ClusterFormat) throws {
         var story = try Story(formats: ClusterFormat.supported.lowerBound...format)

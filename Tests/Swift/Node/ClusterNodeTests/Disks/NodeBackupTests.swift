@@ -41,7 +41,7 @@ struct NodeBackupTests {
         return response.status == 200 ? try BackupStatus.decode(response.body).runs : []
     }
 
-    /// The runs and parts on the disk, by name.
+    /// The history files and attachment parts on the disk, by name.
     private var files: [String: Bytes] {
         let history = cluster.nodes[0].files.filter {
             RunName($0.key) != nil || AttachmentPart($0.key) != nil

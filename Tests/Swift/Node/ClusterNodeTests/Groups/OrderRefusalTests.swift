@@ -192,8 +192,8 @@ struct OrderRefusalTests {
         #expect(try cluster.configuration(of: Self.group).learners == [])
     }
 
-    /// While the target cannot save a snapshot, the leader repeats the last piece after each
-    /// time-out. If these repeats counted as progress, the move would never go back.
+    /// While the target cannot save a snapshot, the leader resends the last piece after each
+    /// time-out. If these duplicates counted as progress, the move would never go back.
     @Test("a move goes back if its target cannot save the snapshot", .needsOptimizer)
     func unsavedSnapshot() throws {
         var cluster = try cluster(4) { _, plan in

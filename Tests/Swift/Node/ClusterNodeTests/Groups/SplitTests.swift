@@ -14,7 +14,7 @@ struct SplitTests {
     private static let first = ReplicaGroupID(100)
     private static let halves = [ReplicaGroupID(2_000), ReplicaGroupID(2_001)]
 
-    /// Six chats in one message group, with sealed and open entries. Nodes 0 to 2 store it.
+    /// Six chats in one message group, with flushed and unflushed entries. Nodes 0 to 2 store it.
     private struct Scene {
         var cluster: Cluster
         let anna: Person

@@ -56,7 +56,7 @@ struct BackupRecordTests {
         for seq in 2...21 as ClosedRange<UInt64> { try cluster.delete(seq, in: chat, by: anna) }
         let group = ReplicaGroupID(100)
         let leader = try #require(cluster.leader(of: group))
-        // A position counts the bytes of such notes.
+        // A position counts the bytes of such deletion records.
         var record = ByteWriter()
         record.writeVarint(chat.rawValue)
         record.writeVarint(UInt64(21))

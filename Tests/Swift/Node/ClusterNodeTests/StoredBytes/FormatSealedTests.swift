@@ -81,7 +81,8 @@ struct FormatSealedTests {
         try replica.recording.compare(with: "sealed-rows.txt", of: .fourth)
     }
 
-    /// The user's half of the partitions lacks one of the chats, so a note waits there.
+    /// The user's half of the partitions lacks one of the chats, so a cross-partition command waits
+    /// there.
     @Test("stocks, the count of notices and queued commands are read and written the same")
     func accounts() throws {
         var machine = MembershipMachine(group: ReplicaGroupID(1))

@@ -129,8 +129,8 @@ struct FormatUnreadTests {
         try recording.compare(with: "unread-answers.txt", of: .fourth)
     }
 
-    /// A seal follows each part. Cleo has older messages in the main column and in the thread of
-    /// entry 3, and the last part needs findings about that entry and about an import.
+    /// A flush follows each part. Cleo has older messages in the main conversation and in the
+    /// thread of entry 3, and the last part needs findings about that entry and about an import.
     private static var history: [[MessageCommand]] {
         let cleo = FormatValues.cleo
         let members = [anna, ben, cleo].map { ChatMember(user: $0, role: .owner) }

@@ -42,7 +42,7 @@ extension FormatValues {
         ]
     }
 
-    /// A seal follows each part. Entry 3 is a commit, and entry 4 begins a thread.
+    /// A flush follows each part. Entry 3 is an MLS commit, and entry 4 begins a thread.
     static let expiryHistory: [[MessageCommand]] = [
         zip(1..., expiryActions).map {
             .change(MembershipChange(chat: chat, version: $0, actor: anna, action: $1))

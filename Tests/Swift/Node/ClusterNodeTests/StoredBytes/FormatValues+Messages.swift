@@ -172,7 +172,7 @@ extension FormatValues {
         imported("m1"),
     ]
 
-    /// Follows a seal of `messageHistory`, so the leader looks things up in runs first.
+    /// Follows a flush of `messageHistory`, so the leader first reads the history files.
     static let messageHistoryAfterFlush: [MessageCommand] = [
         message(1, MessageBody(text: "one", mentions: [ben])),
         .post(

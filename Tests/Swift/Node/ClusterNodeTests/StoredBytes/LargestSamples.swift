@@ -62,7 +62,7 @@ enum LargestSamples {
     private static let context: CallContext = decoded { writer in
         writer.write(members.map { _ in facts }, Referral?.none, UInt8?.none)
     }
-    /// Notes from two partitions to all others.
+    /// Cross-partition commands from two partitions to all others.
     private static let consequences = [Consequence](
         repeating: .crossPartitionCommands(
             from: PartitionID(1), to: PartitionID(2), first: .max, last: .max),
@@ -688,7 +688,7 @@ enum LargestSamples {
         case .proposal, .proposalInTerm: bytes(16 + largest(znodes.map { $0.encoded() }).count)
         case .reconfiguration: bytes(64 + ZooKeeperFrame.requestBytesMaximum)
         case .reconfigurationRefused: bytes(64)
-        // A part of a run, or a block with the largest entry.
+        // A piece of a history file, or a block with the largest entry.
         case .noSpace: Bytes()
         // Each partition can have a successor.
         case .streamEnd: bytes(128 + 8 * Int(Limits.partitionsCount))

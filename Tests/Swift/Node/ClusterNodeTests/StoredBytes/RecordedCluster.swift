@@ -88,7 +88,7 @@ struct RecordedCluster: CustomTestStringConvertible {
             .appending(path: "Formats/clusters/\(name)")
     }
 
-    /// The configurations of the nodes. They write snapshots and runs after a few entries.
+    /// The configurations of the nodes. They write snapshots and history files after a few entries.
     var plans: [NodePlan] {
         var plans: [NodePlan] = Cluster.plans(3, shards: 1) {
             $0.log.segmentBytes = 8 << 10

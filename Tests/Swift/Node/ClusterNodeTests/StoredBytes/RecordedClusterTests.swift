@@ -21,7 +21,7 @@ struct RecordedClusterTests {
     func upgrades(recording: RecordedCluster) throws {
         var cluster: Cluster = try recording.started()
         try expectUpgraded(&cluster, serving: try recording.list())
-        // Format 1 has no runs, so its history moves into one.
+        // Format 1 has no history files, so its history moves into one.
         #expect(cluster.nodes.allSatisfy { $0.files.keys.contains { RunName.isHistory($0) } })
     }
 
