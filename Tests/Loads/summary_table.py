@@ -52,7 +52,7 @@ ROWS = [
         CHAT_SERVICES,
     ),
     Row("median time until its receiver has it", "direct", "p50_us", CHAT_SERVICES),
-    Row("median time until its sender has a receipt", "direct", "receipt_p50_us", CHAT_SERVICES),
+    Row('median time until its sender sees "delivered"', "direct", "receipt_p50_us", CHAT_SERVICES),
     Row("memory for each of {sockets:,.0f} idle sockets", "idle", "socket_kb", CHAT_SERVICES),
     Row("pages of 50 old messages a second", "page50", "ops_s", POSTGRES),
     Row("first pages of a chat list a second", "list50", "ops_s", POSTGRES),

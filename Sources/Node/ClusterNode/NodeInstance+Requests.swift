@@ -102,9 +102,8 @@ extension NodeInstance {
         case .list(let list): chatRequests.mayDeferLookUp(for: list)
         case .heads(let list, _): chatRequests.mayDeferQuery(for: list)
         case .gateway, .post, .subrequest, .step, .crossPartition, .blocks, .applyChange,
-            .removeRecord,
-            .revocations, .audit, .registrations, .admin, .treeRead, .backup, .barrier, .renewal,
-            .sweep, .maintenance, .reconciliation, .attachmentHold, .unawaited:
+            .removeRecord, .revocations, .audit, .registrations, .admin, .treeRead, .backup,
+            .barrier, .renewal, .sweep, .maintenance, .reconciliation, .attachmentHold, .unawaited:
             false
         }
     }
@@ -119,9 +118,8 @@ extension NodeInstance {
         case .list(let list), .heads(let list, _):
             admin.read { $0.awaitsList(list) } ? .node : .user
         case .hook, .crossPartition, .blocks, .marks, .applyChange, .removeRecord, .revocations,
-            .audit,
-            .registrations, .admin, .treeRead, .backup, .barrier, .renewal, .sweep, .maintenance,
-            .reconciliation, .unawaited:
+            .audit, .registrations, .admin, .treeRead, .backup, .barrier, .renewal, .sweep,
+            .maintenance, .reconciliation, .unawaited:
             .node
         }
     }

@@ -22,7 +22,7 @@ extension Schema {
     private static let ciphertext: Schema = base64(bytesMaximum: Ciphertext.bytesMaximum)
     private static let anyCiphertext: Schema = base64(bytesMaximum: Ciphertext.commitBytesMaximum)
     private static let proposal: Schema = flag.noting("A proposal of MLS. It needs `in_epoch`.")
-    private static let epoch: Schema = number.noting("The number of earlier MLS commits.")
+    private static let epoch: Schema = number.noting("In an MLS commit: how many came before.")
     public static let thread: Schema = number.noting("The `seq` of a thread's first message.")
     public static let threads: Schema = flag.noting("False leaves out the replies of threads.")
 
