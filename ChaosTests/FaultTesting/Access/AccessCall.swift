@@ -2,7 +2,7 @@ import Base
 
 /// A `Call` with an `AccessOperation`, as the checker reads it.
 struct AccessCall {
-    /// Its place in the history.
+    /// The call's index in `History.calls`.
     let index: Int
     let operation: AccessOperation
     let call: Call
@@ -21,7 +21,8 @@ struct AccessCall {
         (call.input["members"]?.array ?? []).compactMap { $0.string.flatMap(UserID.init(digits:)) }
     }
 
-    /// Nil unless the answer says something about rights. A limit or a slow request does not.
+    /// The status of the answer, and the time from the call to the answer. Nil unless the answer
+    /// says something about rights, which a timeout or `limit_reached` does not.
     var answer: (status: Int64, times: ClosedRange<WorldTime>)? {
         guard call.outcome != .info, let status = call.output["status"]?.integer, status != 408,
             call.output["code"]?.string != "limit_reached", let completed = call.completed

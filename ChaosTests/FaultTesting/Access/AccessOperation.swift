@@ -1,6 +1,6 @@
 /// A call that gives, ends or needs a right. The raw value is the `op` in the history.
 ///
-/// Each attempt is a call of its own. The service does not recognise repeats of these requests, so
+/// Each attempt is a call of its own. The service does not recognise retries of these requests, so
 /// an attempt without an answer may take effect after a later one that was answered.
 enum AccessOperation: String, Sendable {
     case createGroup = "group-create"

@@ -1,14 +1,17 @@
 /// Something that calls make true or false, such as "this user is banned".
 ///
-/// It is a regular register: a call may see each value that was written before the call ended,
-/// unless a later write was answered before the call began. A stricter model would be wrong. The
-/// membership group decides a change and a message group follows, so the two disagree until the
-/// change is answered.
+/// A fact is modelled as a regular register: a call may see each value that was written before the
+/// call ended, unless a later write was answered before the call began. For example, a send that
+/// overlaps a ban may be accepted or refused, but a send that begins after the ban's answer must be
+/// refused.
+///
+/// A stricter model would be wrong. The membership group decides a change and a message group
+/// applies it later, so the two disagree until the change is answered.
 struct Fact {
     private struct Write {
         let value: Bool
         let by: AccessCall
-        /// Nil if it may take effect at any later time.
+        /// When the write was answered. Nil if it may take effect at any later time.
         let completed: WorldTime?
         /// Whether the fact surely had the value when the call was answered.
         let isCertain: Bool
@@ -19,12 +22,12 @@ struct Fact {
 
     init(_ initial: Bool) { self.initial = initial }
 
-    /// The calls that have written it, or may have.
+    /// The calls that have written the fact, or may have.
     var calls: [AccessCall] { writes.map(\.by) }
 
     mutating func set(_ value: Bool, by call: AccessCall) { record(value, call, isCertain: true) }
 
-    /// Notes a call that writes the value only in some states.
+    /// Records a call that writes the value only in some states.
     mutating func maySet(_ value: Bool, by call: AccessCall) {
         record(value, call, isCertain: false)
     }
@@ -35,9 +38,10 @@ struct Fact {
         writes.append(Write(value: value, by: call, completed: completed, isCertain: isCertain))
     }
 
-    /// The values that it may have had at some moment of `times`.
+    /// The values that the fact may have had at some moment of `times`.
     ///
-    /// - Parameter reader: the index of the call that asks. Its own write explains nothing.
+    /// - Parameter reader: the index of the call whose answer is being checked. Its own write
+    ///   cannot explain that answer, and is left out.
     func values(during times: ClosedRange<WorldTime>, for reader: Int?) -> [Bool] {
         let others = writes.filter { $0.by.index != reader }
         let latest = others.filter { write in

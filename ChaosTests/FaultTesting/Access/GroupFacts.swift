@@ -13,12 +13,12 @@ struct GroupFacts {
     }
 
     struct Invite {
-        /// Nil for any number.
+        /// How many users may join with the invite. Nil for any number.
         var uses: Int64?
         var isRevoked = Fact(false)
         /// The attempts to join that were not refused.
         var joins: [AccessCall] = []
-        /// The attempt that created it, and was answered with its code.
+        /// The attempt that created the invite, and was answered with its code.
         var creation: AccessCall?
     }
 
@@ -50,14 +50,14 @@ struct GroupFacts {
         invites[number] = invite
     }
 
-    /// Ends the invites of creators who were banned, removed or demoted. They stay when he leaves.
-    /// Call it after `follow` has seen all calls.
+    /// Marks an invite as revoked if its creator was banned, removed or demoted. An invite stays
+    /// valid when its creator leaves voluntarily. Call this after `follow` has seen all calls.
     mutating func endInvitesWithStanding() {
         for (number, invite) in invites {
             guard let creation = invite.creation, let creator = creation.actor,
                 let created = creation.call.completed
             else { continue }
-            // All calls that end a role write this fact.
+            // Each removal, ban and demotion writes `isAdmin`, so that fact lists them all.
             let calls = self[creator].isAdmin.calls.filter {
                 $0.operation != .promote
                     && ($0.call.outcome != .ok
@@ -82,9 +82,9 @@ struct GroupFacts {
         }
     }
 
-    /// The statuses that some state during the call explains.
+    /// The HTTP statuses that the call may get, given all states that are possible during it.
     ///
-    /// - Parameter isBlocked: whether the call's user may have blocked the caller.
+    /// - Parameter isBlocked: whether the call's target user may have blocked the caller.
     func statuses(
         of call: AccessCall, by actor: UserID, during times: ClosedRange<WorldTime>, isBlocked: Bool
     ) -> [Int64] {
@@ -94,7 +94,8 @@ struct GroupFacts {
                 return statuses(ofGuest: actor, as: own, call, times)
             }
             guard call.target != actor else {
-                // Only leaving names the caller. A repeat waits for the first one's entry.
+                // A call whose target is the caller is a request to leave. Its retry may get 200
+                // too, because it waits for the entry of the first attempt.
                 return own == nil ? [200, 404] : [200]
             }
             guard let own else { return [404] }
@@ -110,7 +111,7 @@ struct GroupFacts {
         }
     }
 
-    /// Nil stands for a user who is not in the group.
+    /// The roles that the user may have had during `times`. Nil stands for "not a member".
     private func roles(
         of user: UserID, _ times: ClosedRange<WorldTime>, _ reader: Int
     ) -> [ChatRole?] {
@@ -124,7 +125,7 @@ struct GroupFacts {
         }
     }
 
-    /// Of a call that looks at an invite, or joins with it.
+    /// The possible statuses of a call that looks at an invite, or joins with it.
     private func statuses(
         ofGuest user: UserID, as role: ChatRole?, _ call: AccessCall,
         _ times: ClosedRange<WorldTime>
@@ -140,7 +141,7 @@ struct GroupFacts {
         }
     }
 
-    /// Whether the call's invite works: one answer, or both if the history leaves it open.
+    /// Whether the call's invite is valid. Has both values if the history leaves that open.
     private func works(_ call: AccessCall, _ times: ClosedRange<WorldTime>) -> [Bool] {
         guard let invite = call.invite.flatMap({ invites[$0] }) else { return [false] }
         let revoked = invite.isRevoked.values(during: times, for: call.index)
@@ -160,7 +161,7 @@ extension GroupFacts.Person {
     fileprivate mutating func follow(_ call: AccessCall) {
         switch call.operation {
         case .add, .promote, .demote:
-            // Each of them adds a user who is outside, which ends a ban and a silence.
+            // Each of these calls adds a user who is not a member, which ends a ban and a silence.
             isMember.set(true, by: call)
             isBanned.set(false, by: call)
             if call.operation != .add { isAdmin.set(call.operation == .promote, by: call) }
@@ -183,7 +184,8 @@ extension GroupFacts.Person {
 }
 
 extension AccessOperation {
-    /// The answers to a member who moderates. `other` is nil for a user who is not in the group.
+    /// The statuses that a member with the role `own` may get for this operation on a user with the
+    /// role `other`. `other` is nil for a user who is not in the group chat.
     fileprivate func statuses(by own: ChatRole, on other: ChatRole?, isBlocked: Bool) -> [Int64] {
         let isAdmin = own != .member
         let mayRemove = own == .owner || (isAdmin && other == .member)

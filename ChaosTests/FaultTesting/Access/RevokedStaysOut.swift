@@ -1,9 +1,11 @@
 import Base
 import ChatWire
 
-/// No key, invite, role or membership works after the answer that ended it, a ban and a silence
-/// hold from their answer on, and no call is refused without such a cause. An invite also ends when
-/// its creator is banned, removed or demoted.
+/// Checks that access ends with the answer to the call that ends it.
+///
+/// A revoked key or invite, a lost role and an ended membership must stop working from that answer
+/// on, and a ban or a silence must hold. An invite also ends when its creator is banned, removed or
+/// demoted. Conversely, no call may be refused without such a cause.
 struct RevokedStaysOut {
     private static let name = "RevokedStaysOut"
 
@@ -13,7 +15,8 @@ struct RevokedStaysOut {
     private var keys = SortedMap<String, (isValid: Fact, mayRead: Bool)>()
     private var violations: [Violation] = []
     private var answersCount = 0
-    /// Answers that had to be refusals. The others cannot show a right that lasts too long.
+    /// Counts the answers that had to be refusals. Only these can reveal a right that lasts too
+    /// long.
     private var refusalsCount = 0
 
     /// Nil if the history has no such calls.
@@ -72,7 +75,7 @@ struct RevokedStaysOut {
             let accepted: Int64 = status == 401 ? 201 : status
             judge(status, validity.map { $0 ? accepted : 401 }, call.sentence, times, [isValid])
         case _ where status == 401:
-            // The caller's token has expired or was replaced, and the client repeats the call.
+            // The caller's token has expired or was replaced, and the client retries the call.
             return
         case .createKey: judge(status, [201], call.sentence, times, [])
         case .revokeKey:
@@ -109,7 +112,8 @@ struct RevokedStaysOut {
         }
     }
 
-    /// Counts the uses also where they overlap, so that each of them alone was allowed.
+    /// Checks that no invite admitted more users than it allows. Concurrent joins need this check,
+    /// because each of them is valid when it is judged alone.
     private mutating func checkInvites() {
         for (chat, group) in groups {
             for (number, invite) in group.invites {
@@ -170,7 +174,10 @@ struct RevokedStaysOut {
             status, allowed, "\(user) asked for \(chat) at \(times.lowerBound)", times, [isMember])
     }
 
-    /// - Parameter facts: those on which the answer depends. A violation shows their last writes.
+    /// Reports a violation unless `status` is among `allowed`.
+    ///
+    /// - Parameter facts: the facts on which the answer depends. A violation shows their last
+    ///   writes.
     private mutating func judge(
         _ status: Int64, _ allowed: [Int64], _ what: @autoclosure () -> String,
         _ times: ClosedRange<WorldTime>, _ facts: [Fact]

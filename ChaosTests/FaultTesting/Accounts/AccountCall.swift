@@ -1,6 +1,6 @@
 public import Base
 
-/// One attempt of a call that opens, uses, ends or guards a log-in.
+/// One attempt of a call that opens, uses or ends a log-in, or changes how an account is entered.
 public struct AccountCall: Sendable, CustomStringConvertible {
     /// What only one account may have.
     public enum Key: Hashable, Sendable {
@@ -14,7 +14,7 @@ public struct AccountCall: Sendable, CustomStringConvertible {
         /// Any call that needs nothing but a valid token.
         case use
         case refresh
-        /// Shows a refresh token whose successor was used, which ends its log-in.
+        /// Presents a refresh token whose successor was already used. That ends the token's log-in.
         case reuseRefresh
         case listLogIns
         case end(logIn: String)
@@ -30,26 +30,27 @@ public struct AccountCall: Sendable, CustomStringConvertible {
         case post(text: String)
     }
 
-    /// What a caller shows besides a token.
+    /// What a caller presents besides a token.
     public enum Secret: Hashable, Sendable {
-        /// A right one, or one that was right until a moment ago.
+        /// The correct password, or one that was correct until a moment ago.
         case password(String)
         case mailedCode(String)
-        /// The second factor's code for this step.
+        /// The second factor's one-time code for this TOTP time step.
         case step(UInt64)
         case recoveryCode(String)
         case idToken(String, of: Key)
     }
 
     public let action: Action
-    /// Nil for a log-in by an ID token that has not told its account.
+    /// The account. Nil for a log-in by an ID token whose answer has not named an account.
     public var user: UserID?
     /// The caller's log-in, or the one that `logIn` has opened.
     public var logIn: String?
     public var secrets: [Secret] = []
     /// From the request until its answer, or until the caller gave up.
     public var times = WorldTime.start...WorldTime.start
-    /// Nil if the outcome is unknown: the call may take effect at any later time, or never.
+    /// The HTTP status. Nil if the outcome is unknown: the call may take effect at any later time,
+    /// or never.
     public var status: Int?
     /// The answer to `listLogIns`.
     public var listed: [String] = []
@@ -73,7 +74,7 @@ public struct AccountCall: Sendable, CustomStringConvertible {
         return nil
     }
 
-    /// Whether it was answered before the other call began.
+    /// Whether this call was answered before the other call began.
     func precedes(_ other: AccountCall) -> Bool {
         status != nil && times.upperBound <= other.invoked
     }
@@ -85,7 +86,7 @@ public struct AccountCall: Sendable, CustomStringConvertible {
     }
 }
 
-/// What a node has sent to a user or to a thief without being asked.
+/// A mail, frame or push notification that a node has sent to a user or to a thief.
 public struct AccountDelivery: Sendable {
     public enum Content: Hashable, Sendable {
         case mail(code: String, to: String)
@@ -102,7 +103,7 @@ public struct AccountDelivery: Sendable {
     }
 }
 
-/// All that `AccountsStaySafe` judges.
+/// The calls and deliveries that `AccountsStaySafe` checks.
 public struct AccountHistory: Sendable {
     /// In the order in which they began.
     public var calls: [AccountCall] = []

@@ -1,6 +1,7 @@
 import Base
 
-// An identity or a confirmed address has one account at most, and is free if it has none.
+// Checks that each key (an outside identity or a confirmed address) belongs to at most one account,
+// and can be taken if it belongs to none.
 
 extension AccountsStaySafe {
     private static let rule = "KeyHasOneAccount"
@@ -13,7 +14,8 @@ extension AccountsStaySafe {
             for refused in requests where refused.status == 409 {
                 check(refused, among: requests, releases)
             }
-            // Every request for a claimed key waits. Callers end with one request for each key.
+            // A claim that was never finished would make every request for its key wait. To reveal
+            // that, the callers ask for each key once more after the faults.
             guard let last = requests.last, history.isCalm(during: last) else { continue }
             count(Self.rule)
             if last.status == nil { report(Self.rule, "the claim of \(key) stays open", [last]) }
@@ -41,7 +43,7 @@ extension AccountsStaySafe {
         }
     }
 
-    /// `name_taken` needs another account that may have the key.
+    /// Checks a refusal with `name_taken`. It is right only if another account may have the key.
     private mutating func check(
         _ refused: AccountCall, among requests: [AccountCall], _ releases: [AccountCall]
     ) {

@@ -1,27 +1,31 @@
 import Base
 
-// An ended log-in gets nothing, a living one is not refused, and the list tells them apart.
+// Checks that an ended log-in gets nothing, that a valid log-in is not refused, and that the list
+// of log-ins has exactly the valid ones.
 
 /// What the calls of its account say about one log-in.
 private struct LogInLife {
     let id: String
-    /// An ID token can return its log-in again; this is the first call that did.
+    /// The call that opened the log-in. A retry with an ID token can return the same log-in again,
+    /// so this is the first call that returned it.
     let opening: AccountCall
-    /// The calls that may have ended it.
+    /// The calls that may have ended the log-in.
     private let threats: [AccountCall]
-    /// Those of them after whose answer it has surely ended.
+    /// Those of `threats` after whose answer the log-in has certainly ended.
     private let ends: [AccountCall]
 
     init(_ id: String, openedBy opening: AccountCall, in account: AccountHistory) {
         let threats = account.calls.filter { $0.mayEnd(id) && !$0.precedes(opening) }
         (self.id, self.opening, self.threats) = (id, opening, threats)
         ends = threats.filter { call in
-            // A log-in that had ended before gets the same answer, which then waits for no node.
-            // So does a refresh that the router has repeated after a fault.
+            // A 401 proves the end only if this call caused it. If the log-in had ended before, the
+            // 401 comes without waiting until all nodes know of the end. The same holds for a
+            // refresh that the router has retried after a fault.
             if call.action == .reuseRefresh {
                 return call.status == 401 && threats.count == 1 && account.isCalm(during: call)
             }
-            // A log-in with the old password is either refused or ended, also in a race.
+            // A log-in with the old password must be refused or ended, even if it races with the
+            // change of the password.
             let replacesPassword =
                 call.action == .changePassword && opening.password != nil
                 && call.password == opening.password
@@ -78,7 +82,8 @@ extension AccountsStaySafe {
         }
     }
 
-    /// Only a message that was sent after the end counts: an earlier one may be on its way.
+    /// Checks that an ended log-in gets no frame and no push notification. Only messages that were
+    /// sent after the end count, because an earlier one may still be on its way.
     private mutating func checkDeliveries(to life: LogInLife, in account: AccountHistory) {
         var tokens: [String] = []
         for call in account.calls where call.logIn == life.id && call.mayBeAccepted {
@@ -93,7 +98,7 @@ extension AccountsStaySafe {
             let hasPush = account.deliveries.contains { delivery in
                 tokens.contains { delivery.content == .push(text: text, token: $0) }
             }
-            // A repeated attempt has the text of the first one.
+            // A retry has the same text as the first attempt, whose start is what counts.
             let first = account.calls.first { $0.action == post.action } ?? post
             guard let end = life.end(before: first) else {
                 if hasFrame { count(.livingFrames) }
@@ -110,7 +115,10 @@ extension AccountsStaySafe {
         }
     }
 
-    /// - Parameter strangersMaximum: how many log-ins may exist whose callers got no answer.
+    /// Checks one answer to `listLogIns`.
+    ///
+    /// - Parameter strangersMaximum: how many unknown log-ins the list may have, because their
+    ///   callers got no answer.
     private mutating func check(_ list: AccountCall, _ lives: [LogInLife], strangersMaximum: Int) {
         for life in lives {
             let isListed = list.listed.contains(life.id)
@@ -136,7 +144,7 @@ extension AccountCall {
         case .endOthers, .changePassword, .enableFactor: mayBeAccepted && logIn != id
         case .resetPassword, .deleteAccount: mayBeAccepted
         case .reuseRefresh: logIn == id
-        // If it arrives after the next refresh, it is a reuse.
+        // An unanswered refresh may arrive after the next one, and then counts as a reuse.
         case .refresh: status == nil && logIn == id
         case .logIn, .use, .listLogIns, .beginFactor, .setAddress, .take, .release, .find,
             .registerPush, .post:

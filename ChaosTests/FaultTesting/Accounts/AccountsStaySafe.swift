@@ -1,9 +1,10 @@
 import Base
 
-/// Judges what users and thieves have got from accounts, under `accounts.strict`. The article
-/// <doc:Accounts> has the four rules.
+/// Checks that a stolen token does not let a thief take over an account, under `accounts.strict`.
+/// The article <doc:Accounts> has the four rules.
 ///
-/// A call with an unknown outcome excuses what it could explain, and proves nothing.
+/// A call with an unknown outcome may or may not have taken effect, so the checker accepts answers
+/// that fit either case.
 public struct AccountsStaySafe: Sendable {
     public private(set) var violations: [Violation] = []
     /// How often each situation has happened in which a rule could have been broken, and how much
@@ -89,7 +90,7 @@ public struct AccountsStaySafe: Sendable {
             if uses.count > 1 { count(rule) }
             if uses.count(where: { $0.times.overlaps(first.times) }) > 1 { count(race) }
             if uses.contains(where: first.precedes) { count(.usedCodesTried) }
-            // A repeated ID token may get the log-in that it has opened.
+            // A retry with an ID token may get the log-in that the token has already opened.
             let others = accepted.dropFirst()
             if others.contains(where: { race != .idTokenRaces || $0.logIn != first.logIn }) {
                 report(rule, "\(secret) works twice", accepted)
@@ -111,7 +112,8 @@ public struct AccountsStaySafe: Sendable {
 }
 
 extension AccountHistory {
-    /// No log-in of a run is too old to be proof, so only a refresh ends that.
+    /// Whether the call needs no proof, or may have it. A password is proof, and so is a fresh
+    /// log-in. Runs are too short for a log-in to get old, so it is fresh until it is refreshed.
     fileprivate func mayHaveProof(_ call: AccountCall) -> Bool {
         !call.needsProof || call.password != nil
             || !calls.contains {
@@ -138,7 +140,8 @@ extension AccountCall {
         }
     }
 
-    /// A confirmation code outlasts the user's own change of the password.
+    /// Whether this call invalidates the code that was mailed to `address` and presented in `use`.
+    /// A change of the password invalidates a reset code, but not a confirmation code.
     fileprivate func endsCode(of use: AccountCall, sentTo address: String) -> Bool {
         action == .resetPassword || action == .changePassword && use.action == .resetPassword
             || action.setsAddress && action != .setAddress(address)
@@ -146,7 +149,8 @@ extension AccountCall {
 }
 
 extension AccountCall.Secret {
-    /// What calls count as that show it at the same time. Nil if it may be used again and again.
+    /// The case to count when several calls present this secret at the same time. Nil for a secret
+    /// that may be used many times.
     fileprivate var race: CheckedCase? {
         switch self {
         case .password: nil
@@ -159,7 +163,7 @@ extension AccountCall.Secret {
 }
 
 extension Array where Element: Hashable {
-    /// The first of all equal elements, in their order.
+    /// The elements without duplicates, in the order of their first appearance.
     var withoutRepeats: [Element] {
         var seen = Set<Element>()
         return filter { seen.insert($0).inserted }

@@ -2,8 +2,8 @@ public import Base
 public import ChatWire
 public import HTTPWire
 
-/// Scripted users, whose code reads from top to bottom: each call lets the run go on until the
-/// answer is there.
+/// A script that plays users of the cluster. Its code is sequential: each call blocks until its
+/// answer arrives, while the rest of the run goes on.
 public protocol Caller {
     associatedtype World: CallerWorld
 
@@ -22,7 +22,8 @@ extension Caller {
 
     public mutating func chooseNode() -> Int { random.below(world.nodesCount) }
 
-    /// Prefers nodes that serve, since each failed attempt leaves something uncertain.
+    /// Chooses a node that accepts clients, if there is one, because each failed attempt has an
+    /// unknown outcome and so weakens the checks.
     public mutating func chooseServingNode() -> Int {
         let serving = (0..<world.nodesCount).filter(world.serves)
         return serving.isEmpty ? random.below(world.nodesCount) : random.choice(of: serving)
@@ -49,10 +50,10 @@ extension Caller {
         _ = world.attempt([(request, node)], within: 0)
     }
 
-    /// Tries one node after the other until one gives a definite answer. Only the time without
-    /// faults is limited, to 40 s.
+    /// Tries one node after the other until one gives a definite answer. It keeps trying while the
+    /// faults last, and for 40 s without faults.
     ///
-    /// - Returns: also whether an earlier attempt may still take effect.
+    /// - Returns: the response, and whether an earlier attempt may still take effect.
     public mutating func callUntilAnswered(
         _ request: Request
     ) throws(Violation) -> (response: HTTPResponse, isUncertain: Bool) {
@@ -110,7 +111,7 @@ extension Caller {
         return Person(name: name, session: try decode(response, SessionAnswer.init(decoding:)))
     }
 
-    /// A new message.
+    /// A request that sends `text` with a new client id.
     public mutating func post(_ text: Bytes, to chat: ChatID) -> Request {
         let id = ClientMessageID(time: world.wall, random: (random.next(), random.next()))
         return Request(.post(MessageDraft(clientID: id, text: text), to: chat, send: 0))

@@ -4,7 +4,7 @@ public import HTTPWire
 /// What a `Caller` needs of a run: it sends requests, and lets time pass. Nodes are counted from 0.
 public protocol CallerWorld {
     var now: WorldTime { get }
-    /// What a right clock shows.
+    /// The correct wall time.
     var wall: WallTime { get }
     /// Nil until the faults are over.
     var faultsEnded: WorldTime? { get }

@@ -1,12 +1,13 @@
 public import HTTPWire
 
-/// The world of callers that act while some of their requests are unanswered, and that leave the
-/// judgement to a checker of the history.
+/// The world of callers that act while some of their requests are unanswered. They record their
+/// calls in the history, where a checker judges them later.
 public protocol RecordingWorld: CallerWorld {
     /// A request whose response has not been read yet.
     associatedtype OpenRequest
 
-    /// The nodes that `loseReplies` harms now. They only aim requests, and no checker knows them.
+    /// The nodes that `loseReplies` harms now. Callers use the list to choose their nodes. No
+    /// checker depends on it.
     var nodesLosingReplies: [Int] { get }
 
     /// Sends the request once, and returns at once.
@@ -20,8 +21,8 @@ public protocol RecordingWorld: CallerWorld {
 }
 
 extension FaultPlan {
-    /// Why `opposites` or `cursors` is not possible. Only one `Caller` can act during the faults.
-    /// The callers of these keys do not renew their tokens, so no wall clock may jump.
+    /// Why the plan cannot have `opposites` or `cursors`. Only one `Caller` can act during the
+    /// faults. The callers of these keys do not renew their tokens, so no wall clock may jump.
     public var problemsOfRecordingCallers: [PlanFailure.Problem] {
         guard hasOpposites || hasCursors else { return [] }
         let key: String = hasOpposites ? "opposites" : "cursors"

@@ -7,7 +7,7 @@ public struct Request: Sendable, CustomStringConvertible {
     public let route: APIRoute
     public let body: Bytes
     public private(set) var token: Bytes?
-    /// Whether it goes to the admin port. The world then adds the admin token.
+    /// Whether the request goes to the admin port. The world then adds the admin token.
     public private(set) var isAdmin = false
 
     public init(_ route: APIRoute, body: Bytes = Bytes()) {
@@ -19,7 +19,7 @@ public struct Request: Sendable, CustomStringConvertible {
         self.init(APIRoute(method, Bytes(target)), body: body?.encoded() ?? Bytes())
     }
 
-    /// - Parameter name: of the account, for a registration or a log-in.
+    /// - Parameter name: the account's name, for a registration or a log-in.
     public init(_ request: ChatRequest, name: String = "") {
         self.init(request.route, body: request.body(name: name, password: Person.password))
     }
@@ -52,7 +52,7 @@ public struct Request: Sendable, CustomStringConvertible {
         Request(.create(.group(GroupRequest(title: "group", members: members.sorted())), change: 0))
     }
 
-    /// For an operator's call that has no typed route.
+    /// The same request for the admin port. Use it for an operator's call that has no `AdminCall`.
     public func toAdminPort() -> Request {
         var request = self
         request.isAdmin = true

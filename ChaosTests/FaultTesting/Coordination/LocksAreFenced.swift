@@ -1,16 +1,18 @@
 import Base
 
-/// A lock of ephemeral sequential znodes has one holder whose session lives, its counter loses no
-/// increment, and an expired session does nothing.
+/// Checks ZooKeeper's lock recipe with ephemeral sequential znodes. At most one client with a live
+/// session holds the lock, the counter under the lock loses no increment, and an expired session
+/// can do nothing.
 ///
 /// A holder reads the counter and writes the next number without naming a version. Only the lock
 /// protects that write, so the count equals the znode's version as long as the lock works.
 public struct LocksAreFenced {
     private static let name = "LocksAreFenced"
 
-    /// The successful call that began each hold, by sequence number.
+    /// The call that acquired the lock, by the sequence number of the holder's znode.
     private var holds = SortedMap<Int64, Call>()
-    /// The first call that was told of the expiry, by session. Only used for look-ups.
+    /// The first call that was told of the expiry, by session. Only for lookups: its order is
+    /// random.
     private var expiries: [JSONValue: Call] = [:]
     private var newestHolds = Records()
     private var newestCounts = Records()
@@ -68,7 +70,8 @@ public struct LocksAreFenced {
         report("a session acts after it has expired", [expiry, call])
     }
 
-    /// A release may find its znode gone, because it may be a repeat.
+    /// Reports a lock znode that is gone although its session lives. A release may find its znode
+    /// gone, because it may be a retry.
     private mutating func checkRefusal(_ call: Call, _ kind: CoordinationCall) {
         guard call.output == "noNode", kind != .release else { return }
         let sequence = call.input["sequence"]?.integer
@@ -111,7 +114,7 @@ public struct LocksAreFenced {
     }
 
     private mutating func report(_ detail: String, _ calls: [Call]) {
-        // After one lost increment all later counts are wrong.
+        // Report each kind of violation once: after one lost increment, all later counts are wrong.
         guard !violations.contains(where: { $0.detail == detail }) else { return }
         violations.append(Violation(Self.name, detail, shownBy: calls))
     }

@@ -1,8 +1,9 @@
 /// One znode as a register: a number, and a version that counts the writes. Both begin at 0.
 ///
 /// No two writes have the same value. So the answers in a history say which write has made which
-/// version, and the model keeps writes of unknown outcome away from all other versions. Without
-/// that, the search would try each subset of those writes at each step.
+/// version. The model lets a write of unknown outcome make only the version at which its value was
+/// seen, or else a version that no answer has shown. Without that, the search would try each subset
+/// of those writes at each step.
 struct ZnodeModel: SequentialModel {
     struct State: Hashable, Sendable {
         var value: Int64 = 0
@@ -23,7 +24,8 @@ struct ZnodeModel: SequentialModel {
     }
 
     let initial = State()
-    /// By value. Both are only used for look-ups.
+    /// The version at which each value was seen, and the set of these versions. Both are only for
+    /// lookups: their order is random.
     private var seenVersions: [Int64: Int64] = [:]
     private var explainedVersions: Set<Int64> = []
     private var highestVersion: Int64 = 0
@@ -46,7 +48,9 @@ struct ZnodeModel: SequentialModel {
         let next = State(value: value, version: state.version + 1)
         if let output { return output == .state(next) ? next : nil }
         if let seen = seenVersions[value] { return seen == next.version ? next : nil }
-        // Clients expect only versions that they have seen, so one more explains any refusal.
+        // No client has seen this write. Such writes only explain refusals with `badVersion`.
+        // Clients name only versions that they have seen, so one version above the highest of those
+        // explains every refusal.
         guard state.version <= highestVersion else { return nil }
         return explainedVersions.contains(next.version) ? nil : next
     }

@@ -34,7 +34,8 @@ public enum ZnodesAreLinearizable {
         return finding
     }
 
-    /// Nil for other calls, and for those that neither changed nor showed anything.
+    /// The call as an operation of the model. Nil if the call is no read or write of a znode, or if
+    /// it neither changed nor showed anything.
     private static func step(of call: Call) -> Step? {
         guard let input = input(of: call) else { return nil }
         guard call.outcome != .info, let completed = call.completed else {

@@ -1,8 +1,9 @@
 public import Base
 import ChatWire
 
-/// A device without a socket that applies only the answers to `sync` ends with the rows of a fresh
-/// list, once its user's chats have stopped changing.
+/// Checks that `sync` misses no change. A device that builds its chat list only from the answers to
+/// `sync` must end with the rows of a freshly fetched list, once its user's chats have stopped
+/// changing.
 public enum CursorsConverge {
     public enum Kind: String, Sendable {
         /// A page that the device has applied.

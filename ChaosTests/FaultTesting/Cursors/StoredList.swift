@@ -13,11 +13,12 @@ struct StoredList: Sendable {
             switch change.change {
             case .removed: rows[change.chat] = nil
             case .muted:
-                // The frame has 0 for the end of a muting, and a row has no such field.
+                // When a chat is unmuted, the change has the time 0, whereas a row has no such
+                // field.
                 let isMuted: Bool = settings.mutedUntil?.milliseconds != 0
                 rows[change.chat]?.settings.mutedUntil = isMuted ? settings.mutedUntil : nil
             case .settings: rows[change.chat]?.settings = settings
-            // Only pushes have these. `sync` has a row instead.
+            // These changes come only as pushes. `sync` sends the whole row instead.
             case .added, .read: break
             }
         }
@@ -32,7 +33,7 @@ struct StoredList: Sendable {
         for chat in rows.keys + fresh.chats.map(\.chat) {
             var (stored, listed) = (rows[chat], fresh.chats.first { $0.chat == chat })
             guard stored != listed else { continue }
-            // Entries are long, and would hide the difference.
+            // Leave equal last entries out of the report: they are long, and hide the difference.
             if stored?.last == listed?.last {
                 stored?.last = nil
                 listed?.last = nil

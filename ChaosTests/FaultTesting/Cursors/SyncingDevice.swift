@@ -5,10 +5,11 @@ import HTTPWire
 /// A device without a socket that calls `sync` while its user's chats, relations and settings
 /// change. `CursorsConverge` judges what it is told.
 ///
-/// The next change of a chat would repair a wrong row. So after each few changes, nothing changes
-/// until the device has the rows of a fresh list, or has had enough time for that.
+/// A wrong row would go unnoticed if the next change of its chat replaced it. So the script pauses
+/// after every few changes, until the device's rows equal a freshly fetched list or the time for
+/// that is over.
 public struct SyncingDevice<World: RecordingWorld>: Caller {
-    /// The places in `people`.
+    /// The raw value is the index in `people`.
     private enum Role: Int, CaseIterable {
         /// The user of the device.
         case member
@@ -21,7 +22,8 @@ public struct SyncingDevice<World: RecordingWorld>: Caller {
     private static var chatsCount: Int { 3 }
     /// A page of this size has all rows.
     private static var wholePage: Int { 50 }
-    /// For late commands and notes between membership groups, after the faults.
+    /// How long the rows may still differ after the faults. Delayed commands, including the
+    /// cross-partition commands between membership groups, need time to arrive.
     private static var convergenceSeconds: Int64 { 10 }
     private static var silenceSecondsMaximum: Int64 { 40 }
 
@@ -59,8 +61,8 @@ public struct SyncingDevice<World: RecordingWorld>: Caller {
 
     // MARK: Lists
 
-    /// A list reads the account first and the message groups afterwards. On a slow link, a change
-    /// through another node fits between the two.
+    /// Changes a chat while a `sync` is under way. The node reads the account first and the message
+    /// groups afterwards. On a slow link, a change through another node fits between the two reads.
     private mutating func syncDuringChange() throws(Violation) {
         let (began, node, timeout) = (world.now, chooseNode(), answerTimeout)
         let open: World.OpenRequest = world.open(nextSync(), at: node, within: timeout)
@@ -70,7 +72,8 @@ public struct SyncingDevice<World: RecordingWorld>: Caller {
         _ = try apply(response, since: began)
     }
 
-    /// Records a fresh list as soon as the device has its rows, or when it is too late for that.
+    /// Syncs until the device's rows equal a fresh list or the time is over, and records that list
+    /// for the checker. Returns whether they are equal.
     private mutating func converges() throws(Violation) -> Bool {
         let began: WorldTime = world.now
         repeat {
@@ -91,13 +94,14 @@ public struct SyncingDevice<World: RecordingWorld>: Caller {
         throw Violation("WorkCompletes", "chat lists leave out a group:" + world.unfinished)
     }
 
-    /// Only the time without faults counts.
+    /// Whether `seconds` have passed since `began`. Only the time without faults counts.
     private func hasWaited(_ seconds: Int64, since began: WorldTime) -> Bool {
         guard let ended = world.faultsEnded else { return false }
         return world.now > max(began, ended).advanced(by: seconds * Nanoseconds.second)
     }
 
-    /// Returns whether all message groups have answered. Otherwise a page has no totals.
+    /// Applies all pages of `sync`. Returns whether all message groups have answered, which a page
+    /// shows by having totals.
     private mutating func syncToEnd() throws(Violation) -> Bool {
         var hasAllGroups: Bool = true
         for _ in 0...Self.chatsCount {
@@ -187,7 +191,8 @@ public struct SyncingDevice<World: RecordingWorld>: Caller {
         return request
     }
 
-    /// A change may find that the member has gone, or that an earlier attempt has made it.
+    /// Makes a change. It may get 404 because the member was removed, or 409 because an earlier
+    /// attempt has already made the change.
     private mutating func ask(_ request: Request, by role: Role) throws(Violation) {
         let response: HTTPResponse = try call(request, as: self[role])
         if ![404, 409].contains(response.status) { _ = try decode(response) { $0 } }

@@ -2,7 +2,7 @@ public import Base
 
 /// A word that only one text or file has, so that any answer and any disk can be searched for it.
 public struct ContentMarker: Hashable, Sendable, CustomStringConvertible {
-    /// How each of them begins.
+    /// The prefix of every marker.
     public static let beginning = "zqmark"
     private static let prefix: [UInt8] = Array(beginning.utf8)
     private static let digitsCount = 7

@@ -2,17 +2,19 @@ import Base
 
 /// Searches all files of all nodes for texts and attachments.
 extension Correspondents {
-    /// Where each marker is; only for lookups.
+    /// The node and the file in which each marker was found. Only for lookups: its order is random.
     private typealias Places = [ContentMarker: (node: Int, file: String)]
 
     private static var purgeSecondsMaximum: Int { 40 }
 
-    /// Nobody orders these purges.
+    /// Checks that expired content leaves all disks although no operator orders a purge, and that
+    /// all other content stays.
     mutating func checkDisks() throws(Violation) {
         pass(seconds: 2)
         let time = wall
         try awaitPurge(through: time) { !["wal-", "spare-"].contains(where: $0.hasPrefix) }
-        // A node that has restarted during a purge keeps old bytes in its log until the next one.
+        // A node that restarted during a purge keeps the old bytes in its write-ahead log until the
+        // next purge. So let one more message expire, and only then search the logs too.
         try setExpiry(of: Self.changingChat, to: 1)
         try sendMessage(to: Self.changingChat)
         count(.goneFromDisks, try awaitPurge(through: time) { _ in true })
@@ -26,7 +28,8 @@ extension Correspondents {
         return destruction()
     }
 
-    /// Returns how many texts and files had to go.
+    /// Waits until no wanted file has content that had expired by `time`. Returns the number of
+    /// expired texts and attachments.
     @discardableResult
     private mutating func awaitPurge(
         through time: WallTime, in isWanted: (String) -> Bool
@@ -47,11 +50,12 @@ extension Correspondents {
         throw Violation("ExpiredLeavesDisks", "after \(Self.purgeSecondsMaximum) s, \(problem)")
     }
 
-    /// This also shows that the search finds what is there.
+    /// Returns a violation if unexpired content is on no disk. Finding all such content also proves
+    /// that the search works.
     private mutating func destruction() -> Violation? {
         let places = places { _ in true }
         for (name, message) in messages(with: .show, at: wall) where !message.isDeleted {
-            // A purge takes the texts that edits have replaced.
+            // A purge removes the texts that edits have replaced, so only the last text must stay.
             let kept = message.markers.dropFirst(message.texts.count - 1)
             guard kept.allSatisfy({ places[$0] != nil }) else {
                 return Violation("NothingIsDestroyedEarly", "no disk has the content of \(name)")
@@ -70,7 +74,8 @@ extension Correspondents {
         }
     }
 
-    /// Leaves out the files that a node has set aside for the operator.
+    /// Searches the wanted files for markers. It skips files that a node has set aside for the
+    /// operator.
     private mutating func places(in isWanted: (String) -> Bool) -> Places {
         var places = Places()
         world.readFiles(where: {

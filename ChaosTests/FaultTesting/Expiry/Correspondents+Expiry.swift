@@ -38,16 +38,16 @@ extension Correspondents {
                 && entry.isProposal == message.draft.isProposal, "MessagesAreCurrent",
             "has other content")
         if duty == .show { count(.liveEntries) }
-        // Clients would keep the text, or drop it, at another time.
+        // Clients delete their copy of the text at `expires`, so that time must be right.
         guard entry.expires != chat.latestEnd(of: message) else { return }
         try require(
             entry.expires == chat.earliestEnd(of: message), "ExpiryIsTold", "has a wrong `expires`")
         chats[index].isRetentionInForce = true
     }
 
-    /// No field of the answer has an expired text.
+    /// Checks that no field of the answer has an expired text.
     func checkMarkers(in answer: Answer) throws(Violation) {
-        // Only for lookups.
+        // Only for lookups: its order is random.
         let found = Set(ContentMarker.all(in: answer.response.body))
         for chat in chats where !found.isEmpty {
             for message in chat.messages.values
@@ -118,7 +118,8 @@ extension Correspondents {
         if duty != .either { count(duty == .show ? .liveFiles : .expiredFiles) }
     }
 
-    /// Compares what a call has done with its duty, and returns that.
+    /// Checks that a call has shown or hidden the message (`done`) as it had to. Returns what it
+    /// had to do.
     private func judge(
         _ call: String, _ done: KnownChat.Duty, _ message: KnownChat.Message, of chat: Int,
         _ times: ClosedRange<WallTime>

@@ -22,7 +22,7 @@ private struct PageQuery {
             + filter + (isOnlyMessages ? "&only=messages" : "")
     }
 
-    /// Whether the page reaches over this position.
+    /// Whether `seq` lies in the range of the log that the page covers.
     func covers(_ seq: SequenceNumber, with page: EntryPage) -> Bool {
         guard isForward ? seq > anchor : seq < anchor else { return false }
         guard page.entries.count >= limit else { return true }
@@ -89,7 +89,7 @@ extension Correspondents {
         return page.entries
     }
 
-    /// The page is the log, less what its filter leaves out.
+    /// Checks that the page has exactly those entries of the log that pass its filter.
     private mutating func checkSelection(
         of page: EntryPage, for query: PageQuery, in chat: KnownChat, _ answer: Answer
     ) throws(Violation) {
@@ -116,7 +116,7 @@ extension Correspondents {
         throw Violation("PagesMatchLog", "\(chat.path)\(query.text) has \(shown), not \(expected)")
     }
 
-    /// The model leaves open only the replies that expire about now.
+    /// Checks a message's count of replies. Only replies that expire about now may count or not.
     mutating func checkReplies(
         of entry: EntryFrame, in chat: KnownChat, _ answer: Answer
     ) throws(Violation) {
@@ -134,7 +134,8 @@ extension Correspondents {
         if duties.contains(.hide) { count(.threadCountsAfterExpiry) }
     }
 
-    /// One page shows one moment, so there is no tolerance.
+    /// Compares a message's summary of its thread with the replies in the same page. A page shows
+    /// one moment, so they must agree exactly.
     private func compareReplies(of entry: EntryFrame, with page: EntryPage) throws(Violation) {
         let replies = page.entries.filter {
             $0.kind == .message && $0.thread == entry.seq && !$0.isDeleted

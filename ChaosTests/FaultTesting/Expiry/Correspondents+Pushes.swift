@@ -2,7 +2,8 @@ import Base
 import ChatWire
 import HTTPWire
 
-/// A session by long polling. It seldom acknowledges, so texts expire while their pushes wait.
+/// A long-polling session. It seldom acknowledges its pushes, so that texts expire while their
+/// pushes wait on the node.
 struct Poll {
     let session: String
     var ack: Int64 = 0

@@ -3,19 +3,22 @@ import ChatTypes
 import ChatWire
 import HTTPWire
 
-/// The key packages of the correspondents. The tables are only for lookups.
+/// The key packages of the correspondents. The dictionaries and sets are only for lookups: their
+/// order is random.
 struct KeyLedger {
     var owners: [JSONValue: Int] = [:]
     var given: Set<JSONValue> = []
-    /// The requests of each person, the oldest first.
+    /// The uploads of key packages by each person, the oldest first.
     var uploads: [Int: [Request]] = [:]
-    /// What the sealed chat must be told of each person's devices, in this order.
+    /// The changes of each person's devices that the sealed chat must get as entries, in order.
     var deviceChanges: [Int: [DeviceChange]] = [:]
 }
 
-/// Commits, proposals, welcomes, devices and key packages.
+/// The MLS side of the sealed (end-to-end encrypted) chat: commits, proposals, welcomes, devices
+/// and key packages.
 extension Correspondents {
-    /// Two members commit for one epoch at the same time. Then both repeat their requests.
+    /// Two members send an MLS commit for the same epoch at the same time, and then both retry.
+    /// Exactly one commit must be accepted.
     mutating func raceCommits() throws(Violation) {
         let chat = Self.sealedChat
         let (epoch, order) = (chats[chat].commits.count, random.shuffled(Array(people.indices)))
@@ -45,7 +48,8 @@ extension Correspondents {
         try readWelcomes(by: order[2])
     }
 
-    /// One of each, with one member sending more welcomes than a device keeps of one sender.
+    /// Uses each feature of the sealed chat once. One member sends more welcomes than the cluster
+    /// keeps from one sender for a device.
     mutating func useSealedChat() throws(Violation) {
         try setExpiry(of: Self.sealedChat, to: 2)
         try sendInEpoch(isProposal: true, isLate: false)
@@ -55,7 +59,7 @@ extension Correspondents {
         try useFurtherDevice(of: 0)
     }
 
-    /// A commit with a welcome, a GroupInfo and a ratchet tree.
+    /// Sends an MLS commit with a welcome, a GroupInfo and a ratchet tree.
     mutating func commit(by author: Int, welcoming person: Int) throws(Violation) {
         let epoch = UInt64(chats[Self.sealedChat].commits.count)
         var draft = KnownChat.Draft(author: author, text: newMarker(), epoch: epoch)
@@ -85,14 +89,15 @@ extension Correspondents {
         count(.lateCiphertexts)
     }
 
-    /// A device gets up to six welcomes, and none of a refused commit.
+    /// Checks that a device gets up to six welcomes, and none of a refused commit.
     mutating func readWelcomes(by person: Int) throws(Violation) {
         let chat = chats[Self.sealedChat]
         let all = chat.commits.filter { $0.draft.welcome?.person == person }
         let answer = try ask(Request("GET", chat.path + "/welcomes"), by: person)
         let shown = (try decode(answer) as WelcomesAnswer).welcomes
         let kept = all.filter { commit in shown.contains { $0.seq == commit.seq } }
-        // Whatever one member sends, the newest three of the others stay.
+        // One member must not be able to crowd out the others: whatever that member sends, the
+        // three newest welcomes of the others must stay.
         let needed = people.indices.flatMap { one in
             all.filter { $0.draft.author != one }.suffix(3)
         }
@@ -107,7 +112,7 @@ extension Correspondents {
         try downloadTrees(of: kept, by: person)
     }
 
-    /// A member gets the newest GroupInfo of each of the last two senders.
+    /// Checks that a member gets the newest GroupInfo of each of the last two senders.
     mutating func readGroupInfos() throws(Violation) {
         let (chat, person) = (chats[Self.sealedChat], random.below(people.count))
         let all = chat.commits.filter { $0.draft.groupInfo != nil }
@@ -123,7 +128,7 @@ extension Correspondents {
         try downloadTrees(of: kept, by: person)
     }
 
-    /// What an answer has of these commits, the newest first.
+    /// The welcomes or GroupInfos that an answer must have for these commits, the newest first.
     private static func received(
         _ commits: [KnownChat.Message], _ content: (KnownChat.Draft) -> ContentMarker?
     ) -> [ReceivedWelcome] {
@@ -135,7 +140,8 @@ extension Correspondents {
         }
     }
 
-    /// Neither an expiry nor a retention takes them.
+    /// Checks that the commits' ratchet trees can be downloaded. Neither the chat's expiry nor the
+    /// operator's retention may delete them.
     private mutating func downloadTrees(
         of commits: [KnownChat.Message], by person: Int
     ) throws(Violation) {
@@ -152,7 +158,8 @@ extension Correspondents {
 
     // MARK: Key packages
 
-    /// During the faults, it often repeats an upload whose packages may be given out by now.
+    /// Uploads key packages. During the faults it often retries an earlier upload instead, whose
+    /// packages may have been claimed by now and must not be given out again.
     mutating func storeKeys(by person: Int) throws(Violation) {
         let request: Request
         if hasFaults, let earlier = keys.uploads[person], random.chance(0.5) {
@@ -173,7 +180,7 @@ extension Correspondents {
         _ = try decode(try ask(request, by: person).response) { $0 }
     }
 
-    /// Both other users claim at the same time.
+    /// Both other users claim a key package of `owner` at the same time.
     mutating func claimKeys(of owner: Int) throws(Violation) {
         let user = people[owner].user
         let request = Request("POST", "/v1/keys", ["users": [.text("\(user.rawValue)")]])
@@ -195,7 +202,8 @@ extension Correspondents {
         }
     }
 
-    /// A package of its own suite ends, so a claim for that suite gets nothing.
+    /// Stores a key package that expires after 4 s, and checks that a later claim gets nothing. The
+    /// package has a cipher suite of its own, so that no other package can answer the claim.
     mutating func claimAfterEnd() throws(Violation) {
         let seconds: Int64 = 4
         let end = wall.adding(milliseconds: seconds * 1_000)
@@ -218,7 +226,8 @@ extension Correspondents {
 
     /// The person logs in on a further device, stores a package there, and removes the device.
     mutating func useFurtherDevice(of person: Int) throws(Violation) {
-        // Repeated log-ins leave devices behind, and the 33rd would end the person's own.
+        // Limit how often this happens. A retried log-in leaves an unused device behind, and an
+        // account's 33rd device would end the one that the script uses.
         guard keys.deviceChanges[person]?.count ?? 0 < 4 else { return }
         let own = people[person].session
         let login = SessionRequest(name: people[person].name, password: Person.password)
@@ -237,8 +246,8 @@ extension Correspondents {
         ]
     }
 
-    /// The sealed chat hears of each device once and in order, and the other chats of none. No call
-    /// waits for these entries.
+    /// Checks that the sealed chat has one entry for each change of a device, in order, and that
+    /// the other chats have none. No call waits for these entries, so this function polls for them.
     mutating func checkDeviceChanges() throws(Violation) {
         let expected = people.indices.map { keys.deviceChanges[$0] ?? [] }
         var told: [[DeviceChange]] = []

@@ -2,7 +2,7 @@ import Base
 import ChatWire
 import HTTPWire
 
-/// A message with its first answer.
+/// An accepted message, with the acknowledgement that each retry must get too.
 struct AcceptedPost {
     let request: Request
     let author: Int
@@ -10,9 +10,10 @@ struct AcceptedPost {
     let isCommit: Bool
 }
 
-/// Messages, their amendments, and the chats' settings.
+/// Messages, their edits and deletions, and the chats' settings.
 extension Correspondents {
-    /// A late copy of an earlier call may change it again, so the model follows the log.
+    /// Sets the chat's `expire_s`. A delayed attempt of an earlier call may change it again, so the
+    /// model takes the value from the chat's log.
     mutating func setExpiry(of chat: Int, to seconds: Int64) throws(Violation) {
         let request = Request("PATCH", chats[chat].path, ["expire_s": .integer(seconds)])
         let _: GroupEditAnswer = try decode(try ask(request, by: 0))
@@ -25,7 +26,7 @@ extension Correspondents {
         return chats[chat].messages.last?.key
     }
 
-    /// Begins a thread, or goes on with that of a reply.
+    /// Replies to some message. If that message is itself a reply, the new one joins its thread.
     mutating func reply(in chat: Int) throws(Violation) {
         guard let other = someMessage(of: chat, where: { !$0.isDeleted }) else { return }
         var draft = KnownChat.Draft(author: someMember(of: chat), text: newMarker())
@@ -33,7 +34,8 @@ extension Correspondents {
         try write(draft, to: chat)
     }
 
-    /// Deletions spare unexpired messages with files, which their owners would keep for a day.
+    /// Edits or deletes some message. It deletes no unexpired message with a file, because the file
+    /// would then stay for its owner for a day.
     mutating func amend(_ kind: EntryKind, in chat: Int) throws(Violation) {
         let target = someMessage(of: chat) { [known = chats[chat], now = wall...wall] in
             !$0.isDeleted
@@ -79,7 +81,8 @@ extension Correspondents {
                 isCommit: draft.epoch != nil))
     }
 
-    /// An expired message takes no amendment, and begins no thread.
+    /// Whether the draft may rightly be missing from the log. An expired message cannot be edited
+    /// or deleted, and cannot begin a thread.
     private func mayRefuse(_ draft: KnownChat.Draft, in chat: KnownChat, _ answer: Answer) -> Bool {
         guard let seq = draft.target ?? draft.thread, let earlier = chat.messages[seq],
             draft.thread == nil || chat.replies(to: seq).isEmpty,
@@ -118,7 +121,8 @@ extension Correspondents {
         return (id, Request("POST", chats[chat].path + "/messages", .object(body)))
     }
 
-    /// The message may be purged by now, and a commit's epoch is over.
+    /// Retries one of the accepted posts. It must get its first acknowledgement, even if the
+    /// message was purged meanwhile or the commit's epoch is over.
     mutating func repeatPost(among posts: [AcceptedPost]) throws(Violation) {
         guard !posts.isEmpty else { return }
         let post = random.choice(of: posts)

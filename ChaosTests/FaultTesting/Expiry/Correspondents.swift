@@ -3,23 +3,25 @@ public import Base
 import ChatWire
 import HTTPWire
 
-/// Three users with chats whose messages expire, with threads, and with a sealed chat. One of them
-/// acts at a time, so a `KnownChat` can judge each answer at once. <doc:Expiry> lists the checkers.
+/// Three scripted users who test expiring messages, threads and a sealed (end-to-end encrypted)
+/// chat. Only one of them acts at a time, so the model of each chat (`KnownChat`) can judge each
+/// answer at once. <doc:Expiry> lists the checkers.
 public struct Correspondents<World: CorrespondentsWorld>: Caller {
     struct Answer {
         let response: HTTPResponse
-        /// The right times of the attempt that was answered, and of the answer.
+        /// From the start of the attempt that was answered until its answer, in correct wall time.
         let times: ClosedRange<WallTime>
     }
 
-    // Places in `chats`.
+    // Indexes in `chats`: the chat whose `expire_s` changes most, the chat without expiry, and the
+    // sealed chat.
     static var changingChat: Int { 0 }
     static var lastingChat: Int { 2 }
     static var sealedChat: Int { 3 }
 
     public var world: World
     public var random: SeededRandom
-    /// The cases that were checked, and the checkers that have no case of their own.
+    /// How often each `CheckedCase` was checked. It also counts the checkers that have no case.
     var counts: Tally = Tally()
     var people: [Person] = []
     var chats: [KnownChat] = []
@@ -29,22 +31,26 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
     private var markersCount = 0
     private var attemptBegan: WallTime
     private let faultSeconds: Int64
-    /// A retention applies to all chats, and scenes expect that their messages stay.
+    /// False in a plan with scenes: a retention applies to all chats, and scenes expect that their
+    /// messages stay.
     private let maySetRetention: Bool
-    /// A leader's time may be 100 ms behind the median clock.
+    /// Extra tolerance in a plan with a clock that is behind. A leader's time may then be 100 ms
+    /// behind the median clock.
     private let lagMilliseconds: Int64
 
-    /// Shorter than that of other clients: all correspondents wait for one call.
+    /// Shorter than the timeout of other clients, because one slow call holds up all
+    /// correspondents.
     public var answerTimeout: Int64 { Nanoseconds.second }
 
-    /// Kept for a run that stops before the disks are searched.
+    /// The first wrong answer. It is kept here in case the run stops before `run` has searched the
+    /// disks and can throw it.
     public private(set) var firstViolation: Violation?
 
     /// How often each case was checked, and how much each checker has compared.
     public var tally: Tally { CorrespondentsRecord.addingCheckers(to: counts) }
 
     var wall: WallTime { world.wall }
-    /// Also true before the first fault.
+    /// Whether the faults are not over yet. It is also true before the first fault.
     var hasFaults: Bool { world.faultsEnded == nil }
 
     public init(_ world: consuming World, plan: FaultPlan, chance: Chance) {
@@ -62,8 +68,9 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
             try actDuringFaults()
             try actAfterFaults()
         } catch {
-            // Only the disks tell whether a missing text is hidden or destroyed, so the run goes
-            // on until they do. The simulator's world is a value, and only a copy goes on there.
+            // Only the disks tell whether a missing text is hidden or destroyed, so wait for the
+            // end of the faults and search them. The simulator's world is a value, so there only
+            // the copy in `later` goes on.
             world.recordLine("violation: \(error)")
             var later = self
             // A violation counts only if the run was still going when it was found.
@@ -139,9 +146,10 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
         }
     }
 
-    /// So each run checks something of each kind, however little the faults have let through.
+    /// Tries each feature once after the faults, so that every run checks each rule, however few
+    /// calls succeeded during the faults.
     private mutating func actAfterFaults() throws(Violation) {
-        // The run fails if this takes too long.
+        // This loop needs no limit: the run fails if the cluster takes too long to recover.
         repeat { pass(nanoseconds: 130 * Nanoseconds.millisecond) } while !world.isSettled && step()
         try setExpiry(of: Self.changingChat, to: 1)
         try sendFile(to: Self.changingChat)
@@ -169,7 +177,7 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
         let setting = SettingsStatus.Setting(key: MachineLimits.retention.name, value: seconds)
         let request = Request(AdminRoutes.changeSetting(setting))
         var response = try call(request)
-        // Another change of the settings may come between.
+        // Retry after a conflict with another change of the cluster's settings.
         for _ in 0..<20 where response.status == 409 {
             pass(nanoseconds: 200 * Nanoseconds.millisecond)
             response = try call(request)
@@ -228,7 +236,7 @@ public struct Correspondents<World: CorrespondentsWorld>: Caller {
 
     mutating func someMember(of chat: Int) -> Int { random.below(chats[chat].membersCount) }
 
-    /// Mostly a recent one, which may be about to expire.
+    /// Chooses a message, mostly a recent one, because that may be about to expire.
     mutating func someMessage(
         of chat: Int, where isWanted: (KnownChat.Message) -> Bool
     ) -> KnownChat.Message? {

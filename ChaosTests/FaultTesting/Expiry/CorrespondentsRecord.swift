@@ -56,7 +56,7 @@ public enum CorrespondentsRecord {
             return []
         }
         return checkers.map { name, cases, what in
-            // The counts come from a file, so they may be any numbers.
+            // The counts come from a file and may be any numbers, so the sum must not trap.
             let count = cases.reduce(Int64(0)) { $0 &+ (counts[$1.rawValue]?.integer ?? 0) }
             return Finding(name, count: Int(count), lookedAt: "\(count) \(what)")
         }

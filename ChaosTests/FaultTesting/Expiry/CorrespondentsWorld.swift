@@ -1,6 +1,6 @@
 public import Base
 
-/// What `Correspondents` need of a run beyond their calls.
+/// What `Correspondents` need from a run besides sending requests.
 public protocol CorrespondentsWorld: CallerWorld {
     /// Nil until the faults begin.
     var faultsBegan: WorldTime? { get }
@@ -14,7 +14,8 @@ public protocol CorrespondentsWorld: CallerWorld {
 }
 
 extension FaultPlan {
-    /// Only one `Caller` can act during the faults, and the checkers allow for one fast clock.
+    /// Why the plan cannot have `correspondents`. Only one `Caller` can act during the faults, and
+    /// the checkers tolerate only one clock that is ahead.
     public var problemsOfCorrespondents: [PlanFailure.Problem] {
         guard hasCorrespondents else { return [] }
         let drawn = nemeses ?? (steps.isEmpty ? NemesisKind.ordinary : [])

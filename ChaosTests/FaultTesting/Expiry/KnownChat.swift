@@ -16,7 +16,8 @@ struct KnownChat {
         var epoch: UInt64?
         var welcome: (person: Int, content: ContentMarker)?
         var groupInfo: ContentMarker?
-        /// A commit's attachment. Unlike `file`, it does not last as long as its message.
+        /// The ratchet tree, attached to an MLS commit. Unlike `file`, it lasts as long as the
+        /// commit's welcome or GroupInfo is kept.
         var tree: (id: String, content: ContentMarker)?
         var inEpoch: UInt64?
         var isProposal = false
@@ -28,11 +29,11 @@ struct KnownChat {
         let seq: SequenceNumber
         let draft: Draft
         let time: WallTime
-        /// By the chat's setting.
+        /// When the message expires by the chat's `expire_s`; nil for never.
         let ownEnd: WallTime?
-        /// Whether the retention was known to be in force before it was sent.
+        /// Whether the retention was known to be in force before the message was sent.
         let isSentUnderRetention: Bool
-        /// The present one is the last.
+        /// The original text and those of all edits. The last one is the current text.
         var texts: [ContentMarker]
         var isDeleted = false
 
@@ -43,26 +44,28 @@ struct KnownChat {
     /// What an answer must do with a message that nobody has deleted.
     enum Duty { case show, either, hide }
 
-    /// A leader's time may be a second ahead of the median clock. Right clocks are 20 ms off.
+    /// How much too early a message may be hidden. A leader's time may be a second ahead of the
+    /// median clock, and correct clocks are up to 20 ms off.
     static let earlyMilliseconds: Int64 = 1_050
-    /// For the right clocks alone.
+    /// How much too late a message may be served, because correct clocks are up to 20 ms off.
     static let lateMilliseconds: Int64 = 50
 
     let id: ChatID
-    /// The first so many correspondents.
+    /// The chat's members are the first `membersCount` correspondents.
     let membersCount: Int
     let isSealed: Bool
-    /// The values that its `expire_s` takes.
+    /// The values from which the script chooses the chat's `expire_s`.
     let expiryChoices: [Int64]
-    /// Reports give times from this one on.
+    /// The wall time at the start of the run. Reports give times relative to it.
     let runBegan: WallTime
     /// How far a leader whose clock is behind may keep the group's time back.
     let lagMilliseconds: Int64
-    /// From the operator's first attempt on.
+    /// The operator's retention. It is set before the first attempt, which may already take effect.
     var retentionSeconds: Int64?
-    /// Groups learn of a retention one by one. Set once an answer has shown that this one knows.
+    /// Each message group learns of a retention by itself. This is set once an answer has shown
+    /// that the chat's group knows it.
     var isRetentionInForce = false
-    /// Those that are not in the log. Only for lookups.
+    /// The drafts that have not been seen in the log yet. Only for lookups: its order is random.
     var drafts: [ClientMessageID: Draft] = [:]
     private(set) var head = SequenceNumber.zero
     private(set) var messages = SortedMap<SequenceNumber, Message>()
@@ -73,7 +76,7 @@ struct KnownChat {
     var path: String { "/v1/chats/\(id.rawValue)" }
     var commits: [Message] { messages.values.filter(\.isCommit) }
 
-    /// Also the deleted and the expired ones.
+    /// All replies in the thread of `first`, including deleted and expired ones.
     func replies(to first: SequenceNumber) -> [Message] {
         messages.values.filter { $0.draft.thread == first }
     }
@@ -115,7 +118,7 @@ struct KnownChat {
 
     // MARK: Expiry
 
-    /// With the retention, even if it may not be in force yet.
+    /// When the message expires if the retention is in force, which it may not be yet.
     func earliestEnd(of message: Message) -> WallTime? {
         guard let retentionSeconds, !message.draft.isHandshake else { return message.ownEnd }
         let end = message.time.adding(milliseconds: retentionSeconds * 1_000)
@@ -126,7 +129,9 @@ struct KnownChat {
         isRetentionInForce ? earliestEnd(of: message) : message.ownEnd
     }
 
-    /// - Parameter times: the right times of a request and of its answer.
+    /// Whether an answer must show the message, must hide it, or may do either.
+    ///
+    /// - Parameter times: from the request to its answer, in correct wall time.
     func duty(for message: Message, during times: ClosedRange<WallTime>) -> Duty {
         let first = times.lowerBound.adding(milliseconds: -Self.lateMilliseconds - lagMilliseconds)
         let last = times.upperBound.adding(milliseconds: Self.earlyMilliseconds)

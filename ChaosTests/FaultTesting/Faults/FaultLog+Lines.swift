@@ -5,7 +5,7 @@ extension FaultLog {
     public static let fileName = "faults.jsonl"
     static let formatVersion: Int64 = 1
 
-    /// First the run, then its faults, then what it saw.
+    /// The content of the file: a header, then the faults, then the run's observations.
     public var lines: Bytes {
         var values = [header] + faults.map(\.line) + ends.map(\.line)
         values += nodeSightings.map(\.line) + groupSightings.map(\.line) + listings.map(\.line)

@@ -1,7 +1,7 @@
 public import Base
 
 extension FaultLog {
-    /// Why a file is no `faults.jsonl`.
+    /// Why a file is not a valid `faults.jsonl`.
     public struct Failure: Error, Hashable, Sendable, CustomStringConvertible {
         /// The first line is 1.
         public let line: Int

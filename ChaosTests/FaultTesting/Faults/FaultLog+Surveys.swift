@@ -2,7 +2,7 @@ public import Base
 
 /// What a run saw of its cluster from the outside, as an operator does.
 extension FaultLog {
-    /// The state of a node from `at` until its next sighting.
+    /// The state of a node from `at` until the node's next sighting.
     public struct NodeSighting: Sendable {
         public enum State: String, Sendable {
             /// It has not joined yet, or has left.
@@ -29,12 +29,13 @@ extension FaultLog {
         }
     }
 
-    /// A group from `at` until its next sighting.
+    /// A replica group's leader and voters from `at` until the group's next sighting.
     public struct GroupSighting: Sendable {
         public let group: ReplicaGroupID
         public let at: WorldTime
         public let leader: NodeID?
-        /// As the last leader named them. Empty while its configuration is joint.
+        /// The voters, as the last leader named them. Empty during a change of voters (Raft's joint
+        /// configuration).
         public let voters: [NodeID]
 
         public init(_ group: ReplicaGroupID, at: WorldTime, leader: NodeID?, voters: [NodeID]) {
@@ -47,7 +48,7 @@ extension FaultLog {
 
     /// One problem that `clusterctl problems` listed.
     public struct Problem: Hashable, Sendable {
-        /// Stands for the list if `clusterctl` printed none.
+        /// The code that the run records if `clusterctl` printed no list.
         public static let noAnswer = "no_answer"
 
         public let code: String
@@ -64,7 +65,7 @@ extension FaultLog {
 
     /// One answer of `clusterctl problems`.
     public struct Listing: Sendable {
-        /// From the start of the program to its end.
+        /// From the start of `clusterctl` to its end.
         public let times: ClosedRange<WorldTime>
         public let problems: [Problem]
 
@@ -76,7 +77,7 @@ extension FaultLog {
 
     /// The last answer of `clusterctl status` after the faults.
     public struct Healing: Sendable {
-        /// When the program was started.
+        /// When `clusterctl` was started.
         public let at: WorldTime
         /// What was still wrong. Empty if the cluster had recovered.
         public let complaints: [String]
@@ -89,7 +90,7 @@ extension FaultLog {
 }
 
 extension FaultLog {
-    /// Later than any run lasts, and early enough for arithmetic.
+    /// A time later than the end of any run, but small enough that sums do not overflow.
     public static let never = WorldTime(nanoseconds: 1 << 60)
 
     /// The states of a node, the earliest first. The last one lasts for ever.
@@ -101,7 +102,8 @@ extension FaultLog {
         Spans(changes: groupSightings.filter { $0.group == group }.map { ($0.at, $0) })
     }
 
-    /// For how many nanoseconds of `times` the run itself was at work.
+    /// The nanoseconds of `times` without the `stalls`, so that a busy test machine does not count
+    /// against the cluster.
     public func workingTime(within times: ClosedRange<WorldTime>) -> Int64 {
         stalls.reduce(times.nanoseconds) { max(0, $0 - $1.clamped(to: times).nanoseconds) }
     }

@@ -4,16 +4,18 @@ public import Base
 public struct FaultLog: Sendable {
     /// One fault, or one step of an operator.
     public struct Fault: Sendable {
-        /// With all values that were drawn, so that it repeats the fault.
+        /// The step, including all values that were drawn at random, so that a plan can repeat it.
         public var step: PlanStep
-        /// Whether the plan has it as a step. The others came at random.
+        /// Whether the plan has the fault as a step. Otherwise it came at a random time.
         public let isPlanned: Bool
         public var began: WorldTime
         /// Nil if the run stopped before the fault ended.
         public var ended: WorldTime?
-        /// Nodes that need not serve meanwhile. All others are sound, and reach each other.
+        /// Nodes that need not serve during the fault. All others are healthy, and reach each
+        /// other.
         public var harmed: [NodeID] = []
-        /// Whether the run saw it work: a call was held up, a byte was dropped, a process ended.
+        /// Whether the run saw an effect, such as a delayed call, a dropped byte or an ended
+        /// process.
         public var tookEffect = false
         /// What happened, or why nothing did, in a few words.
         public var detail = ""
@@ -27,7 +29,7 @@ public struct FaultLog: Sendable {
 
     /// The end of a node's process.
     public struct ProcessEnd: Sendable {
-        /// What the run did to end it.
+        /// What the run did to end the process.
         public enum Request: String, Sendable { case kill, stop, none }
 
         public let node: NodeID
@@ -65,9 +67,9 @@ public struct FaultLog: Sendable {
     public var nodeSightings: [NodeSighting] = []
     public var groupSightings: [GroupSighting] = []
     public var listings: [Listing] = []
-    /// When the run itself did not get to work, because its machine was too busy.
+    /// The times in which `chaos` itself got no processor, because the machine was too busy.
     public var stalls: [ClosedRange<WorldTime>] = []
-    /// Nil if the run stopped earlier.
+    /// The cluster's status after the faults. Nil if the run stopped earlier.
     public var healing: Healing?
 
     public init() {}

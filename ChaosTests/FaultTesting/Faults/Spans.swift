@@ -1,10 +1,11 @@
-/// Values that each last for some time, and may overlap. Finds those of a time quickly.
+/// Time intervals that each have a value, and may overlap. `overlapping` finds them by binary
+/// search.
 public struct Spans<Value: Sendable>: Sendable {
     public typealias Span = (times: ClosedRange<WorldTime>, value: Value)
 
     /// In the order of their beginnings.
     public let all: [Span]
-    /// For each span, the latest end of it and all before it.
+    /// For each span, the latest end among that span and all earlier ones.
     private var reaches: [WorldTime] = []
 
     public init(_ spans: [Span]) {

@@ -15,7 +15,7 @@ public struct Call: Sendable {
     public let caller: String
     /// The kind of operation, such as `znode-write`.
     public let op: String
-    /// The chat, znode or other object that it concerns.
+    /// The chat, znode or other object on which the call operates.
     public let key: String
     public let input: JSONValue
     public let invoked: WorldTime

@@ -20,7 +20,7 @@ public struct ElleExport: Sendable {
     public private(set) var omittedReadsCount = 0
 
     public init(_ history: History) {
-        // Only for lookups.
+        // Only for lookups: its order is random.
         var numbers: [ClientMessageID: Int] = [:]
         for (number, send) in history.sends.enumerated() {
             numbers[send.id] = number

@@ -3,7 +3,8 @@ public import ChatWire
 
 /// All requests and results of the clients, as the clients saw them.
 ///
-/// `HistoryWriter` and `HistoryReader` must know each property, since `chaos` judges from the file.
+/// `chaos` runs its checkers on the history that it reads back from `history.jsonl`. So a new
+/// property must also be added to `HistoryWriter` and `HistoryReader`.
 public struct History: Sendable {
     /// One message that a client wanted to send.
     public struct Send: Sendable {
@@ -22,7 +23,7 @@ public struct History: Sendable {
             case pending
             case accepted(seq: SequenceNumber, ord: UInt64, isDuplicate: Bool)
             case refused(ErrorCode)
-            /// An error after an attempt with an unknown outcome.
+            /// The last attempt got an error, but an earlier attempt may have taken effect.
             case unknown
         }
 
@@ -52,7 +53,7 @@ public struct History: Sendable {
         public var chat: ChatID?
         public let invoked: WorldTime
         public var completed: WorldTime?
-        /// Position from which the change applies.
+        /// The position in the chat's log from which the change applies.
         public var seq: SequenceNumber?
         /// How often the client has sent the request of a creation.
         public var attemptsCount = 0
@@ -138,7 +139,7 @@ public struct History: Sendable {
         public let isBlocked: Bool
         public let invoked: WorldTime
         public var completed: WorldTime?
-        /// A copy of the request may take effect later.
+        /// Whether a delayed attempt of the request may still take effect.
         public var isUncertain = true
 
         public init(by: UserID, user: UserID, isBlocked: Bool, invoked: WorldTime) {
@@ -171,7 +172,7 @@ public struct History: Sendable {
     /// The versions of a user's own data at the end.
     public struct OwnData: Sendable {
         public let user: UserID
-        /// As the user's stream told them.
+        /// The versions that the user's live connection has reported.
         public let heard: SortedMap<String, UInt64>
         public let stored: SortedMap<String, UInt64>
 
@@ -184,7 +185,7 @@ public struct History: Sendable {
         }
     }
 
-    /// A session heard of all entries of a chat up to one, by an entry or a `gap`.
+    /// A session learned that a chat has entries up to `through`, from a pushed entry or a `gap`.
     public struct Arrival: Sendable {
         public let client: Int
         public let chat: ChatID
@@ -199,7 +200,7 @@ public struct History: Sendable {
         }
     }
 
-    /// An entry that was the first thing that a session was pushed of a chat.
+    /// The first entry of a chat that was pushed to a session.
     public struct FirstPush: Sendable {
         public let client: Int
         public let chat: ChatID
@@ -256,24 +257,24 @@ public struct History: Sendable {
     public var finalReadings: [Reading] = []
     /// Read page by page at the end of the run.
     public var finalLists: [List] = []
-    /// In the order of each user.
+    /// Each user's blocks and unblocks are in the order in which that user made them.
     public var blocks: [Block] = []
     public var directs: [Direct] = []
     public var ownData: [OwnData] = []
     var amendments: [MessagesAreCurrent.Request] = []
     var files: [FilesAreWhole.File] = []
-    /// Each page as it came, in runs with amendments.
+    /// Each page as it was received. Only runs with edits, deletions, reactions and pins keep them.
     var pages: [(user: UserID, page: EntryPage)] = []
     var counts: [CountsAreExact.Told] = []
-    /// The user who never connects, and since when that one is sure to get push notifications.
+    /// The user who never connects, and since when that user must get push notifications.
     public var away: (user: UserID, since: WorldTime)?
-    /// The chats that this user has muted, and since when.
+    /// The chats that the `away` user has muted, and since when.
     var mutes = SortedMap<ChatID, WorldTime>()
-    /// The same for the requests that this user has accepted.
+    /// The chat requests that the `away` user has accepted, and since when.
     var accepts = SortedMap<ChatID, WorldTime>()
-    /// When clients sent without faults for the first time.
+    /// When the clients began to send after the end of the faults.
     public var faultsOver: WorldTime?
-    /// Since then.
+    /// What the sessions have learned since `faultsOver`.
     public var arrivals: [Arrival] = []
     /// When each session that lasted to the end was welcomed, by client.
     public var connectedSince = SortedMap<Int, WorldTime>()
@@ -284,8 +285,7 @@ public struct History: Sendable {
     var comparedLive: Tally = Tally()
     /// False if the run stopped before its clients had read everything.
     public var isReadToEnd = true
-    /// Whether nodes of an earlier release took part. It is a note for people who read the file,
-    /// and no checker asks for it.
+    /// Whether nodes of an earlier release took part. Only people who read the file need this.
     public var hasEarlierNodes = false
     /// Whether the operator may have set a retention, so that any message may have expired.
     var mayHaveRetention = false
@@ -294,7 +294,7 @@ public struct History: Sendable {
 
     public init() {}
 
-    /// Of the group chat that a change creates.
+    /// The title of the group chat that the change with this index creates.
     static func title(ofChange index: Int) -> String { "g\(index)" }
 
     mutating func begin(_ send: Send) -> Int {

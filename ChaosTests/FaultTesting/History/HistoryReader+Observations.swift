@@ -1,7 +1,7 @@
 import Base
 import ChatWire
 
-/// The lines without a process.
+/// Reads the observations, which are the lines that have no `process` field.
 extension HistoryReader {
     mutating func observe(_ line: Line) throws(HistoryMistake) {
         let value = line.value

@@ -1,7 +1,7 @@
 import Base
 import ChatWire
 
-/// The two lines of each operation.
+/// Reads the operations. Each has two lines: its invocation and its completion.
 extension HistoryReader {
     struct OpenOperation {
         enum Kind {

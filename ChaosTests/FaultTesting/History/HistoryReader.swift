@@ -1,7 +1,7 @@
 public import Base
 import ChatWire
 
-/// Why a file is no history.
+/// Why a file is not a valid history.
 public struct HistoryFailure: Error, Hashable, Sendable, CustomStringConvertible {
     /// Counted from 1.
     public let line: Int
@@ -21,7 +21,7 @@ public struct HistoryReader {
     private var linesCount = 0
     private var lastTime = WorldTime.start
     var hasEnded = false
-    // All of these are only for lookups.
+    // All of these are only for lookups: their order is random.
     var open: [Int: OpenOperation] = [:]
     var endedProcesses: Set<Int> = []
     var sends = Numbered<History.Send>()
@@ -29,7 +29,8 @@ public struct HistoryReader {
     var blocks = Numbered<History.Block>()
     var calls = Numbered<Call>()
     var entries: [EntryPlace: EntryFrame] = [:]
-    /// The entries of `part` lines, with which the next page begins.
+    /// A very long page begins in `part` lines. These are their entries, until the page's own line
+    /// comes.
     var parts: [EntryFrame] = []
 
     /// One line, with the members that all lines have.
@@ -40,7 +41,8 @@ public struct HistoryReader {
         let time: WorldTime
     }
 
-    /// The elements of a list, which the file may have in another order.
+    /// Collects the elements of a list by their numbers, because the file may have them in another
+    /// order.
     struct Numbered<Element> {
         var elements: [Int: Element] = [:]
 
@@ -70,7 +72,8 @@ public struct HistoryReader {
         (history.sends, history.changes) = (sends.list, changes.list)
         (history.blocks, history.calls) = (blocks.list, calls.list)
         guard !hasEnded else { return }
-        // Files name their messages by number, and those lines may be missing as well.
+        // The history is cut off. Drop its attachments, because the sends that they refer to may be
+        // missing.
         history.files = []
         doubt = "the history breaks off after line \(linesCount), without its closing line"
     }

@@ -1,8 +1,8 @@
 import Base
 
-/// A value as `history.jsonl` has it.
+/// A value that can be written to `history.jsonl` and read from it.
 protocol HistoryValue {
-    /// What a right value is, for the message about a wrong one.
+    /// Describes a valid value, for the error message about an invalid one.
     static var expected: String { get }
     var written: JSONValue { get }
     init?(json: JSONValue)
@@ -85,7 +85,7 @@ extension String: HistoryValue {
     }
 }
 
-/// The bound leaves room for the checkers to add and subtract such numbers.
+/// The upper bound of 2^60 lets the checkers add and subtract such numbers without overflow.
 extension Int64: HistoryValue {
     static var expected: String { "a whole number from 0 to 2^60" }
     var written: JSONValue { .integer(self) }
@@ -173,7 +173,8 @@ struct Ordinal: HistoryValue {
     }
 }
 
-/// A text whose trailing letters x are counted: the workload pads long texts with them.
+/// A text without its trailing letters x, and their number. The workload pads long texts with that
+/// letter, so this form keeps the file small.
 struct PaddedText {
     let start: Bytes
     /// Nil if there is no padding.

@@ -120,8 +120,9 @@ extension HistoryWriter {
         return ["head": head.written, "entries": .array(Array(names))]
     }
 
-    /// The position, the sender and the message, such as `[42,"u4","m81"]`. Many clients see each
-    /// entry, so its other fields get a line only when they are new or different.
+    /// Returns the short form of an entry: its position, sender and message, such as
+    /// `[42,"u4","m81"]`. Many clients see each entry, so its other fields are written in an
+    /// `entry` line only when they are new or different.
     private mutating func name(of entry: EntryFrame, in chat: ChatID) -> JSONValue {
         var rest = entry
         rest.clientID = nil
@@ -250,7 +251,8 @@ extension HistoryWriter {
             ])
     }
 
-    /// Without the content: clients compare each download with it at once.
+    /// Leaves out the file's content, because the clients have already compared each download with
+    /// it.
     private mutating func write(_ file: FilesAreWhole.File) {
         observe(
             "file", of: file.chat,

@@ -26,7 +26,8 @@ public struct HistoryWriter: Sendable {
         let item: Item
         let isInvoke: Bool
 
-        /// At equal times calls come first, so that operations that touch count as concurrent.
+        /// At equal times invocations come first, so that an operation that ends when another one
+        /// begins counts as concurrent with it.
         static func < (left: Event, right: Event) -> Bool {
             if left.time != right.time { return left.time < right.time }
             if left.isInvoke != right.isInvoke { return left.isInvoke }
@@ -40,16 +41,16 @@ public struct HistoryWriter: Sendable {
     private var output = ByteWriter()
     private var linesCount = 0
     private var lastTime = WorldTime.start
-    /// Of the event that is being written.
+    /// The time of the event that is being written.
     private var time = WorldTime.start
-    /// How many elements of each source have events.
+    /// How many elements of each source `collect` has already turned into events.
     private var takenCounts = Source.allCases.map { _ in 0 }
     private var held: [Event] = []
     private var open: [Item] = []
     private var numbers = ProcessNumbers()
-    // These three are only for lookups.
+    // This dictionary and the next two are only for lookups: their order is random.
     private var processes: [Item: Int] = [:]
-    /// The number of each send that has its first line.
+    /// The number of each send whose `invoke` line has been written.
     var messages: [ClientMessageID: Int] = [:]
     /// What the latest `entry` line of each position says.
     var entries: [EntryPlace: EntryFrame] = [:]
@@ -173,7 +174,8 @@ public struct HistoryWriter: Sendable {
         let members = more.isEmpty ? Bytes() : JSONValue(members: more).encoded()
         if members.count > 2 { json.raw(members.slice(1..<members.count - 1)) }
         json.member("time_ns", lastTime.nanoseconds)
-        // The history got this element after later ones were written.
+        // This event is older than a line that is already written. `time_ns` must never decrease,
+        // so the true time gets a field of its own.
         if time < lastTime { json.member("exact_ns", time.nanoseconds) }
         json.endObject()
         output.writeRaw(json.take())
@@ -209,7 +211,8 @@ extension History {
         }
     }
 
-    /// Only operations have a `begin`. Open ones have no `end`, and neither have some observations.
+    /// Only operations have a `begin`. `end` is nil for an open operation, and for an observation
+    /// that has no time.
     fileprivate func times(of item: HistoryWriter.Item) -> (begin: WorldTime?, end: WorldTime?) {
         let offset = item.offset
         return switch item.source {

@@ -5,11 +5,12 @@ public struct HookRecord: Sendable {
     public struct Event: Sendable {
         public let chat: ChatID
         public let seq: SequenceNumber
-        /// Of a notification.
+        /// The recipient if the event is a notification; nil if it is a chat's entry.
         public let user: UserID?
     }
 
-    /// Since then all groups keep positions for the hook; nil in a run without a hook.
+    /// Since when all message groups deliver their entries to the hook; nil in a run without a
+    /// hook.
     public var since: WorldTime?
     public internal(set) var accepted: [Event] = []
 
@@ -30,7 +31,7 @@ public struct HookRecord: Sendable {
         accepted.append(Event(chat: chat, seq: seq, user: user))
     }
 
-    /// Leaves out silent notices and invitations, which have no entry.
+    /// Adds events. It leaves out silent notifications and invitations, which have no entry.
     public mutating func accept(_ events: [JSONValue]) {
         let others: [JSONValue?] = ["unread", "added", "friend_request"]
         for event in events where !others.contains(event["kind"]) {

@@ -1,7 +1,8 @@
 /// Numbers the processes of a history as Jepsen does. A process has one operation open at most, and
 /// none after an operation with an unknown outcome.
 struct ProcessNumbers: Sendable {
-    /// The processes of each caller that have no open operation. Only for lookups.
+    /// The processes of each caller that have no open operation. Only for lookups: its order is
+    /// random.
     private var idle: [String: [Int]] = [:]
     private var count = 0
 

@@ -8,7 +8,8 @@ enum AcceptedIsNeverLost {
         _ history: History, logs: SortedMap<ChatID, ChatLog>, into violations: inout [Violation]
     ) -> Int {
         var count: Int = 0
-        // Nobody can read a chat to its end after all members have left. Only for lookups.
+        // Nobody can read a chat to its end after all members have left. Only for lookups: its
+        // order is random.
         let readable = Dictionary(
             grouping: history.finalReadings.filter { $0.entries != nil }, by: \.chat)
         func report(_ problem: String, _ chat: ChatID, _ seq: SequenceNumber, _ answer: Evidence) {

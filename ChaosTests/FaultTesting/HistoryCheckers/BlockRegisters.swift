@@ -2,12 +2,14 @@ import Base
 
 /// Whether one user had blocked another, as far as the answers in a history tell.
 struct BlockRegisters {
-    /// By the user who blocks, in her order. Only for lookups.
+    /// The blocks and unblocks of each user, in the order of that user's calls. Only for lookups:
+    /// its order is random.
     private let blocks: [UserID: [History.Block]]
 
     init(_ history: History) { blocks = Dictionary(grouping: history.blocks, by: \.by) }
 
-    /// The answers that are possible for some moment from `start` on.
+    /// Whether `blocker` had blocked `user` at some moment from `start` to `end`. The result has
+    /// both values if both are possible.
     ///
     /// - Parameter end: nil if the span has no end.
     func states(

@@ -1,15 +1,15 @@
 import Base
 import ChatWire
 
-/// From the moment when a block is answered, the blocked user starts no direct chat with the one
-/// who blocked, and writes nothing into theirs.
+/// Once a block is answered, the blocked user cannot start a direct chat with the blocking user, or
+/// write into the one that they have.
 enum BlockedUsersAreSilent {
     private struct Pair: Hashable {
         let blocker: UserID
         let blocked: UserID
     }
 
-    /// An accepted message, or the start of a chat.
+    /// An action that a block forbids: an accepted message, or the start of a direct chat.
     private struct Approach {
         let chat: ChatID
         let isStart: Bool
@@ -22,7 +22,7 @@ enum BlockedUsersAreSilent {
         var count: Int = 0
         guard !history.blocks.isEmpty else { return 0 }
         let approaches = approaches(in: history)
-        // Only for lookups.
+        // Only for lookups: its order is random.
         var ends: [Pair: WorldTime] = [:]
         var spans: [(block: History.Block, ended: WorldTime?)] = []
         for block in history.blocks.reversed() {
@@ -30,7 +30,7 @@ enum BlockedUsersAreSilent {
             if !block.isBlocked { ends[pair] = block.invoked }
             spans.append((block, ends[pair]))
         }
-        // A copy of an earlier request may still end the blocks of these.
+        // Pairs whose blocks prove nothing, because a delayed unblock may still take effect.
         var uncertain: Set<Pair> = []
         for (block, ended) in spans.reversed() {
             let pair = Pair(blocker: block.by, blocked: block.user)
@@ -49,7 +49,7 @@ enum BlockedUsersAreSilent {
         return count
     }
 
-    /// What a block of each pair forbids, in the order in which it began. Only for lookups.
+    /// For each pair, the actions that its block would forbid, in the order in which they began.
     private static func approaches(in history: History) -> [Pair: [Approach]] {
         var approaches: [Pair: [Approach]] = [:]
         var chats: [ChatID: [UserID]] = [:]

@@ -8,7 +8,7 @@ struct ChatLog: Sendable {
     let chat: ChatID
     /// The first version seen of each entry, by `seq`. All later ones must be equal.
     private(set) var entries = SortedMap<SequenceNumber, EntryFrame>()
-    /// Where each of them was seen. Only for lookups.
+    /// Where each of `entries` was seen. Only for lookups: its order is random.
     private(set) var sightings: [SequenceNumber: Sighting] = [:]
     /// The first position before the last entry that no device has seen; nil if there is none.
     private(set) var firstGap: SequenceNumber?
@@ -30,7 +30,8 @@ struct ChatLog: Sendable {
         if known.clientID != entry.clientID { return "ids" }
         if known.hasFirstText, entry.hasFirstText, known.text != entry.text { return "texts" }
         if known.time != entry.time { return "times" }
-        // Counts of mentions are checked against messages as they were sent.
+        // Keep the version with the original text: `CountsAreExact` needs the mentions of a message
+        // as it was sent.
         if entry.hasFirstText, !known.hasFirstText { entries[entry.seq] = entry }
         return nil
     }
@@ -72,7 +73,7 @@ struct ChatLog: Sendable {
 }
 
 extension EntryFrame {
-    /// Whether it shows the whole text that was sent. An edit may show the text of a later one,
-    /// so `MessagesAreCurrent` checks those.
+    /// Whether the entry shows the whole text that was sent. An edit entry may show the text of a
+    /// later edit, so `MessagesAreCurrent` checks the edits.
     var hasFirstText: Bool { kind != .edit && !hasMore && !isDeleted && edited == nil }
 }

@@ -1,26 +1,30 @@
 import Base
 import ChatWire
 
-/// Each count of unread messages and mentions that a device was told equals what the chat's log
-/// gives. Deleted messages do not count, nor in a row those of a user whom the reader has blocked.
+/// Each count of unread messages and mentions that a device received agrees with the chat's log.
+/// Deleted messages do not count. In a row of the chat list, messages of blocked users do not count
+/// either.
 ///
-/// The workload's clients act at the same time, so some counts have only bounds, and they use no
-/// threads. In the simulator, `Readers` check all rules of counting under this name.
+/// The workload's clients act concurrently, so for some counts only bounds are known. These clients
+/// use no threads. The simulator's `Readers` check all rules of counting, and report under the same
+/// name.
 enum CountsAreExact {
     struct Told: Sendable {
         let user: UserID
         let chat: ChatID
         let read: SequenceNumber
-        /// The chat's head was one of these. There are several only if the session skipped entries.
+        /// The positions at which the chat's head may have been when the node counted. There are
+        /// several only if the session skipped entries.
         var heads: ClosedRange<UInt64>
         let unread: UInt64
         let mentions: UInt64
         let hasMore: Bool
-        /// From the request for a row to its answer. Nil for a frame, which knows no blocks.
+        /// From the request for a row of the chat list to its answer. Nil for a pushed frame, whose
+        /// counts ignore blocks.
         var times: ClosedRange<WorldTime>?
     }
 
-    /// A count that lies between what must count and what may.
+    /// The bounds of a count: `lowest` has the messages that must count, `highest` those that may.
     private struct Bounds {
         var lowest: UInt64 = 0
         var highest: UInt64 = 0
@@ -36,15 +40,16 @@ enum CountsAreExact {
     private struct Judge {
         let history: History
         let blocks: BlockRegisters
-        /// Only for lookups.
+        /// Only for lookups: its order is random.
         let sends: [ClientMessageID: [History.Send]]
-        /// Where each message was deleted. Only for lookups.
+        /// The `seq` of the entry that deleted each message. Only for lookups: its order is random.
         var deletions: [EntryPlace: UInt64] = [:]
     }
 
-    /// A count of mentions stops here.
+    /// The cluster counts at most this many mentions.
     private static let mentionsMaximum: UInt64 = 64
-    /// A little under the time limit of a request, because clocks drift.
+    /// A send may wait this long to learn who has blocked its sender. It is a little under the time
+    /// limit of a request, because clocks drift.
     private static let lookUpNanoseconds: Int64 = 9_000_000_000
 
     /// - Returns: the number of counts that it compared with a log.
@@ -60,7 +65,7 @@ enum CountsAreExact {
             judge.deletions[EntryPlace(chat: entry.chat, seq: target)] = entry.seq.rawValue
         }
         for told in history.counts {
-            // Nobody may have read a chat that all have left.
+            // The log may be incomplete, because no client can read a chat that all have left.
             guard let log = logs[told.chat], log.firstGap == nil,
                 log.entries.count >= told.heads.upperBound
             else { continue }
@@ -92,7 +97,8 @@ enum CountsAreExact {
             if messagesCount <= recentCount {
                 recent.add(must: must, may: may)
             } else {
-                // After a mark among the older messages, all that follow it may count.
+                // If the read position lies among the older messages, the chat cannot tell them
+                // apart, so all that follow it may count.
                 older.add(must: must, may: true)
             }
             let isNamed = entry.mentionsAll || entry.mentions.contains(told.user)
@@ -100,14 +106,15 @@ enum CountsAreExact {
             guard entry.from != told.user, isNamed || entry.isDeleted else { continue }
             let effects = effects(of: entry, on: told.user, judge)
             guard effects.contains(true) else { continue }
-            // A full list may drop its oldest mentions, so only the newest must count.
+            // A full list of mentions may drop its oldest ones, so only the newest must count.
             namingCount += 1
             mentions.add(
                 must: must && isNamed && effects == [true] && namingCount <= mentionsMaximum,
                 may: may)
         }
         if told.hasMore {
-            // Older messages count as one while a blocked user has written.
+            // A user who has blocked a sender may get `hasMore`, and the older messages may then
+            // count as only one.
             let mayBlock = history.blocks.contains { $0.by == told.user }
             guard mayBlock, older.highest > 0 else { return false }
             older.lowest = min(older.lowest, 1)
@@ -118,7 +125,7 @@ enum CountsAreExact {
         return unread.contains(told.unread) && mentions.contains(told.mentions)
     }
 
-    /// Whether the count knows of a block of `sender`.
+    /// The possible answers to whether the reader had blocked `sender` when the count was made.
     private static func blockStates(of sender: UserID, for told: Told, _ judge: Judge) -> Set<Bool>
     {
         guard let times = told.times else { return [false] }
@@ -126,7 +133,8 @@ enum CountsAreExact {
             of: told.user, toward: sender, from: times.lowerBound, to: times.upperBound)
     }
 
-    /// Whether the message became a mention of `user` if it names her.
+    /// The possible answers to whether the message counts as a mention of `user`, if it names that
+    /// user. It does not count if `user` had blocked the sender.
     private static func effects(of entry: EntryFrame, on user: UserID, _ judge: Judge) -> Set<Bool>
     {
         guard !judge.history.blocks.isEmpty else { return [true] }
@@ -134,7 +142,7 @@ enum CountsAreExact {
         let end = send?.acceptedAt == nil ? nil : send?.completed
         let states = judge.blocks.states(
             of: user, toward: entry.from, from: send?.invoked ?? .start, to: end)
-        // All mentions count if the question about blocks has run into its time limit.
+        // If the node's lookup of the blocks has timed out, all mentions count.
         let due = (send?.invoked ?? .start).advanced(by: lookUpNanoseconds)
         let mayBeUnasked = end.map { $0 >= due } ?? true
         return Set(states.map(!)).union(mayBeUnasked ? [true] : [])

@@ -1,7 +1,7 @@
 import Base
 import ChatWire
 
-/// An operation that a violation shows.
+/// An operation that the report of a violation lists as evidence.
 struct Evidence {
     let times: ClosedRange<WorldTime>
     let text: String

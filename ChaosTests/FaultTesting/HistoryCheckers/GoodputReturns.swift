@@ -1,8 +1,8 @@
 import Base
 import ChatWire
 
-/// An overload leaves no collapse behind: within 30 s of its end, the cluster again accepts 90 % of
-/// the workload's messages, each within 2 s.
+/// The cluster recovers from an overload: within 30 s of its end, it again accepts 90 % of the
+/// workload's messages, each within 2 s.
 ///
 /// The messages are judged in stretches of at least 100 messages and 2 s, so that a few lucky ones
 /// prove nothing. One good stretch is enough. The 30 s begin anew at the end of any other fault.
@@ -67,7 +67,7 @@ public enum GoodputReturns {
         var (began, offeredCount, goodCount) = (end, 0, 0)
         var best: Int?
         for send in record.history.sends where period.contains(send.invoked) {
-            // The rules refuse some messages, such as those of a member who was removed.
+            // Skip messages that the chat's rules refuse, such as those of a removed member.
             if case .refused(let code) = send.outcome, code.retry == .no { continue }
             offeredCount += 1
             let due = send.invoked.advanced(by: latencyMaximum)
@@ -82,7 +82,7 @@ public enum GoodputReturns {
             best = max(best ?? 0, percent)
             (began, offeredCount, goodCount) = (send.invoked, 0, 0)
         }
-        // A run that has stopped early has not given the cluster its time.
+        // If the run stopped before the end of the period, the cluster might still have recovered.
         guard let best, let last = record.history.sends.last, last.invoked > period.upperBound
         else { return .tooFewMessages }
         return .collapsed(best: best, during: period)

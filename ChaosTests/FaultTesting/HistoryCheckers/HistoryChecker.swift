@@ -5,12 +5,13 @@ import ChatWire
 public enum HistoryChecker {
     private typealias Logs = SortedMap<ChatID, ChatLog>
 
-    /// A finding, and how much the history offered its checker: the numbers in `lookedAt`. The
-    /// checker may have compared less, for example no message of a chat that all have left.
+    /// A finding, and the size of the checker's input, as `lookedAt` gives it. The checker may have
+    /// compared less than that. For example, it skips the messages of a chat that all members have
+    /// left.
     private typealias Row = (finding: Finding, offeredCount: Int)
 
-    /// For the simulator, in which a search that gives up is a violation. It reports the violations
-    /// of the running cluster itself.
+    /// Runs all checkers for the simulator. There, a search that gives up counts as a violation.
+    /// The result omits `history.violations`, which the simulator reports itself.
     ///
     /// - Parameter stepsMaximum: bounds the search for an order of one chat's operations.
     /// - Returns: a finding for each checker, which counts only what it has compared.
@@ -32,8 +33,9 @@ public enum HistoryChecker {
         return findings
     }
 
-    /// One finding for each checker, also for those that ran while the history grew. A report
-    /// of `chaos` shows `lookedAt`, so these findings count what that text counts.
+    /// Runs all checkers for `chaos`. The result also has findings for the checkers that ran during
+    /// the run. Each count is the size of the checker's input, to match the `lookedAt` text that
+    /// the report shows.
     public static func findings(in history: History, stepsMaximum: Int = 5_000_000) -> [Finding] {
         var findings: [Finding] = (afterwards(history, stepsMaximum) + live(history)).map { row in
             var finding: Finding = row.finding
@@ -174,8 +176,11 @@ public enum HistoryChecker {
         ]
     }
 
+    /// Runs one checker.
+    ///
     /// - Parameters:
-    ///   - history: for a checker that would take what is not read yet for lost.
+    ///   - history: pass it if the checker needs the final reads. It is then skipped in a run that
+    ///     ended early, where it would report unread messages as lost.
     ///   - check: returns how many things it compared.
     private static func run(
         _ checker: String, _ offeredCount: Int, _ things: String, atEndOf history: History? = nil,

@@ -2,7 +2,7 @@ import Base
 import ChatWire
 
 /// A hook gets each entry at least once and in order. A member who is away is notified of the last
-/// message of each chat, unless it is muted or was a request.
+/// message of each chat, unless the chat is muted or was a chat request.
 enum HooksGetEverything {
     /// - Returns: the number of events and accepted messages that it compared.
     static func check(_ history: History, into violations: inout [Violation]) -> Int {
@@ -21,7 +21,7 @@ enum HooksGetEverything {
             }
             received[event.chat] = known.lowerBound...max(known.upperBound, event.seq)
         }
-        // Both are only for lookups.
+        // Both are only for lookups: their order is random.
         let notified = Set(
             hook.accepted.lazy.filter { $0.user != nil && $0.user == history.away?.user }
                 .map { EntryPlace(chat: $0.chat, seq: $0.seq) })

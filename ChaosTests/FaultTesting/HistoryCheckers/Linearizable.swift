@@ -1,20 +1,21 @@
 import Base
 import ChatWire
 
-/// One order of each chat's operations explains all answers, and each operation stands in it
-/// between its call and its return.
+/// Checks that each chat is linearizable: one order of its operations explains all answers, and
+/// each operation has its place in that order between its call and its return.
 ///
 /// The operations are accepted messages, changes of members, pages, and denials of access. Requests
-/// with an unknown outcome would multiply the orders to try, so the chat's log stands in for them:
-/// each entry that is not an accepted message is an operation, too. An operation returns as soon as
-/// any client has seen its entry, since no later read may miss that entry.
+/// with an unknown outcome would multiply the orders to try, so the checker uses the chat's log in
+/// their place: each entry that is not an accepted message is an operation, too. An operation
+/// counts as returned as soon as any client has seen its entry, since no later read may miss that
+/// entry.
 enum Linearizable {
     private typealias ChatOperation = Operation<ChatModel.Input, ChatModel.Output>
 
-    /// When any client first saw each entry of a chat. Only for lookups.
+    /// When any client first saw each entry of a chat. Only for lookups: its order is random.
     private typealias SeenTimes = [SequenceNumber: WorldTime]
 
-    /// The part of a history that concerns one chat.
+    /// The requests of a history that belong to one chat.
     private struct Requests {
         var sends: [History.Send] = []
         var changes: [History.Change] = []
@@ -55,7 +56,7 @@ enum Linearizable {
         return finding
     }
 
-    /// Only for lookups.
+    /// Only for lookups: its order is random.
     private static func requests(in history: History) -> [ChatID: Requests] {
         var requests: [ChatID: Requests] = [:]
         for send in history.sends { requests[send.chat, default: Requests()].sends.append(send) }
@@ -84,8 +85,9 @@ enum Linearizable {
         return seen
     }
 
-    /// Shows the operation that has no place, the last one that has, and the last one of those that
-    /// had returned when it was called.
+    /// The violation lists up to three operations: the one that could not be placed (`stuck`), the
+    /// last one that was placed, and the last placed one that had returned before `stuck` was
+    /// called.
     private static func violation(
         _ stuck: ChatOperation, after explained: [ChatOperation], _ chat: ChatID
     ) -> Violation {
@@ -109,7 +111,7 @@ enum Linearizable {
         to log: ChatLog, _ requests: Requests, _ seen: SeenTimes
     ) -> [ChatOperation] {
         var operations: [ChatOperation] = []
-        // Only for lookups.
+        // Only for lookups: its order is random.
         var calls: [ClientMessageID: WorldTime] = [:]
         for send in requests.sends {
             guard let seq = send.acceptedAt, let completed = send.completed, log.reaches(seq)
@@ -120,8 +122,8 @@ enum Linearizable {
                     .send(send.id, by: send.user), .appended(seq), from: send.invoked,
                     to: min(completed, seen[seq] ?? completed)))
         }
-        // No client knows which request made one of the other entries, or when. It took effect
-        // after the messages before it were sent.
+        // No client knows which request made one of the other entries, or when. Such an entry must
+        // have taken effect after the messages before it in the log were sent.
         var latestCall = WorldTime.start
         for (seq, entry) in log.entries where seq.rawValue > 1 {
             if let call = entry.clientID.flatMap({ calls[$0] }) {
@@ -154,8 +156,8 @@ enum Linearizable {
     /// The pages and the denials.
     private static func reads(of log: ChatLog, _ requests: Requests) -> [ChatOperation] {
         var operations: [ChatOperation] = []
-        // Until then the chat had no entries but those of `log`. Later, an entry that no client has
-        // seen may explain a denial.
+        // Until this time, the chat had no entries but those of `log`. A later denial is skipped,
+        // because a removal that no client has seen may explain it.
         var knownUntil = WorldTime.start
         for reading in requests.readings {
             guard let entries = reading.entries, log.reaches(reading.head) else { continue }
@@ -177,8 +179,9 @@ enum Linearizable {
         return operations
     }
 
-    /// A change of members gets the same input as the requests for it. So either may add the entry,
-    /// and the other one is a repeat.
+    /// The operation that stands for an entry of the log. A join or a leave gets the same input as
+    /// the client's request for it. So either operation may add the entry, and the model treats the
+    /// other one as a retry.
     private static func input(causing entry: EntryFrame) -> ChatModel.Input {
         switch modelEntry(entry) {
         case .message(let id, let sender): .send(id, by: sender)
@@ -188,7 +191,8 @@ enum Linearizable {
         }
     }
 
-    /// Amendments have client ids and need a member, so the model takes them for messages.
+    /// Edits, deletions, reactions and pins have client ids and need a member, so the model treats
+    /// them as messages.
     private static func modelEntry(_ entry: EntryFrame) -> ChatModel.Entry {
         if let id = entry.clientID { return .message(id, from: entry.from) }
         guard let user = entry.users.first else { return .other }
@@ -201,7 +205,8 @@ enum Linearizable {
 }
 
 extension ChatLog {
-    /// Whether clients have seen this entry. After the last member has left, none can read the end.
+    /// Whether a client has seen this entry. After the last member has left, no client can read the
+    /// end of the log.
     fileprivate func reaches(_ seq: SequenceNumber) -> Bool { entries[seq] != nil }
 }
 

@@ -2,9 +2,12 @@ import Base
 import ChatTypes
 import ChatWire
 
-/// A page shows each message and each of its edits as the amendments up to its head have left the
-/// message. A device shows an edit with its own text or a later one. Each amendment in a log was
-/// allowed and changed something, and each one that was answered is in force there.
+/// Checks amendments, which are edits, deletions, reactions and pins:
+///
+/// - A page shows each message and each edit entry with all amendments up to the page's head.
+/// - A device shows an edit entry with that edit's text, or with the text of a later edit.
+/// - Each amendment in a log was allowed and changed something.
+/// - Each acknowledged amendment is in force at the position that its answer named.
 enum MessagesAreCurrent {
     struct Request: Sendable {
         let user: UserID
@@ -13,7 +16,7 @@ enum MessagesAreCurrent {
         var answeredAt: SequenceNumber?
     }
 
-    /// A message as a device has it that was pushed all entries.
+    /// The state of a message after a sequence of amendments.
     private struct Model {
         var edit: (seq: SequenceNumber, id: ClientMessageID?)?
         var isDeleted = false
@@ -46,7 +49,7 @@ enum MessagesAreCurrent {
     /// A chat's log, with each message after each of its amendments.
     private struct Versions {
         let log: ChatLog
-        // Both are only for lookups.
+        // Both are only for lookups: their order is random.
         private var models: [SequenceNumber: [(from: SequenceNumber, model: Model)]] = [:]
         private(set) var positions: [ClientMessageID: SequenceNumber] = [:]
 
@@ -79,10 +82,10 @@ enum MessagesAreCurrent {
         _ history: History, logs: SortedMap<ChatID, ChatLog>, into violations: inout [Violation]
     ) -> Int {
         var count: Int = 0
-        // Both are only for lookups.
+        // Both are only for lookups: their order is random.
         var known: [ChatID: Versions] = [:]
         let requests = Dictionary(grouping: history.amendments, by: \.draft.clientID)
-        /// Nobody may have read a chat that all have left.
+        /// The log may be incomplete, because no client can read a chat that all have left.
         func versions(of chat: ChatID, through head: SequenceNumber) -> Versions? {
             guard let log = logs[chat], log.firstGap == nil, log.entries.count >= head.rawValue
             else { return nil }
@@ -130,7 +133,8 @@ enum MessagesAreCurrent {
         if let seq = request.answeredAt, seq != position {
             let model = chat.model(of: amendment.target, through: seq)
             if !model.has(amendment.action, of: request.user) { return "\(name) is lost" }
-            // Only an attempt that changes nothing stores no id. A late attempt may store it later.
+            // The answer named another entry, so that attempt changed nothing and stored no id. A
+            // delayed attempt may store the id later, but none may have stored it earlier.
             if let position, position < seq {
                 return "\(name) is stored at \(position), but its repeat was answered with \(seq)"
             }

@@ -1,8 +1,9 @@
 import Base
 import ChatWire
 
-/// After the faults, each connected member hears of an accepted message in time, as an
-/// entry or a `gap`: also of the last message of a chat.
+/// After the faults, each connected member learns of each accepted message in time, from a pushed
+/// entry or a `gap`. This includes the last message of a chat, whose loss no later push would
+/// reveal.
 enum MessagesArriveInTime {
     private struct Listener: Hashable {
         let client: Int
@@ -12,7 +13,7 @@ enum MessagesArriveInTime {
     /// - Returns: the number of deliveries that were due.
     static func check(_ history: History, into violations: inout [Violation]) -> Int {
         var count: Int = 0
-        // Both are only for lookups.
+        // Both are only for lookups: their order is random.
         let members = Set(
             history.finalReadings.lazy.filter { $0.entries != nil }
                 .map { Listener(client: $0.client, chat: $0.chat) })

@@ -9,15 +9,15 @@ enum NoDuplicate {
         _ history: History, logs: SortedMap<ChatID, ChatLog>, into violations: inout [Violation]
     ) -> Int {
         var count: Int = 0
-        // Only for lookups.
+        // Only for lookups: its order is random.
         lazy var sends = Dictionary(grouping: history.sends, by: \.id)
-        // Only for lookups.
+        // Only for lookups: its order is random.
         var refused: [ClientMessageID: History.Send] = [:]
         for send in history.sends {
             if case .refused = send.outcome { refused[send.id] = send }
         }
         for log in logs.values {
-            // Only for lookups.
+            // Only for lookups: its order is random.
             var seen: [ClientMessageID: SequenceNumber] = [:]
             for (seq, entry) in log.entries {
                 if entry.clientID != nil { count += 1 }

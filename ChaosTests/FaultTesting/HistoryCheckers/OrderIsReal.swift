@@ -1,7 +1,8 @@
 import Base
 import ChatWire
 
-/// A message sent after another was acknowledged stands after it, and a read started then shows it.
+/// Chats respect real time. A message that is sent after another one was acknowledged comes after
+/// it in the log, and a read that begins then includes it.
 ///
 /// `Linearizable` demands more, but only of the entries that clients have seen.
 enum OrderIsReal {
@@ -16,7 +17,7 @@ enum OrderIsReal {
     /// - Returns: the number of sends and reads that began after an acknowledgement in their chat.
     static func check(_ history: History, into violations: inout [Violation]) -> Int {
         var count: Int = 0
-        // Only for lookups.
+        // Only for lookups: its order is random.
         var answers: [ChatID: [(key: WorldTime, value: Accepted)]] = [:]
         for (offset, send) in history.sends.enumerated() {
             guard let seq = send.acceptedAt, let completed = send.completed else { continue }

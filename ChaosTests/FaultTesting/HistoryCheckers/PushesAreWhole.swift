@@ -2,45 +2,46 @@ public import Base
 import ChatWire
 import HTTPWire
 
-/// What one session receives, frame by frame, before the client library repairs anything:
+/// Checks the frames that one session receives, before the client library can repair anything:
 ///
 /// - Pushes are numbered without gaps.
-/// - An entry follows the last one that the client knows of, by pushes or its chat list, or a `gap`
-///   came first.
-/// - The positions in receipts never fall.
+/// - A pushed entry directly follows the last one that the client knows from pushes or from its
+///   chat list, unless a `gap` frame came first.
+/// - The positions in delivery receipts and read receipts never fall.
 public struct PushesAreWhole: Sendable {
     private let client: Int
     private var upgrade: HTTPResponseDecoder? = HTTPResponseDecoder()
     private var decoder = WebSocketDecoder(
         role: .client, limits: WebSocketLimits(messageBytesMaximum: 16 << 20))
     private var lastPush: UInt64 = 0
-    /// Nil before `welcome`.
+    /// When the connection got `welcome`; nil before that.
     public private(set) var welcomedAt: WorldTime?
     /// The newest entry of each chat that the client knows of.
     private var heads = SortedMap<ChatID, SequenceNumber>()
-    /// Changes that concern only the user, and whether a whole chat list came. The workload takes
-    /// them.
+    /// Changes of the user's own data and relations, and whether a whole chat list has arrived. The
+    /// workload reads and clears them.
     private(set) var news: [UserChange] = []
     private(set) var hasNewList = false
     private(set) var isReset = false
-    /// When the client heard of them. Without those of the chat list.
+    /// When the client learned of new entries from pushes. Chat lists do not count.
     private(set) var arrivals: [History.Arrival] = []
     /// Chats of which the session has got an entry, a `gap` or a change of its membership.
     private var pushedChats: Set<ChatID> = []
-    /// Entries that were the first push of their chat. The workload takes them.
+    /// Entries that were the first push of their chat. The workload moves them into the history.
     var firstPushes: [History.FirstPush] = []
-    /// The highest positions in receipts. Only used for look-ups.
+    /// The highest positions in receipts. Only for lookups: its order is random.
     private var receipts: [ChatID: [UserID: Receipt]] = [:]
     /// The presence of the users that the session watches.
     private(set) var presence = SortedMap<UserID, Presence.State>()
 
     private var user = UserID(0)
-    /// Counts of unread messages. The workload takes them.
+    /// Counts of unread messages. The workload moves them into the history.
     var counts: [CountsAreExact.Told] = []
-    /// Those of `chat` frames, until the next entry shows at which head they were made.
+    /// Counts from `chat` frames. They wait here until the chat's next entry shows at which head
+    /// they were made.
     private var openCounts: [CountsAreExact.Told] = []
     private var lastEntries = SortedMap<ChatID, SequenceNumber>()
-    /// A resumed session repeats the pushes that the client had not handled.
+    /// Set after a resume, when the node may resend pushes that the client had not handled.
     private var mayRepeat = false
 
     public init(client: Int) { self.client = client }
@@ -113,7 +114,8 @@ public struct PushesAreWhole: Sendable {
             learn(head, of: chat, at: now, isRecorded)
         case .change(_, .chat(let change)):
             guard change.change != .read else { return recordCounts(in: change) }
-            // A member who is added again fetches what was said meanwhile.
+            // A member who is added again fetches the entries that were written meanwhile, so the
+            // next push need not follow the old head.
             heads[change.chat] = nil
             pushedChats.insert(change.chat)
         case .change(_, let change): news.append(change)
@@ -124,7 +126,8 @@ public struct PushesAreWhole: Sendable {
             hasNewList = hasNewList || page.isDone
             isReset = isReset || page.isReset
             for row in page.chats {
-                // The list may be older than the last entry, which a change has removed from heads.
+                // The list may be older than the last pushed entry, which `heads` forgets at a
+                // change of the chat.
                 let head = max(row.head, lastEntries[row.chat] ?? .zero)
                 learn(head, of: row.chat, at: now, false)
             }

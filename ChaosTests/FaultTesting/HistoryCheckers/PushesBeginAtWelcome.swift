@@ -6,7 +6,7 @@ enum PushesBeginAtWelcome {
     /// - Returns: the number of first pushes in chats with a message sent after the `welcome`.
     static func check(_ history: History, into violations: inout [Violation]) -> Int {
         var count: Int = 0
-        // Both are only for lookups.
+        // Both are only for lookups: their order is random.
         let sends = Dictionary(grouping: history.sends, by: \.chat)
         let latestCalls = sends.mapValues { sends in
             RunningMaximum(sends.compactMap { send in send.acceptedAt.map { ($0, send.invoked) } })

@@ -4,11 +4,12 @@ import ChatWire
 /// A chat's members at each position decide who may send and read there. After a removal is
 /// acknowledged, the removed user has no access to the chat.
 enum RemovedMemberReadsNothing {
-    /// The requests that concern one user in one chat.
+    /// The additions and removals of one user in one chat.
     private struct Membership {
-        /// Their positions, by when they were acknowledged.
+        /// The positions of the removals, by when they were acknowledged.
         let removals: RunningMaximum<WorldTime, SequenceNumber>
-        /// Their positions, by when they were requested. One without a position may be anywhere.
+        /// The positions of the additions, by when they were requested. An addition whose position
+        /// is unknown counts as the latest.
         let additions: RunningMaximum<WorldTime, SequenceNumber>
 
         init(_ changes: [History.Change]) {
@@ -39,7 +40,7 @@ enum RemovedMemberReadsNothing {
             count += 1
             checkShowing(showing, log, into: &violations)
         }
-        // Only for lookups.
+        // Only for lookups: its order is random.
         let memberships = Dictionary(grouping: history.changes, by: \.membership)
             .mapValues(Membership.init)
         for reading in history.readings + history.finalReadings where logs[reading.chat] != nil {
@@ -119,7 +120,7 @@ enum RemovedMemberReadsNothing {
 }
 
 extension History.Change {
-    /// Nil for a creation.
+    /// The user and the chat that the change affects. Nil for the creation of a chat.
     fileprivate var membership: UserInChat? {
         switch kind {
         case .create: nil

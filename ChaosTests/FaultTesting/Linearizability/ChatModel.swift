@@ -2,8 +2,8 @@ public import Base
 
 /// A group chat as one object: its log and its members.
 ///
-/// A removal that returned `seq` R is in force from R on, for reads and for sends. A repeated send
-/// returns the `seq` of the first one.
+/// A removal that returned `seq` 7 is in force from entry 7 on, for reads and for sends. A retried
+/// send returns the `seq` of the first one.
 public struct ChatModel: SequentialModel {
     public enum Entry: Hashable, Sendable {
         case message(ClientMessageID, from: UserID)
@@ -76,7 +76,8 @@ public struct ChatModel: SequentialModel {
     public let initial: State
     /// New members may read the whole history. Otherwise they read from their latest join on.
     public let sharesHistory: Bool
-    /// Messages that only one operation sends, so that the log cannot have them before it.
+    /// The messages that only one operation sends. They cannot be duplicates, so the model need not
+    /// search the log for them.
     private var sentOnce: Set<ClientMessageID> = []
 
     /// Creates a chat. The entry with `seq` 1 adds its first members.
@@ -89,9 +90,9 @@ public struct ChatModel: SequentialModel {
         self.initial = initial
     }
 
-    /// Makes the search faster in a long chat.
+    /// Finds the messages that are sent only once, which speeds up the search in a long chat.
     ///
-    /// - Parameter inputs: those of all operations of the history.
+    /// - Parameter inputs: the inputs of all operations of the history.
     mutating func recordMessages(_ inputs: [Input]) {
         var repeated: Set<ClientMessageID> = []
         for case .send(let id, _) in inputs where !sentOnce.insert(id).inserted {

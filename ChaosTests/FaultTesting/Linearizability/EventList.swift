@@ -29,7 +29,8 @@ struct EventList {
             events.append(Event(operation: offset, isReturn: true, time: time))
             returnsLeft += 1
         }
-        // At equal times calls come first, so that operations that touch count as concurrent.
+        // At equal times calls come first, so that an operation that returns when another one is
+        // called counts as concurrent with it.
         events.sort {
             ($0.time, $0.isReturn ? 1 : 0, $0.operation) < (
                 $1.time, $1.isReturn ? 1 : 0, $1.operation
@@ -69,7 +70,7 @@ struct EventList {
         returnsLeft -= 1
     }
 
-    /// - Precondition: `operation` was removed last of all that are not restored.
+    /// - Precondition: `operation` is the most recently removed one that is not restored yet.
     mutating func restore(_ operation: Int) {
         if let place = returns[operation] {
             link(place)

@@ -15,8 +15,8 @@ public struct LinearizabilityChecker<Model: SequentialModel>: Sendable {
         case undecided(steps: Int)
     }
 
-    /// A set of operations, by the order of their calls. The search takes them roughly in that
-    /// order, so only a few words between the full and the empty ones need to be stored.
+    /// A bit set of operations, numbered in the order of their calls. The search takes them roughly
+    /// in that order, so the set begins with words that are all ones, and only counts those.
     private struct Taken: Hashable {
         private var fullWordsCount = 0
         private var words: [UInt64] = []
@@ -53,7 +53,7 @@ public struct LinearizabilityChecker<Model: SequentialModel>: Sendable {
         var order: [(operation: Int, before: Tried)] = []
         var tried: Set<Tried> = []
         var (explained, stuck) = ([Int](), 0)
-        // How many operations at the start of `order` are those of `explained`.
+        // The length of the common prefix of `order` and `explained`.
         var agreedCount = 0
         var cursor = events.first
         var steps = 0

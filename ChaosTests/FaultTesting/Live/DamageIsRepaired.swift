@@ -1,6 +1,6 @@
 public import Base
 
-/// A scrub restores a harmed run or part, byte for byte.
+/// Checks that a scrub restores a damaged history file or attachment part, byte for byte.
 public struct DamageIsRepaired: Sendable {
     public let node: NodeID
     public let file: String
@@ -12,7 +12,7 @@ public struct DamageIsRepaired: Sendable {
         self.intact = intact
     }
 
-    /// Whether the node has nothing more to do. A file that another node still has may come back.
+    /// Whether the repair is over: the file is intact again, or no node has it any more.
     ///
     /// - Parameter content: nil if the node lacks the file.
     /// - Parameter copiesCount: how many nodes have a file of this name.
@@ -20,8 +20,8 @@ public struct DamageIsRepaired: Sendable {
         content == intact || copiesCount == 0
     }
 
-    /// Judges the file at the end of the run. It may be gone: nodes merge their runs at different
-    /// times, and replicas move.
+    /// Judges the file at the end of the run. A missing file is no violation, because nodes merge
+    /// their history files at different times, and replicas move.
     public func violation(content: Bytes?) -> Violation? {
         guard let content, content != intact else { return nil }
         return Violation("DamageIsRepaired", "\(node) has not repaired \(file) by a scrub")

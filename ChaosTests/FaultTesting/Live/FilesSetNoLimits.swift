@@ -1,6 +1,8 @@
-/// The limits of a cluster that runs do not follow the file of a node that restarts.
+/// Checks that a running cluster keeps its limits when a node restarts with other limits in its
+/// configuration file.
 public enum FilesSetNoLimits {
-    /// A cluster that does not show the limit fails, too: it would hide any value.
+    /// It is also a violation if the cluster does not show the limit, since it could then have any
+    /// value.
     ///
     /// - Parameter valueInFile: a value that no operator has set.
     public static func violation(of key: String, inForce value: Int64?, valueInFile: Int64)

@@ -1,6 +1,7 @@
 public import Base
 
-/// A node whose file has another number of message groups than its cluster serves by the tables.
+/// Checks that a node follows the cluster's own list of message groups, even if its configuration
+/// file has another number of `shards`.
 public enum ShardsNeverChange {
     /// - Parameter held: the groups of which the node has replicas.
     /// - Parameter groups: those that the cluster has, or has had.

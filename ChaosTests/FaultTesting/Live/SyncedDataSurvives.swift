@@ -1,19 +1,20 @@
 public import Base
 
-/// A power cut takes only what was not synced, so no node may find its log damaged or rolled back
-/// afterwards.
+/// A power cut loses only what was not synced, so no node may find its write-ahead log damaged or
+/// rolled back afterwards.
 public enum SyncedDataSurvives {
-    /// The ends of the lines that tell of a loss.
+    /// The log events with which a node reports lost data. They stand at the end of a line.
     private static let events = ["[storage.detected_damage]", "[storage.detected_rollback]"]
-    /// After these a node may miss data, or have a new log that looks like an old copy.
+    /// After these faults a node may rightly miss data, or have a new log that looks like an old
+    /// copy.
     private static let excuses: Set<NemesisKind> = [
         .wipe, .rollBack, .damage, .lyingSync, .addNode, .removeNode, .restore, .recover, .command,
         .wipeGroup,
     ]
 
-    /// - Parameter faults: all that have concerned the node so far.
+    /// - Parameter faults: all that have affected the node so far.
     /// - Parameter lines: reads what the node has logged since it was last called. It is not called
-    ///   for a node that has kept its power, or has an excuse.
+    ///   for a node that had no power cut, or had one of the faults in `excuses`.
     public static func violation<Failure>(
         of node: NodeID, after faults: [FaultLog.Fault], at now: WorldTime,
         lines: () throws(Failure) -> [String]

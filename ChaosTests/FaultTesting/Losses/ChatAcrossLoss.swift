@@ -3,7 +3,7 @@ import ChatWire
 
 /// One chat as it was read before a loss and after it, with what must have survived.
 struct ChatAcrossLoss {
-    /// All pages of one time.
+    /// All pages of the chat from before the loss, or all from after it.
     struct Copy {
         var head: UInt64 = 0
         var rows = SortedMap<UInt64, EntryRow>()
@@ -21,10 +21,10 @@ struct ChatAcrossLoss {
     var texts: [UInt64: JSONValue] = [:]
     /// The last entry that was acknowledged early enough to survive.
     var keptThrough: UInt64 = 0
-    /// Whether one of those who read it was a member all the time.
+    /// Whether at least one of the users who read the chat was a member all the time.
     var mustBeReadable = true
 
-    /// The messages that the loss has taken.
+    /// How many messages were lost.
     var lostCount: Int {
         (before?.rows.values ?? []).count {
             $0.kind == .message && after?.rows[$0.seq]?.digest != $0.digest
@@ -50,7 +50,7 @@ struct ChatAcrossLoss {
 
     private func flaw(of row: EntryRow) -> String? {
         let old = before?.rows[row.seq]
-        // A digest covers all entries before its own.
+        // A digest covers all entries up to its own, so equal digests prove equal prefixes.
         if old.map({ $0.digest != row.digest }) ?? (row.seq > before?.head ?? .max) {
             if row.seq <= keptThrough { return "has another entry \(row.seq) than before" }
             return row.followsMembership ? nil : "has an entry \(row.seq) that it never had"

@@ -6,7 +6,8 @@ struct EntryRow {
     let seq: UInt64
     let kind: EntryKind
     let digest: JSONValue
-    /// The hash of the text as it was sent; null if the entry shows none, or another.
+    /// The hash of the text as it was sent. Null if the entry has no text, or no longer has its
+    /// original one.
     let text: JSONValue
 
     init(_ entry: EntryFrame) {

@@ -6,7 +6,7 @@ import Base
 /// restarts within seconds of a purge.
 struct ErasedIsGone {
     private static let name = "ErasedIsGone"
-    /// A node has replaced its log when so much time has passed without any fault.
+    /// After a purge, a node needs this long without any fault to replace its write-ahead log.
     private static let renewal = 10 * Nanoseconds.second
 
     private let record: RunRecord
@@ -75,7 +75,7 @@ struct ErasedIsGone {
         let words = place.split(separator: "/")
         guard words.count == 2 else { return false }
         if words[1].hasPrefix("left-") || words[1].hasPrefix("damaged-") { return true }
-        // A restore makes new files, and the erasure is applied again.
+        // A restore makes new files and the erasure is applied again, so count from the restore.
         let restored = record.history.calls(.loss).compactMap(\.completed)
         let since = restored.last { $0 < search.invoked } ?? erasure.invoked
         return Self.isLog(words[1])
@@ -89,7 +89,8 @@ struct ErasedIsGone {
         file.hasPrefix("wal-") || file.hasPrefix("spare-")
     }
 
-    /// Whether the nodes had the time for a renewal without any fault.
+    /// Whether there was a stretch without faults that was long enough for a node to replace its
+    /// log.
     private func wasCalm(between start: WorldTime, and end: WorldTime) -> Bool {
         var calmSince = start
         for fault in record.log.faults where fault.began < end {
@@ -99,7 +100,7 @@ struct ErasedIsGone {
         return end >= calmSince.advanced(by: Self.renewal)
     }
 
-    // MARK: Whether the search can see
+    // MARK: Whether the search works
 
     private var doubt: String? {
         guard let first = searches(.written).first, !searches(.purged).isEmpty else {

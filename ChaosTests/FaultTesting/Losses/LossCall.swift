@@ -3,10 +3,10 @@ public import Base
 /// The operations that `chaos` records around backups, losses and erasures. The raw value is the
 /// `op` of the history file.
 ///
-/// A call that was refused has the status or the command's last lines as its output. A call that
-/// got no answer in time is completed as `info`.
+/// A call that was refused has the HTTP status or the command's last lines as its output. A call
+/// that got no answer in time is completed as `info`.
 public enum LossCall: String, Sendable {
-    /// The input has the voters of each group.
+    /// Runs `clusterctl backup`. The input has the voters of each group.
     case backup
     /// A `clusterctl` command that must succeed. The key names it.
     case command = "loss-command"
@@ -25,13 +25,14 @@ public enum LossCall: String, Sendable {
     case read = "loss-read"
     /// The key is the attachment. Input and output are the hashes of the upload and the download.
     case download = "loss-download"
-    /// Tries an old token of the account in the key. The input says whether tokens were voided.
-    /// The output is the name of the account that it opens.
+    /// Tries an old token of the account in the key. The input says whether tokens were voided. The
+    /// output is the name of the account that the token opens.
     case token = "loss-token"
     /// Lists chats with an old cursor. The output says whether the answer has `reset`.
     case sync = "loss-sync"
     /// From the erasure of the account in the key until all groups have the order to purge. The
-    /// input has the marks of the texts that are `erased` and `kept`, and whether any is `sealed`.
+    /// input has the marks (unique words) of the texts that are `erased` and `kept`. Its field
+    /// `sealed` says whether any of them was flushed into a history file.
     case erase
     /// Looks for the marks of the account in the key. The input is a `SearchStage`. The output has
     /// the places of each mark: `answers`, or a node and a file such as `n1/wal-…`.
@@ -41,7 +42,7 @@ public enum LossCall: String, Sendable {
     public enum SearchStage: String, Sendable {
         /// Before the erasure.
         case written
-        /// Right after it. Only answers are searched.
+        /// Right after the erasure. Only answers are searched.
         case erased
         /// After a restore of a backup that is older than the erasure.
         case restored
@@ -51,7 +52,7 @@ public enum LossCall: String, Sendable {
 
     /// The key of the command that checks the folder after each backup.
     public static let backupCheck = "restore --check"
-    /// The place of a mark that a client was given.
+    /// The place that a search records for a mark that it found in an answer to a client.
     public static let answers = "answers"
 
     /// How the history names a text or a file.

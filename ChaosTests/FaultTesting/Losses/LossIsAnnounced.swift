@@ -5,7 +5,8 @@ import Base
 ///
 /// - Its commands succeed, and the nodes start.
 /// - Chats, files and accounts from before the backup, or from before the survivor fell behind, are
-///   there. Each chat is a prefix of what it was, apart from changes that follow the membership.
+///   there. Each chat is a prefix of what it was, apart from entries that the cluster adds to match
+///   the chat's members and settings.
 /// - No id of a user, a device or a chat is given twice.
 /// - An old token opens its own account or none, and none after `token void`.
 /// - An old cursor gets `reset`, and everybody can write again.
@@ -24,7 +25,7 @@ struct LossIsAnnounced {
 
     private var finding: Finding {
         let chats = ChatAcrossLoss.all(in: history, lostAt: loss.invoked, keptBefore: kept)
-        // A run that stopped has not read all chats.
+        // Judge the chats only if the run has read them all back. It may have stopped earlier.
         let flaws = chats.compactMap { chat -> Violation? in
             guard later(.read).contains(where: { $0.key == chat.key }), hasReadBack else {
                 return nil
@@ -50,7 +51,8 @@ struct LossIsAnnounced {
         return finding
     }
 
-    /// The run registers its first new account when it has read everything.
+    /// Whether the run has read everything after the loss. Only then does it register a new
+    /// account.
     private var hasReadBack: Bool { !later(.register).isEmpty }
 
     private func later(_ kind: LossCall) -> [Call] {

@@ -1,9 +1,10 @@
 import Base
 
-/// Who holds a token and who is owed a notification, from the acts of one scene and their answers.
+/// Works out from the acts of one scene, and their answers, which device holds which push token and
+/// who must be notified.
 ///
-/// An attempt without an answer may take effect at any later time. So it gives no certainty, and
-/// takes that of the acts which it could undo.
+/// An attempt without an answer may take effect at any later time. So its own effect is uncertain,
+/// and so is the effect of each act that it could undo.
 struct NotificationModel {
     /// Why a device no longer has its token.
     enum Ending: String, CaseIterable {
@@ -46,7 +47,8 @@ struct NotificationModel {
 
     // MARK: Tokens
 
-    /// What the deed does to the registration if it takes effect after it.
+    /// How `deed` ends the registration `held`, if it takes effect after the registration. Nil if
+    /// it leaves the registration alone.
     private func effect(of deed: Deed, on held: Registration) -> Ending? {
         let isOwn = deed.user == held.deed.user && deed.device == held.deed.device
         if case .setPush(let token) = deed.act {
@@ -57,11 +59,12 @@ struct NotificationModel {
         return deed.act == .logOut ? .loggedOut : deed.act == .reuseRefresh ? .stolen : nil
     }
 
-    /// The first act after which the device certainly lacks the token.
+    /// When and why the device certainly lost the token; nil if it may still have it.
     func end(of held: Registration) -> (at: WorldTime, why: Ending)? {
         for deed in record.deeds.dropFirst(held.deed.index + 1) {
             guard let why = effect(of: deed, on: held), let answer = deed.answer else { continue }
-            // The repeat of a log-out is refused. A late registration finds no device after it.
+            // A retried log-out gets 401, which also proves the log-out. A delayed registration
+            // cannot undo a log-out, because it finds no device.
             let isCertain =
                 why == .loggedOut
                 ? answer.status < 300 || answer.status == 401
@@ -77,7 +80,8 @@ struct NotificationModel {
         held.deed.isDone(by: time)
             && !record.deeds.contains { deed in
                 let isOwn = deed.user == held.deed.user && deed.device == held.deed.device
-                // A late copy of a refresh is a reuse.
+                // A delayed attempt of a refresh counts as a reuse of the token, and ends the
+                // log-in.
                 if isOwn, deed.act == .refresh, deed.isUncertain { return true }
                 return (deed.index > held.deed.index || deed.isUncertain)
                     && effect(of: deed, on: held) != nil
@@ -95,9 +99,10 @@ struct NotificationModel {
         }
     }
 
-    /// Whether the message may stay silent because its chat is a request to the user. Only the
-    /// first message of a sender's first request is sure to ring, and in a group not even that:
-    /// the join may have rung instead.
+    /// Whether the message may cause no notification, because its chat is a chat request that the
+    /// user has not accepted. Only the first message of a sender's first request must be notified.
+    /// In a group chat not even that one must, because the user may have been notified of the join
+    /// instead.
     func maySilence(_ message: Message, for user: Role) -> Bool {
         let (talk, earlier) = (message.talk, record.deeds[..<message.deed.index])
         let begun = record.deeds.filter {
@@ -124,8 +129,8 @@ struct NotificationModel {
         record.deeds.first { if case .createGroup = $0.act { $0.mayHaveEffect } else { false } }
     }
 
-    /// The creation of the group, if that is certainly its creator's only request to the user, and
-    /// the user never answers it.
+    /// The deed that created the group chat, if that is certainly its creator's only chat request
+    /// to the user, and the user never answers it.
     func unansweredGroup(of user: Role) -> Deed? {
         guard let creation = groupCreation, creation.done != nil, creation.user != user,
             creation.act.addedUsers.contains(user)
@@ -158,8 +163,9 @@ struct NotificationModel {
         }
     }
 
-    /// Only a user's first device has a socket, and it needs a sign of its person. A scene is
-    /// shorter than such a sign lasts, and a notification may be put off until after it.
+    /// Whether the cluster may take the user for present, and so hold notifications back. That
+    /// needs a socket, which only a user's first device has, and a sign of activity such as typing.
+    /// Presence outlasts a scene, and a notification may be postponed until the presence ends.
     func mayBePresent(_ user: Role) -> Bool {
         let own = record.deeds.filter { $0.user == user && $0.device == 0 }
         return own.contains { $0.act == .connect } && own.contains { $0.act.isSignOfPerson }

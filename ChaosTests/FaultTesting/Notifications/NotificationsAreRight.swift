@@ -1,10 +1,14 @@
 import Base
 
-/// Each absent device is notified of each unread, unmuted message or of a later one of its chat,
-/// and no device of somebody else is. Web Push gets no silent notice, and `Retry-After` is obeyed.
-/// Of a request, only the join or the first message is owed, and a stranger rings only once.
+/// Checks push notifications:
+///
+/// - Each device of an absent user is notified of each unread, unmuted message, or of a later
+///   message of the same chat. No device of another user is.
+/// - Web Push gets no silent notification, and nodes obey `Retry-After`.
+/// - For a chat request, only the join or the first message must be notified. A stranger causes at
+///   most one alert.
 public struct NotificationsAreRight {
-    /// What it counts. A run must show each of them.
+    /// The situations that the checker counts. A run that lacks one of them proves nothing.
     enum Kind: Hashable {
         case delivered(Receiver)
         case besideIdleSocket, besideFailingDevice, afterFailure
@@ -37,7 +41,7 @@ public struct NotificationsAreRight {
         }
     }
 
-    /// One notice with its request.
+    /// One notification, with the request that carried it.
     private struct Attempt {
         let notice: ReceiverCall.Notice
         let call: ReceiverCall
@@ -47,14 +51,17 @@ public struct NotificationsAreRight {
     /// How old a node's knowledge of a device may be when it sends: a notification waits up to 15 s
     /// in the node, after three look-ups of up to 10 s each.
     private static let lookUpAgeMaximum = 45 * Nanoseconds.second
-    /// How long the removal of a dead token may take without faults.
+    /// How long the removal of a token that its push service has called invalid may take without
+    /// faults.
     private static let removalTime = Nanoseconds.second
-    /// A node's clock may run fast by 0.05 %, and `Retry-After` has a few seconds.
+    /// The tolerance for the end of a pause. A node's clock may run fast by 0.05 %, and
+    /// `Retry-After` lasts a few seconds.
     private static let clockError = 10 * Nanoseconds.millisecond
 
     private let calmSince: WorldTime?
     private let joinsAreOwedSince: WorldTime?
-    /// By token. Only for lookups, as are the counts.
+    /// The attempts by token. This dictionary and `counts` are only for lookups: their order is
+    /// random.
     private var attempts: [String: [Attempt]] = [:]
     private var counts: [Kind: Int] = [:]
     private var violations: [Violation] = []
@@ -63,9 +70,10 @@ public struct NotificationsAreRight {
 
     /// - Parameters:
     ///   - calls: in the order in which they were sent.
-    ///   - calmSince: since when the cluster is whole again; nil if it is not.
-    ///   - accountSplitsCount: after a split, faults can keep a request from the recipient's
-    ///     account until its join has been passed over.
+    ///   - calmSince: when the cluster had recovered from the faults; nil if it has not.
+    ///   - accountSplitsCount: the splits of membership groups. After one, a fault can delay a chat
+    ///     request on its way to the recipient's account until the notification of the join has
+    ///     been skipped. So in such a run, only joins after the faults must be notified.
     public init(
         _ records: [SceneRecord], calls: [ReceiverCall], calmSince: WorldTime?,
         accountSplitsCount: Int = 0
@@ -158,8 +166,9 @@ public struct NotificationsAreRight {
         return message.map { $0.deed.user != user } == true ? nil : "no other user wrote that"
     }
 
-    /// A node looks for devices once a chat has a message or a group has a member, and may then
-    /// find a newer message.
+    /// The earliest time at which a node may have looked up the devices for this notification. It
+    /// does so once a chat has a message or a group chat has a member, and may then send a newer
+    /// message.
     private static func earliestLookUp(
         for talk: Talk, through seq: Int64, _ model: NotificationModel
     ) -> WorldTime {
@@ -172,9 +181,10 @@ public struct NotificationsAreRight {
         of held: NotificationModel.Registration, by time: WorldTime, _ model: NotificationModel
     ) -> NotificationModel.Ending? {
         if let end = model.end(of: held), end.at <= time { return end.why }
-        // During the faults a node may die with the report, or fail to remove the token.
-        // The hook's report counts only when it is repeated. Until then the token's chat is held,
-        // so a run in which the token stays does not end.
+        // A token also ends when its push service calls it invalid. That counts only after the
+        // faults, since a node may crash before it has removed the token. The hook is exempt,
+        // because its report counts only when it comes again. Until then the chat's notifications
+        // wait, so the run would not end if such a token stayed.
         guard let calmSince, !held.deed.isUncertain, held.token.receiver != .hook else {
             return nil
         }
@@ -187,7 +197,8 @@ public struct NotificationsAreRight {
         return isRemoved ? .dead : nil
     }
 
-    /// After the faults only, and for each node by itself: a new leader may ring again.
+    /// Checks that a stranger's request alerts a device only once. The check applies only after the
+    /// faults, and to each node separately, because a new leader may send the alert again.
     private mutating func checkStrangersRingOnce(
         at held: NotificationModel.Registration, _ model: NotificationModel
     ) {
@@ -268,7 +279,8 @@ public struct NotificationsAreRight {
         if isBesideFailure(message, model) { count(.besideFailingDevice) }
     }
 
-    /// A user whom a stranger adds to the group is notified of that, or of a message in its place.
+    /// Checks that a user whom a stranger adds to the group chat is notified of that, or of a
+    /// message instead.
     private mutating func checkJoin(
         reaches held: NotificationModel.Registration, _ model: NotificationModel
     ) {

@@ -1,6 +1,6 @@
 import Base
 
-/// Where a node sends notifications. Each one is a route of its own, and fails by itself.
+/// A push service or the hook. For a node, each one is a separate route that can fail alone.
 public enum Receiver: String, CaseIterable, Sendable {
     case firstWebPush = "the first Web Push host"
     case secondWebPush = "the second Web Push host"
@@ -8,7 +8,7 @@ public enum Receiver: String, CaseIterable, Sendable {
     case apns = "APNs"
     case hook = "the hook"
 
-    /// Nil unless it takes Web Push.
+    /// The host name of a Web Push service; nil for the other receivers.
     public var webPushHost: String? {
         switch self {
         case .firstWebPush: "first.invalid"
@@ -28,7 +28,8 @@ public enum Receiver: String, CaseIterable, Sendable {
     }
 }
 
-/// A push token of a scene. Its text tells the receiver how to answer, also after the faults.
+/// A push token of a scene. Its text includes its `Health`, which tells the simulated receiver how
+/// to answer, during the faults and after them.
 public struct PushToken: Hashable, Sendable, CustomStringConvertible {
     public enum Health: String, CaseIterable, Sendable {
         case sound
@@ -36,15 +37,15 @@ public struct PushToken: Hashable, Sendable, CustomStringConvertible {
         case flaky
         /// Its first notification meets an overload with `Retry-After`.
         case busy
-        /// The first message of a direct chat always fails, and may be repeated only after longer
-        /// than a run lasts. So a script must send a second one.
+        /// The first message of a direct chat always fails, and the node is told to retry it only
+        /// after the run has ended. So a script must send a second message.
         case picky
         /// Every attempt fails.
         case failing
-        /// The receiver calls it dead.
+        /// The receiver reports that the token is no longer valid.
         case dead
 
-        /// A token of no scene is sound.
+        /// A token that does not come from a scene is `sound`.
         public init(ofToken text: String) {
             let word = text.utf8.split(separator: UInt8(ascii: "~")).dropFirst().first
             self = word.flatMap { Self(rawValue: String(decoding: $0, as: UTF8.self)) } ?? .sound
@@ -61,10 +62,10 @@ public struct PushToken: Hashable, Sendable, CustomStringConvertible {
 
     public var description: String { "the \(health) token \(number) at \(receiver.rawValue)" }
 
-    /// Whether a notification for it gets through at last.
+    /// Whether a notification for this token is eventually delivered.
     var canRing: Bool { health != .failing && health != .dead }
 
-    /// As a device of this scene registers it.
+    /// The token as a device of this scene registers it.
     public func text(inScene scene: Int) -> String {
         let name = "s\(scene)t\(number)~\(health)~"
         guard let host = receiver.webPushHost else { return name }

@@ -12,8 +12,8 @@ public struct ReceiverCall: Sendable {
         public let token: String
         let user: String
         let chat: String
-        /// Of the message or the join. In a silent notice, how far the user has read. In a friend
-        /// request, its time.
+        /// The `seq` of the message or the join. In a silent notification, how far the user has
+        /// read. In a friend request, the request's time.
         public let seq: Int64
         public let isSilent: Bool
         public var invitation: Invitation?
@@ -41,7 +41,7 @@ public struct ReceiverCall: Sendable {
         }
     }
 
-    /// One incarnation of a node.
+    /// One process of a node, from its start to its end.
     public struct Caller: Hashable, Sendable {
         public let node: Int
         public let processNumber: UInt32
@@ -54,9 +54,9 @@ public struct ReceiverCall: Sendable {
     public enum Outcome: Sendable {
         /// The receiver has taken the notices, even if its answer is lost.
         case delivered
-        /// The receiver wants no repeat.
+        /// The receiver has refused the notices, and wants no retry.
         case rejected
-        /// The receiver has called the one token dead.
+        /// The receiver has reported that the request's only token is no longer valid.
         case dead
         case failed
     }
@@ -69,7 +69,8 @@ public struct ReceiverCall: Sendable {
     let outcome: Outcome
     /// The end of the `Retry-After` that the answer gave for the whole route.
     public var retryAt: WorldTime?
-    /// For such an answer, the turn in which the node got it. A paused node gets it late.
+    /// When the node processed the answer with `Retry-After`. A paused node does so long after the
+    /// answer has arrived.
     public var heard: WorldTime?
 
     public init(

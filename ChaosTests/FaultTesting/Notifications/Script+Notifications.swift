@@ -8,7 +8,7 @@ extension Script {
     private static let pauseForRemoval: Step = .pause(6_000)
     private static let improvisedActsCount = 30
 
-    /// The three written scripts take turns with improvised ones.
+    /// The three written scripts alternate with improvised ones.
     static func notifying(_ number: Int, _ random: inout SeededRandom) -> Script {
         switch number % 4 {
         case 0: absence(&random)
@@ -40,10 +40,12 @@ extension Script {
             ])
     }
 
-    /// Ben's devices lose their tokens in each way, but for one that only refreshes. The messages
-    /// that follow are the first of their chats, so nothing for them was under way.
+    /// Ben's devices lose their push tokens in each possible way. One device only refreshes its
+    /// log-in, and must keep its token. The messages that follow are the first of their chats, so
+    /// no notification for them was already under way.
     static func endingTokens(_ random: inout SeededRandom) -> Script {
-        // The hook must repeat its 410 before it is believed, so its removal takes longer.
+        // A node removes a token only after the hook has answered 410 for it again, which takes
+        // longer than with a push service.
         let services = Receiver.allCases.filter { $0 != .hook }
         var tokens = (0..<5).map { PushToken($0, at: random.choice(of: Receiver.allCases)) }
         tokens.append(PushToken(5, at: random.choice(of: services), .dead))
@@ -87,7 +89,7 @@ extension Script {
         }
         var steps: [Step] = [.anna(.createGroup([.ben, .cleo, .dan], .all))]
         steps += Role.allCases.dropFirst().map { Step(user: $0, act: .open(.anna)) }
-        // For Dan the group stays a request until he answers.
+        // For Dan, the group chat stays a chat request until he answers it.
         steps += [.ben(.accept(.group)), .cleo(.accept(.group))]
         steps += tokens.map { token in
             Step(user: Role.allCases[token.number % 4], act: .setPush(token)).on(token.number / 4)

@@ -1,17 +1,18 @@
 public import Base
 
-/// If `clusterctl status` exits with 0, every chat is served without any one node, host or zone
-/// that `must_not_fail` leaves out.
+/// Checks that `clusterctl status` is right when it exits with 0. Every chat must then still be
+/// served after the loss of any one node, host or zone that its `must_not_fail` does not list.
 public enum GreenSurvives {
     public static let name = "GreenSurvives"
     private static let op = "lose-domain"
 
-    /// The record of a trial. It ends as `ok`, or as `fail` with the reason.
+    /// The record of one trial, in which the run kills the nodes of `domain`. It ends as `ok`, or
+    /// as `fail` with the reason.
     public static func call(_ domain: FailureDomain, chatsCount: Int, at now: WorldTime) -> Call {
         Call(op, key: "\(domain)", .integer(Int64(chatsCount)), by: "operator", at: now)
     }
 
-    /// Nil if the run has tried no domain.
+    /// Nil if the run has made no trial.
     public static func finding(in history: History) -> Finding? {
         let trials = history.calls.filter { $0.op == op && $0.outcome != .info }
         guard !trials.isEmpty else { return nil }

@@ -40,7 +40,7 @@ public enum ReplicasAgree {
         return call
     }
 
-    /// Whether all members have the chat, at the newest head.
+    /// Whether all nodes in `members` have the chat, at the newest head.
     public static func haveCaughtUp(_ members: [NodeID], _ replicas: [Replica]) -> Bool {
         !members.isEmpty && laggards(members, replicas).isEmpty
     }

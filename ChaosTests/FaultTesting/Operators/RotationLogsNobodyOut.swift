@@ -7,7 +7,7 @@ public enum RotationLogsNobodyOut {
     public enum Key: String, Sendable {
         case old
         case new
-        /// The old one, after the last step.
+        /// The old key, after the last step of the rotation.
         case retired
     }
 

@@ -1,6 +1,7 @@
 public import Base
 
-/// A node of which `clusterctl status --may-stop` says yes ends with status 0 and comes back.
+/// If `clusterctl status --may-stop` allows a node to stop, the node exits with status 0 and
+/// becomes ready again after its restart.
 public enum StopsAreSafe {
     /// What came of one stop.
     public struct Stop: Sendable {
@@ -8,7 +9,7 @@ public enum StopsAreSafe {
         public var endedWell = false
         /// Whether the next process was ready in time. Nil if the node left for good.
         public var cameBack: Bool?
-        /// Whether another fault came between, which the answer could not foresee.
+        /// Whether another fault came during the stop, which `--may-stop` could not foresee.
         public var wasDisturbed = false
 
         public init() {}
@@ -24,7 +25,7 @@ public enum StopsAreSafe {
     private static let name = "StopsAreSafe"
     private static let op = "may-stop"
 
-    /// The record of a yes. It is completed with `Stop.output`.
+    /// The record of a stop that `--may-stop` has allowed. It is completed with `Stop.output`.
     public static func call(_ node: NodeID, at now: WorldTime) -> Call {
         Call(op, key: node.digits, by: "operator", at: now)
     }

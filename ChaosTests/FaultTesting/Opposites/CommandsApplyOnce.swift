@@ -1,14 +1,16 @@
 import Base
 
-/// Each command that turns something on or off takes effect at most once. So if a client has seen
-/// its effect, and a later opposite was acknowledged, the effect does not come back.
+/// Checks that a node's internal retry does not apply a command twice.
 ///
-/// Each toggle must be a linearizable register. A command of unknown outcome may take effect late,
-/// or never, but not twice.
+/// For example, a user pins a message through n1, whose reply from the leader is lost. The user
+/// sees the pin and removes it through n2. If n1 now retries its command, the pin must not come
+/// back. So each toggle must be a linearizable register, in which a command of unknown outcome
+/// takes effect late or never, but not twice.
 ///
-/// No read shows a command that changes nothing, so its repeat would pass for a late first effect.
-/// Such a command names a witness: a toggle that the next request to the same node turns on. A node
-/// keeps its requests to one group in order, so the command is over when the witness is seen.
+/// No read shows a command that changes nothing, so its second effect would look like a late first
+/// one. Such a command therefore names a witness: another toggle, which the next request to the
+/// same node turns on. A node keeps its requests to one replica group in order, so the command has
+/// been applied once a read shows the witness.
 public enum CommandsApplyOnce {
     private struct Register: SequentialModel {
         enum Input: Sendable {

@@ -5,14 +5,15 @@ import HTTPWire
 /// A user who sends commands through a node whose replies are lost, and undoes them through another
 /// node before the connections are reset. `CommandsApplyOnce` judges the calls.
 ///
-/// The user never repeats a request: each attempt is a call of its own, with a new client id. So
-/// the exception for a client's own repeat of a reaction or pin does not apply.
+/// The user never retries a request: each attempt is a call of its own, with a new client id. So
+/// the exception for a client's own retry of a reaction or pin does not apply.
 public struct Opposites<World: RecordingWorld>: Caller {
     /// Two toggles of one kind, and what the harmed node is asked to do with each.
     private struct Pair {
-        /// Is turned off although it is off. No read shows that, and no client id is stored.
+        /// The harmed node is asked to turn this toggle off although it is off. No read shows that
+        /// command, and it stores no client id.
         let unchanged: Toggle
-        /// Is turned on just afterwards.
+        /// The harmed node is asked to turn this toggle on just afterwards.
         let changed: Toggle
     }
 
@@ -22,9 +23,10 @@ public struct Opposites<World: RecordingWorld>: Caller {
     }
 
     private static var name: String { "opposites" }
-    /// Longer than a router tries, so that its repeat comes before the last read.
+    /// Longer than a node's router keeps retrying, so that any such retry comes before the last
+    /// read.
     private static var commandTimeout: Int64 { 15 * Nanoseconds.second }
-    /// Keeps requests on different connections in order, and separates two reads.
+    /// A pause that keeps requests on different connections in order. It also separates two reads.
     private static var spacing: Int64 { 30 * Nanoseconds.millisecond }
 
     public var world: World
@@ -33,7 +35,7 @@ public struct Opposites<World: RecordingWorld>: Caller {
     public private(set) var undoneCount: Int = 0
     private var token: Bytes = Bytes()
 
-    /// Short, since all must be done before the fault ends.
+    /// Short, because the commands must be undone before the fault ends.
     public var answerTimeout: Int64 { Nanoseconds.second }
 
     public init(_ world: consuming World, chance: Chance) {

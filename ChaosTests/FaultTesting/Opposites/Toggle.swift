@@ -10,10 +10,10 @@ struct Toggle: Sendable {
     let chat: ChatID
     let message: SequenceNumber
 
-    /// Its name in the history.
+    /// The toggle's name in the history.
     var key: String { "\(chat.rawValue)/\(message.rawValue)/\(kind.rawValue)" }
 
-    /// - Parameter id: following has none, and ignores it.
+    /// - Parameter id: the client id of a reaction or pin. Following a thread needs none.
     func command(isOn: Bool, id: ClientMessageID) -> Request {
         let action: Amendment.Action
         switch kind {

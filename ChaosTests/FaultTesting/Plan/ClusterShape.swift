@@ -5,7 +5,7 @@ public struct ClusterShape: Sendable {
     public struct Node: Sendable {
         /// Empty if the node has none.
         public let zone: String
-        /// Counted from 0. The name of a host never enters a run.
+        /// The host's number, counted from 0. A run never uses the real name of a host.
         public let host: Int
         public let roles: [NodeRole]
 
@@ -22,7 +22,7 @@ public struct ClusterShape: Sendable {
         (self.nodes, self.shardsCount, self.replicas) = (nodes, shardsCount, replicas)
     }
 
-    /// Sorted. The nodes without a zone share one without a name.
+    /// The names of the zones, sorted. All nodes without a zone share the empty name.
     public var zones: [String] { Set(nodes.map(\.zone)).sorted() }
     public var hasZones: Bool { zones != [""] }
     public var hostsCount: Int { Set(nodes.map(\.host)).count }

@@ -1,4 +1,4 @@
-/// Keys that the simulator has, but cannot follow in one run.
+/// Combinations of keys that the simulator refuses, although it supports each key alone.
 extension FaultPlan {
     var problemsOfCombinations: [PlanFailure.Problem] {
         var found: [PlanFailure.Problem] = []
@@ -33,7 +33,8 @@ extension FaultPlan {
         return found
     }
 
-    /// The endings after which a run cannot go on.
+    /// The plan's endings after which a run cannot go on. An ending is a scenario that the
+    /// simulator plays after the faults.
     private var lastEndings: [String] {
         let keys: [(name: String, isSet: Bool)] = [
             ("goesBack", goesBack), ("deadNode", hasDeadNode), ("lastCopies", leavesLastCopies),
@@ -46,6 +47,7 @@ extension FaultPlan {
 }
 
 extension NemesisKind {
-    /// These lose data or bring a second cluster, so the simulator has them once, at a run's end.
+    /// These nemeses lose data or start a second cluster, so the simulator plays them only once, at
+    /// the end of a run.
     public static let endings: [NemesisKind] = [.otherLife, .wipeGroup]
 }

@@ -1,5 +1,5 @@
 extension FaultPlan {
-    /// Whether users' load is the only fault, so that nothing else can explain an election.
+    /// Whether overload is the plan's only fault, so that nothing else can explain an election.
     public var hasOnlyOverloads: Bool {
         ((nemeses ?? []) + steps.map(\.kind)).allSatisfy { $0 == .overload } && !hasWideRanges
             && !hasBrokenLink && lateNodes + splits + accountSplits + nodeChanges == 0

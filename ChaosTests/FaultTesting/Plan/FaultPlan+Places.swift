@@ -7,8 +7,8 @@ public struct NodePlace: Hashable, Sendable {
 
     public init(zone: Int, host: Int) { (self.zone, self.host) = (zone, host) }
 
-    /// The nanoseconds of one way to `other` in a plan with `regions`. The round trips are about
-    /// those between eastern America, western Europe and eastern Asia.
+    /// The one-way delay to `other` in a plan with `regions`, in nanoseconds. The round trips are
+    /// about those between eastern America, western Europe and eastern Asia.
     public func delay(to other: NodePlace) -> Int64 {
         zone == other.zone
             ? 0 : [70, 150, 220][zone + other.zone - 1] * Nanoseconds.millisecond / 2
@@ -17,7 +17,8 @@ public struct NodePlace: Hashable, Sendable {
 
 extension FaultPlan {
     /// The place of each node. Every host has a node and every zone a host, as far as there are
-    /// enough. Without `hosts` each node has its own, and without `zones` each host has.
+    /// enough. Without `hosts` each node has its own host, and without `zones` each host has its
+    /// own zone.
     public func places(_ chance: Chance) -> [NodePlace] {
         if let shape { return shape.places }
         var random = chance.stream(.settings).stream(2)

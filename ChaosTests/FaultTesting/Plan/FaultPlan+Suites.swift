@@ -1,6 +1,6 @@
 /// What a plan may ask for that only one suite has, and the mistakes that both refuse.
 extension FaultPlan {
-    /// One machine must run them all, beside the clients.
+    /// `chaos` runs no more nodes than this, because one machine must run them and the clients.
     public static let realNodesMaximum: Int = 9
 
     /// Whether the plan names the nemesis, as a step or among the random ones.
@@ -8,7 +8,7 @@ extension FaultPlan {
         steps.contains { $0.kind == kind } || nemeses?.contains(kind) == true
     }
 
-    /// The keys that `chaos` cannot follow.
+    /// The plan's keys that `chaos` does not support.
     public var gapsOfChaos: [PlanFailure.Problem] {
         let keys: [(name: String, isUsed: Bool)] = [
             ("scenes", scenes > 0), ("deletions", hasDeletions), ("bucket", hasBucket),
@@ -32,7 +32,7 @@ extension FaultPlan {
         return found
     }
 
-    /// The nemeses, keys and values that the simulator cannot follow.
+    /// The plan's nemeses, keys and values that the simulator does not support.
     var gapsOfSimulator: [PlanFailure.Problem] {
         var found: [PlanFailure.Problem] = problems(
             for: "the simulator", having: NemesisKind.simulated)
@@ -49,7 +49,8 @@ extension FaultPlan {
             if let value = step.value, value == step.kind.valueOnlyInChaos {
                 parts.append("the \"value\" \(value)")
             }
-            // With this key the simulator draws the slowness itself, and its checkers count on it.
+            // With `wideRanges` the simulator draws the delay itself, and its checkers rely on
+            // that.
             if hasWideRanges, step.value != nil, [.slowDisk, .slowLinks].contains(step.kind) {
                 parts.append("a \"value\" beside \"wideRanges\"")
             }

@@ -21,14 +21,15 @@ public struct FaultPlan: Sendable {
     /// Seconds in which the cluster must recover after the faults.
     public var healSeconds: Int64 = 30
     public var nodes = 3
-    /// The cluster that replaces the plan's own. It has set `nodes` and `shards`, and is not part
-    /// of the plan's text.
+    /// The user's own cluster (`--config`), if it replaces the plan's. `nodes` and `shards` are
+    /// then taken from it. It is not part of the plan's text.
     public internal(set) var shape: ClusterShape?
     /// How many of the nodes are added to the configuration while the others serve.
     public var lateNodes = 0
     /// How many message groups the operator splits at most.
     public var splits = 0
-    /// How many membership groups it splits at most: the first one early, the others later.
+    /// How many membership groups the operator splits at most. The first split comes early in the
+    /// run.
     public var accountSplits = 0
     /// Further users, who act one after the other and check the effect of each answered call.
     public var acquaintances = 0
@@ -42,13 +43,15 @@ public struct FaultPlan: Sendable {
     public var hasDeletions = false
     /// Whether attachments move into a faulty bucket, and three further users check theirs.
     public var hasBucket = false
-    /// Whether the operator turns on a sound bucket during the faults, beside any scripted users.
+    /// Whether the operator turns on a reliable bucket during the faults, beside any scripted
+    /// users.
     public var addsBucket: Bool = false
     /// Whether the cluster begins in the previous format, and is upgraded during the faults.
     public var hasRollingUpgrade: Bool = false
-    /// Whether further users and thieves try log-ins, proof, codes and identities.
+    /// Whether further users and thieves test log-ins, passwords, one-time codes and outside
+    /// identities.
     public var hasThefts = false
-    /// Whether further users revoke tokens, repeat these calls, and try the tokens at every node.
+    /// Whether further users revoke tokens, retry these calls, and try the tokens at every node.
     public var hasRevocations: Bool = false
     /// Whether an app checks all messages, and three further users try each of its answers.
     public var hasCheck = false
@@ -56,8 +59,8 @@ public struct FaultPlan: Sendable {
     public var hasReaders = false
     /// Whether four further users check their notifications, badges and receipts.
     public var hasPhones = false
-    /// Whether the run ends with new machines for all nodes, each after the last has passed the
-    /// probe for whole replicas.
+    /// Whether the run ends with new machines for all nodes. Each node is replaced once the
+    /// previous one passes `/readyz?replicas=whole`.
     public var replacesMachines = false
     /// Whether the run ends with a change of voters while one node has the last copies of files.
     public var leavesLastCopies = false
@@ -65,21 +68,23 @@ public struct FaultPlan: Sendable {
     public var hasDeadNode = false
     /// Whether the run ends with changes of voters while one node's disk is full or hangs.
     public var hasBadVoter = false
-    /// Whether the run ends with a move that meets a second event, such as its target's death.
+    /// Whether the run ends with a move of a replica that another event interrupts, such as the
+    /// death of its target.
     public var interruptsMove = false
     /// The share of seeds in which simulated nodes behave as in a large cluster.
     public var largePercent = 0
     /// Over how many zones the nodes are spread. The run then ends with the loss of one. With 0,
     /// each node has a zone of its own.
     public var zones = 0
-    /// Over how many hosts the nodes are spread. With 0, each program has its usual hosts.
+    /// Over how many hosts the nodes are spread. With 0, `chaos` and the simulator each use their
+    /// default.
     public var hosts = 0
     /// Whether the seed draws how many nodes each zone and each host has.
     public var isUneven = false
-    /// How often that operator drains or removes a node, or moves a replica. With it, the late
-    /// nodes join from seeds.
+    /// How often the operator drains or removes a node, or moves a replica. If it is above 0, the
+    /// late nodes join through seed nodes.
     public var nodeChanges = 0
-    /// After this absence a node's replicas are given to others; 0 for the usual time.
+    /// How long a node may be absent before its replicas move to other nodes; 0 for the default.
     public var replicaGraceSeconds: Int64 = 0
     /// How far the clock of the first node is ahead all the time; negative if it is behind.
     public var wrongClockMinutes: Int64 = 0
@@ -105,8 +110,8 @@ public struct FaultPlan: Sendable {
     public var faultLengthPercent: Int64 = 100
     /// Average time between two operations of a client.
     public var operationIntervalMilliseconds: Int64 = 150
-    /// Average time between further messages of a client, which wait for none of its requests; 0
-    /// for no such messages.
+    /// Average time between a client's additional messages, which it sends without waiting for its
+    /// other requests; 0 for no such messages.
     public var sendIntervalMilliseconds: Int64 = 0
     /// Additional percentage of operations that change chat members; 0 keeps their usual share.
     public var memberPercent = 0
@@ -114,7 +119,7 @@ public struct FaultPlan: Sendable {
     public var amendPercent = 0
     /// Percentage of operations that upload and send a file, or download one.
     public var filePercent = 0
-    /// Percentage of operations that concern the user alone: log-outs, blocks and own data.
+    /// Percentage of operations on the user's account: log-outs, blocks and own data.
     public var peoplePercent = 0
     /// Whether the cluster has a hook, messages have mentions, and the last client never connects.
     public var isLive = false
@@ -122,24 +127,27 @@ public struct FaultPlan: Sendable {
     public var goesBack = false
     /// Whether the run ends with backups beside uploads and full disks, which are then restored.
     public var hasBusyBackups = false
-    /// Whether the run ends with a restore, after which the operator supplies runs from backups.
+    /// Whether the run ends with a restore, after which the operator supplies missing history files
+    /// from backups.
     public var suppliesRuns = false
-    /// Faults that come at random. Nil for a program's ordinary ones, or for none beside `steps`.
+    /// The faults that come at random times. If nil, a plan without `steps` gets the program's
+    /// default set, and a plan with `steps` gets none.
     public var nemeses: [NemesisKind]?
     /// Faults at fixed times, the earliest first.
     public var steps: [PlanStep] = []
     public var settings: [Setting] = []
-    /// What a simulated run must count at least, by the names in `Tally`. Only for lookups.
+    /// What a simulated run must count at least, by the names in `Tally`. Only for lookups: its
+    /// order is random.
     public var expects: [String: Int] = [:]
     /// Whether all ports need TLS.
     public var usesTLS = false
     /// How long a client may wait while a majority is unharmed.
     public var pauseSecondsMaximum: Int64 = 10
-    /// Percentage of operations that concern roles, invites, bans and silences.
+    /// Percentage of operations on roles, invites, bans and silences.
     public var groupPercent = 0
     /// Percentage of operations that use or revoke server keys.
     public var keyPercent = 0
-    /// Number of scenes, in which users of their own try the rules of privacy.
+    /// Number of scenes: short scripts with users of their own, which test the rules of privacy.
     public var scenes = 0
     /// Whether the nodes send to push services, and the scenes try notifications instead.
     public var hasPush = false

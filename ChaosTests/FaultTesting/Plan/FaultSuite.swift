@@ -4,11 +4,11 @@ import Glibc
 public enum FaultSuite: String, CaseIterable, Sendable {
     case chaos, simulate
 
-    /// How the user starts it. The scripts pass on their own path and the flags that chose the
-    /// build, which both suites take.
+    /// The command with which the user starts this suite. `scripts/chaos` and `scripts/simulate`
+    /// put their own path and their build flags into `ROOKERY_LAUNCHER`. Both take the same flags.
     public var command: String {
         guard let launcher = getenv("ROOKERY_LAUNCHER").map({ String(cString: $0) }) else {
-            // The package has no simulator.
+            // An installed package has `chaos`, but the simulator exists only in a checkout.
             return self == .chaos ? "chaos" : "scripts/simulate"
         }
         return launcher.replacing("scripts/\(other)", with: "scripts/\(self)")
@@ -32,13 +32,15 @@ public enum FaultSuite: String, CaseIterable, Sendable {
     {
         var failure: PlanFailure = PlanFailure(file: file, problems)
         let own: [PlanFailure.Problem] = gaps(in: plan)
-        // The simulator cannot tell all that chaos refuses, so it names chaos only for its gaps.
+        // The simulator does not know all reasons for which chaos refuses a plan. So it recommends
+        // chaos only if each problem is a feature that only chaos has.
         let mayRun: Bool =
             self == .chaos ? plan.problemsInSimulator.isEmpty : own.count == problems.count
         if let gap = other.gaps(in: plan).first {
             if !own.isEmpty { failure.advice = "\(other) cannot run it either: \(gap.message)" }
         } else if mayRun, problems.contains(where: { $0.line != nil }) {
-            // A problem without a line is one of the options or of the installation.
+            // A problem without a line comes from the options or the installation, not from the
+            // plan.
             failure.advice = "Run it with: \(other.command) \(file.shellWord)"
         }
         return failure

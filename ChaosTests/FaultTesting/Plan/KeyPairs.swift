@@ -1,6 +1,7 @@
 import Base
 
-/// The pairs of keys that some plans contain. A key counts if a mixed plan may have or lack it.
+/// The pairs of keys that occur together in a set of plans, as a measure of their coverage. It
+/// counts only the keys that a `MixedPlan` may have or lack.
 public struct KeyPairs: Sendable {
     private static let keys: [PlanKey] = PlanKey.all.filter {
         switch $0.draw {
@@ -9,12 +10,13 @@ public struct KeyPairs: Sendable {
         }
     }
 
-    /// Only for lookups.
+    /// Only for lookups: its order is random.
     private var pairs: Set<[String]> = []
 
     public init() {}
 
-    /// All pairs for which a search finds a plan that the simulator accepts, and these pairs.
+    /// These pairs, and all others for which a random search finds a plan that the simulator
+    /// accepts.
     public var completed: KeyPairs {
         var (all, random): (KeyPairs, SeededRandom) = (self, SeededRandom(seed: 0))
         for pair in Self.pairs(of: Self.keys) where !all.pairs.contains(pair) {

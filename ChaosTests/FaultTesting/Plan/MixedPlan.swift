@@ -5,8 +5,8 @@ import Base
 /// `PlanKey.all` names the values. There is no list of exclusions here: a plan that the simulator
 /// would refuse is drawn again.
 public enum MixedPlan {
-    /// Bad days, overloads, second processes and copied folders are left out, because they need a
-    /// run with few other faults.
+    /// The nemeses to draw from, by topic. Some are left out because they need a run with few other
+    /// faults, such as `readsHang`, `overload`, `secondProcess` and `backUp`.
     private static let families: [[NemesisKind]] = [
         [.killOne, .killLeader, .killSeveral, .killAll, .gracefulRestart, .pause, .suspend],
         [.powerOffOne, .powerOffAll, .killMidWrite, .killVoter, .killInRecovery, .crashTwice],
@@ -39,7 +39,8 @@ public enum MixedPlan {
             if case .asEnding = $0.draw { true } else { false }
         }
         while true {
-            // These outlast a refusal. Otherwise the keys with many conditions would be rare.
+            // Keep these keys when a refused plan is drawn again. Otherwise the keys with many
+            // restrictions would be rare.
             var required: [String] = []
             if random.chance(0.6) { required.append(random.choice(of: users).name) }
             if random.chance(0.4) {

@@ -23,7 +23,8 @@ extension NemesisKind {
         self = kind
     }
 
-    /// What an unknown name may stand for: those that contain it, or else the nearest one.
+    /// The nemeses that an unknown name may stand for: those whose names contain it, or else the
+    /// one with the most similar name.
     static func guesses(for text: String) -> [NemesisKind] {
         let word: String = plain(text)
         let longer: [NemesisKind] = allCases.filter { plain($0.rawValue).contains(word) }

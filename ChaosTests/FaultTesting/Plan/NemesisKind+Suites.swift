@@ -1,8 +1,9 @@
 import Base
 
-/// Which suite has a nemesis, and what its steps may say. `chaos` has its keys beside its code.
+/// Which suite has a nemesis, and which keys and values its steps take. The keys for `chaos` are in
+/// its `Nemesis` values.
 extension NemesisKind {
-    /// Those that only the simulator has, each with its line in `chaos --list`.
+    /// The nemeses that only the simulator has, each with its description in `chaos --list`.
     public static let onlySimulated: [NemesisKind: String] = [
         .weekPasses: "all wall clocks advance by seven days",
         .loseQuorum: "two voters of a message group are down for 10 to 25 s; it needs five nodes",
@@ -18,10 +19,10 @@ extension NemesisKind {
         .slowReader: "a ZooKeeper client sends many large reads, and takes the answers slowly",
     ]
 
-    /// Those that `chaos` has.
+    /// The nemeses that `chaos` has.
     static let real: [NemesisKind] = allCases.filter { onlySimulated[$0] == nil }
 
-    /// In their steps, `on` names a group.
+    /// The nemeses in whose steps `on` names a replica group.
     public static let ofGroups: [NemesisKind] = [.transferLeader, .changeMembers, .cancelMove]
 
     private static let keysInSimulator: [(keys: [PlanStep.Key], kinds: [NemesisKind])] = [
@@ -47,14 +48,14 @@ extension NemesisKind {
         ([.value, .seconds], [.oneClockAhead]),
     ]
 
-    /// The keys that the simulator follows in a step.
+    /// The keys that the simulator accepts in a step.
     public var simulatedKeys: [PlanStep.Key] {
         Self.keysInSimulator.first { $0.kinds.contains(self) }?.keys ?? []
     }
 
-    /// The keys that only `chaos` follows. The simulator aims no fault at the names of files, has
-    /// no time limit for a start, plays `otherLife` and `wipeGroup` at the end of a run, and
-    /// overloads with the workload's own connections.
+    /// The keys that only `chaos` accepts in a step. The simulator cannot limit a fault to certain
+    /// files, and has no time limit for a start. It plays `otherLife` and `wipeGroup` at the end of
+    /// a run, and overloads with the workload's own connections.
     public var keysOnlyInChaos: [PlanStep.Key] {
         let keys: [NemesisKind: [PlanStep.Key]] = [
             .killMidWrite: [.files], .diskStall: [.files], .slowDisk: [.files],
@@ -65,10 +66,12 @@ extension NemesisKind {
         return keys[self] ?? []
     }
 
-    /// The simulator's disks have no quota, and its logs are not cut off.
+    /// The `value` that only `chaos` accepts. The simulator's disks have no quota, and it does not
+    /// truncate logs.
     public var valueOnlyInChaos: Int64? { self == .diskFull ? 1 : self == .damage ? 2 : nil }
 
-    /// What a step may have as `value`, in both suites. Nil if `chaos` alone knows, or for none.
+    /// The range of a step's `value` in both suites. Nil if the nemesis takes no value, or if
+    /// `chaos` checks the range itself.
     public var values: ClosedRange<Int64>? { Self.ranges[self] }
 
     private static let ranges: [NemesisKind: ClosedRange<Int64>] = [
@@ -83,7 +86,7 @@ extension NemesisKind {
         .narrowLinks: 100...1_000_000_000, .largeFramesLost: 100...65_535,
         .breakConnections: 1...100, .flippedByte: 1...100, .stallConnections: 1...100,
         .loseDomain: 0...1, .addresses: 0...1, .changeMembers: 0...2,
-        // Most texts of the workload are shorter than the least limit.
+        // The lower bound is high enough that most texts of the workload are still accepted.
         .setLimit: 500...Int64(Limits.textScalarsMaximum),
         .setReplicas: 1...Int64(Limits.votersMaximum),
     ]

@@ -9,7 +9,7 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     /// Power loss of one machine, which loses unsynced data.
     case powerOffOne
     case powerOffAll
-    /// The process ends between two storage directives of one turn.
+    /// The process ends between two disk operations of one iteration of its event loop.
     case killMidWrite
     /// Ends the next process that requests or grants a vote, at that moment.
     case killVoter
@@ -61,10 +61,11 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case damage
     /// An operator changes a limit of all groups.
     case setLimit
-    /// One node restarts with other limits in its configuration file, which do not count.
+    /// One node restarts with other limits in its configuration file, which the cluster must
+    /// ignore.
     case otherLimits
-    /// One node starts with another number of shards in its configuration file. That
-    /// number must not count.
+    /// One node starts with another number of shards in its configuration file. The cluster must
+    /// ignore that number.
     case otherShards
     /// Some or all wall clocks are weeks ahead, and are set right later.
     case clocksAhead
@@ -75,8 +76,8 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     /// Two voters of a message group stay away like that, while the coordination and membership
     /// groups keep their majorities. It needs at least five nodes.
     case loseQuorum
-    /// The same, and clients then only log in again. No later message makes up for a chat that
-    /// their new sessions miss.
+    /// Like `loseQuorum`, but afterwards clients only log in again and send nothing. So no later
+    /// message can hide that a new session has missed a chat.
     case logInWithoutQuorum
     /// A node is killed while it records a snapshot, and loses power during its recovery.
     case crashTwice
@@ -85,17 +86,19 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case secondProcess
     /// One node's data directory is copied. All copies are put back at the end of the run.
     case backUp
-    /// A bit flips in a run of one node, or the file is lost. Groups must keep their voters.
+    /// A bit flips in a history file of one node, or the file is lost. Groups must keep their
+    /// voters.
     case harmRun
-    /// For half a minute, no read of a run or a part returns on one node.
+    /// For a while, one node's reads of history files and attachment parts do not return.
     case readsHang
-    /// The same for its writes of runs, parts and snapshots.
+    /// For a while, one node's writes of history files, attachment parts and snapshots hang.
     case filesHang
-    /// The same for its log.
+    /// For a while, one node's writes to its write-ahead log hang.
     case logHangs
-    /// Each read of one node's runs and parts takes seconds, but none hangs.
+    /// Each read of one node's history files and attachment parts takes seconds, but none hangs.
     case slowDiskReads
-    /// For half a minute, one node's runs and parts find no space, although the disk reports some.
+    /// For a while, one node cannot write history files and attachment parts, although its disk
+    /// reports free space.
     case filesRefused
     /// The open connections between one node and the others pass nothing any more. New ones work.
     case linksStick
@@ -146,7 +149,7 @@ public enum NemesisKind: String, CaseIterable, Sendable {
 
     /// Nobody reads the pipe into which one node logs.
     case blockedLog
-    /// Links are cut and whole again, in quick turns.
+    /// Links are cut and restored in quick succession.
     case flap
     /// The links of one node carry few bytes a second.
     case narrowLinks
@@ -186,10 +189,10 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case erase
     case rotateSecrets
     case renewCertificate
-    /// A command of the plan's author.
+    /// Runs a program that the plan names.
     case command
 
-    /// Those that the simulator has.
+    /// The nemeses that the simulator has.
     public static let simulated = Array(allCases.prefix { $0 != .blockedLog })
 
     /// The nemeses of plans that name none: all except those that need a plan of their own.

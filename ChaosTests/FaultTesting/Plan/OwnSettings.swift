@@ -5,9 +5,11 @@ import Configuration
 ///
 /// Each file stays valid, because keys that depend on each other always change together.
 public struct OwnSettings: Sendable {
-    /// With it, an isolated leader outlasts the election of its successor by seconds.
+    /// `otherTimeouts` multiplies the timeouts by this. An isolated leader then still believes that
+    /// it leads seconds after its successor was elected.
     private static let longTimeoutsFactor: Int64 = 8
-    /// In milliseconds, on both sides of the 6 s for which a node's own session lasts.
+    /// The choices for the bounds of ZooKeeper session timeouts, in milliseconds. They lie on both
+    /// sides of the 6 s of a node's own session.
     private static let sessionBounds: [Int64] = [1_000, 2_000, 3_000, 8_000, 10_000]
 
     private let planned: [FaultPlan.Setting]
@@ -16,7 +18,8 @@ public struct OwnSettings: Sendable {
 
     public init(plan: FaultPlan) { planned = plan.settings }
 
-    /// They count after the plan's settings. Of two values for one key, the later one counts.
+    /// The node's own settings, which override those of the plan. Of two values for one key, the
+    /// later one counts.
     public subscript(node: NodeID) -> [FaultPlan.Setting] { values[node] ?? [] }
 
     /// - Parameter kind: `otherSettings` or `otherTimeouts`.

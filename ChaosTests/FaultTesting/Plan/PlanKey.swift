@@ -6,14 +6,15 @@ public struct PlanKey: Sendable {
         case flag(any WritableKeyPath<FaultPlan, Bool> & Sendable)
     }
 
-    /// When a mixed plan has the key, and the values from which it draws. A flag is on with 1.
+    /// When a `MixedPlan` has the key, and the values from which it draws. For a flag, 1 means
+    /// true.
     enum Draw: Sendable {
         case never
         case always([Int64])
         case sometimes([Int64] = [1])
-        /// A plan has at most one set of scripted users.
+        /// The key adds scripted users. A plan has at most one such key.
         case asUsers([Int64] = [1])
-        /// A plan has at most one ending.
+        /// The key adds a scenario at the end of the run. A plan has at most one such key.
         case asEnding
     }
 

@@ -5,7 +5,7 @@ public import SystemIO
 /// Finds plans for both suites: those that come with Rookery by name, and others by their path.
 public struct PlanLibrary: Sendable {
     private static let endings: [String] = [".json5", ".json"]
-    /// `chaos` has these runs built in. They are no plans.
+    /// `chaos` has these runs built in. They are not plans.
     private static let fixedRuns: [String] = ["kills", "ring", "rolling"]
 
     /// The folder of the plans that come with Rookery; nil if this installation has none.
@@ -66,7 +66,8 @@ public struct PlanLibrary: Sendable {
     private func path(of name: String) throws(PlanFailure) -> String {
         let own: String = PathResolver.current.resolve(name)
         if name.contains("/") || Self.name(of: name) != name {
-            // The simulator's script once started paths at the checkout, and commands rely on that.
+            // Also try the path from the root of the checkout, because documented commands give it
+            // so.
             let paths: [String?] = [name, own, pathInCheckout(name)]
             return paths.compactMap(\.self).first(where: Self.isFile) ?? name
         }
@@ -87,7 +88,7 @@ public struct PlanLibrary: Sendable {
             + (guess.map { " (did you mean \"\($0)\"?)" } ?? "; --list names all plans")
     }
 
-    /// Pipes count, folders do not.
+    /// Whether `path` exists and is not a folder. A pipe counts as a file.
     private static func isFile(_ path: String) -> Bool {
         access(path, F_OK) == 0 && access(path + "/", F_OK) != 0
     }

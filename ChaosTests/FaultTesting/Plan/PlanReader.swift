@@ -118,7 +118,8 @@ private struct PlanReader {
         if plan.hasPush, plan.scenes == 0 { refuse("push", "needs \"scenes\"") }
     }
 
-    /// Steps and all rules are then checked against this cluster.
+    /// Replaces the plan's cluster with the user's own. Steps and all rules are then checked
+    /// against that cluster.
     private mutating func adopt(_ shape: ClusterShape) {
         if plan.lateNodes > 0 {
             refuse("lateNodes", "adds nodes, which the cluster's file does not describe")
@@ -128,8 +129,9 @@ private struct PlanReader {
         (plan.hosts, plan.isUneven) = (0, false)
     }
 
-    /// Each node must be a voter of each group. Small limits give many runs, but leave the log no
-    /// reserve for a full disk.
+    /// Checks `busyBackups` and `suppliedRuns`. Both need each node to be a voter of each group.
+    /// `suppliedRuns` needs the many history files that small limits give. `busyBackups` cannot
+    /// have small limits, because they leave the write-ahead log no reserve for a full disk.
     private mutating func checkBackupEndings() {
         let key: String = plan.suppliesRuns ? "suppliedRuns" : "busyBackups"
         if plan.nodes != 3 || plan.lateNodes + plan.nodeChanges + plan.splits > 0 {
@@ -142,8 +144,8 @@ private struct PlanReader {
         }
     }
 
-    /// The senders' tokens and ids must not expire. Other scripted users do not expect a check
-    /// that fails.
+    /// Checks the key `check`. Its users' tokens and message ids must not expire, so no clock may
+    /// jump. Other scripted users do not expect the app's check to fail.
     private mutating func checkSenders() {
         let jumps: [NemesisKind] = [.wallJump, .weekPasses, .clocksAhead, .oneClockAhead]
         if kinds.contains(where: jumps.contains) {
@@ -227,7 +229,8 @@ private struct PlanReader {
         }
     }
 
-    /// A jump of a clock would bring the second deletion of an object before a late write.
+    /// No clock may jump. A leader deletes an object a second time a day later, in case of a
+    /// delayed upload, and after a jump that deletion could come before the upload.
     private mutating func checkBucket() {
         if plan.nodes < 3 || plan.splits == 0 {
             refuse("bucket", "needs three nodes and \"splits\"")

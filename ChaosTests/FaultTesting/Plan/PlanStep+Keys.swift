@@ -29,14 +29,15 @@ extension PlanStep {
         }
     }
 
-    /// A problem at the step's line. `text` goes on from the name of the nemesis.
+    /// A problem at the step's line. Its message is the name of the nemesis, followed by `text`.
     public func mistake(_ text: String) -> PlanFailure.Problem {
         PlanFailure.Problem(line: line, "\"\(kind)\" \(text)")
     }
 }
 
 extension PlanStep.Target {
-    /// Nil if only the run can tell them.
+    /// The nodes, if the plan lists them. Nil for a target such as `leader`, which depends on the
+    /// run.
     public var namedNodes: [NodeID]? { if case .nodes(let nodes) = self { nodes } else { nil } }
 
     public var isOneNode: Bool { group != nil || namedNodes?.count == 1 }

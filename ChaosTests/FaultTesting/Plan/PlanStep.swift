@@ -3,12 +3,12 @@ import Placement
 
 /// One fault, or one step of an operator, at a fixed time.
 public struct PlanStep: Hashable, Sendable {
-    /// The nodes that a step concerns.
+    /// The nodes that a step affects.
     public enum Target: Hashable, Sendable, CustomStringConvertible {
         case nodes([NodeID])
         case leader(of: ReplicaGroupID)
         case follower(of: ReplicaGroupID)
-        /// The most nodes that leave a majority to each group.
+        /// As many nodes as possible, while each replica group keeps a majority on the others.
         case minority
         case all
 
@@ -29,8 +29,8 @@ public struct PlanStep: Hashable, Sendable {
             }
         }
 
-        /// Parses all forms but the nodes. `leader` and `follower` alone mean the first message
-        /// group.
+        /// Parses all forms except node numbers. `leader` and `follower` alone mean those of the
+        /// first message group.
         init?(_ text: String) {
             let words = text.lowercased().split(separator: " ")
             let number = words.last.flatMap { UInt32($0.hasPrefix("g") ? $0.dropFirst() : $0) }
@@ -47,22 +47,23 @@ public struct PlanStep: Hashable, Sendable {
         }
     }
 
-    /// Since the beginning of the faults.
+    /// The time of the step, counted from the beginning of the faults.
     public var atMilliseconds: Int64
     public var kind: NemesisKind
-    /// Where a key is nil, the nemesis draws a value from the seed.
+    /// The nodes to affect. If this or one of the following keys is nil, the nemesis draws a value
+    /// from the seed.
     public var on: Target?
-    /// The other side of a link, or the node that gets something.
+    /// The other side of a link, or a second node, such as the new leader of a transfer.
     public var to: Target?
     /// How long the fault lasts.
     public var milliseconds: Int64?
-    /// The beginning of the names of the files that the fault concerns.
+    /// Limits a disk fault to the files whose names begin with this text.
     public var files: String?
     /// The strength of the fault. Each nemesis has its own unit.
     public var value: Int64?
     /// A program and its arguments.
     public var run: [String]?
-    /// In the plan's file.
+    /// The step's line in the plan's file.
     public var line: Int?
 
     public init(_ kind: NemesisKind, atMilliseconds: Int64) {

@@ -3,10 +3,10 @@ public enum Role: Int, CaseIterable, Sendable {
     case anna, ben, cleo, dan
 }
 
-/// A chat of a scene. A scene has at most one group.
+/// A chat of a scene. A scene has at most one group chat.
 public enum Talk: Hashable, Sendable, CustomStringConvertible {
     case group
-    /// The earlier role comes first.
+    /// A direct chat. The role with the lower raw value comes first.
     case direct(Role, Role)
 
     static func between(_ one: Role, _ other: Role) -> Talk {
@@ -18,7 +18,8 @@ public enum Talk: Hashable, Sendable, CustomStringConvertible {
         return "the chat of \(first) and \(second)"
     }
 
-    /// Nil in the group, and for a user who is not in this chat.
+    /// The other user of a direct chat. Nil for the group chat, and for a user who is not in this
+    /// chat.
     func partner(of user: Role) -> Role? {
         guard case .direct(let first, let second) = self else { return nil }
         return user == first ? second : user == second ? first : nil
@@ -38,7 +39,7 @@ public enum Act: Hashable, Sendable {
         case list, search, members, friends, directory
         case profile(Role)
         case invite(of: Role)
-        /// The operator reads these, the export for the user who acts.
+        /// The operator reads the abuse reports, or exports the data of the user who acts.
         case reports, export
     }
 
@@ -46,7 +47,7 @@ public enum Act: Hashable, Sendable {
     /// Nil turns notifications off.
     case setPush(PushToken?)
     case logOut
-    /// Uses the device's newest refresh token, or again that of its log-in.
+    /// `refresh` uses the device's newest refresh token. `reuseRefresh` uses the first one again.
     case refresh, reuseRefresh
     /// The operator disables the user who acts.
     case disable
@@ -63,7 +64,7 @@ public enum Act: Hashable, Sendable {
     case join(invitedBy: Role)
 
     case post(Int, Talk, mentions: [Role] = [], files: [Int] = [])
-    /// Nil keeps what the message has.
+    /// With nil, the message keeps its mentions or its files.
     case edit(Int, mentions: [Role]? = nil, files: [Int]? = nil)
     case delete(Int), react(Int), report(Int)
     /// Both go up to the newest entry that the scene has written.
@@ -78,7 +79,7 @@ public enum Act: Hashable, Sendable {
     /// Drops the connection, so that the session waits for `resume`.
     case suspend
     case watch
-    /// The app says that it is in front of its person.
+    /// The app reports that it is in the foreground.
     case comeToFront
     case type(Talk), signal(Talk)
     case pause(milliseconds: Int64)

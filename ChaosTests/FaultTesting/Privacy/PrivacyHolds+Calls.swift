@@ -1,20 +1,21 @@
 import Base
 
-/// The answers to calls.
+/// Checks the answers to HTTP calls.
 extension PrivacyHolds {
     mutating func check(_ deed: Deed) {
         guard let answer = deed.answer else { return }
         let end = answer.times.upperBound
         if let reason = reasonToRefuse(deed, during: deed.began...end) {
             counts[.refusal, default: 0] += 1
-            // An existing direct chat is returned with 200.
+            // Opening a direct chat that already exists returns 200, which is allowed.
             var limit = 200
             if case .open = deed.act { limit = 201 }
             if (limit..<300).contains(answer.status) {
                 report("\(deed.sentence) succeeds, but \(reason)", at: end)
             }
         }
-        // Only a field that names what another user has deleted or kept from him can be wrong.
+        // A script's requests are well formed. So a 400 is right only if the request names a
+        // message or a file that another user has deleted or has not shared.
         if answer.status == 400, deed.act.files?.isEmpty ?? true, !mayBeInvalid(deed.act) {
             report("\(deed.sentence) is called invalid: \(answer.body.json)", at: end)
         }
@@ -61,7 +62,7 @@ extension PrivacyHolds {
     private func reasonToRefuse(_ deed: Deed, during times: PrivacyModel.Times) -> String? {
         let sender = deed.user
         let before = deed.began.advanced(by: -1)
-        /// Without the deed itself, which would make him a member.
+        /// Looks at the time just before the deed, because the deed itself may add the user.
         func isOutside(_ user: Role) -> Bool {
             !model.mayBeMember(user, of: .group, during: before...before)
         }
@@ -90,7 +91,8 @@ extension PrivacyHolds {
     ) -> String? {
         if model.blocks(user, sender, during: times) { return "\(user) has blocked him" }
         guard !model.mayWantFriend(user, sender, during: times) else { return nil }
-        // Declining a chat leaves his friend request open, and repeating that changes nothing.
+        // Declining only the chat leaves the sender's friend request open. The sender may then send
+        // that request again, which changes nothing.
         let earlier = times.lowerBound.advanced(by: -1)
         let hasDeclinedAll = model.deeds(until: times.upperBound).contains {
             $0.user == user && $0.act == .declineAll(sender) && $0.mayHaveEffect
@@ -121,13 +123,14 @@ extension PrivacyHolds {
         }
     }
 
-    /// The group has one owner, who was not disabled when he inherited it.
+    /// Checks that the group chat has one owner, and that no disabled user has inherited it.
     private mutating func checkOwner(_ shown: Disclosure) {
         let members = shown.value["members"]?.array ?? []
         let owners = members.filter { $0["role"]?.string == "owner" }
         let end = shown.view.times.upperBound
         let exits = model.deeds(until: end).filter { $0.act == .leave || $0.act == .deleteAccount }
-        // The heir's entry follows that of the leaving, and only the call's answer waits for it.
+        // The entry that names the new owner follows the entry of the old owner's leaving. Until
+        // the call to leave is answered, the list may show no owner.
         if owners.isEmpty, exits.last?.isDone(by: shown.view.times.lowerBound) == false { return }
         guard owners.count == 1, let owner = record.role(of: owners[0]["user"]) else {
             return report("the group has \(owners.count) owners: \(shown.value.json)", at: end)
@@ -137,7 +140,7 @@ extension PrivacyHolds {
         }
     }
 
-    /// Each report that was accepted has left a text that its author saw.
+    /// Checks that the operator's list has each accepted report, with a text that the reporter saw.
     private mutating func checkReports(_ shown: Disclosure) {
         let (listed, times) = (markedDeeds(in: shown.value), shown.view.times)
         for deed in record.deeds where deed.isDone(by: times.lowerBound) {

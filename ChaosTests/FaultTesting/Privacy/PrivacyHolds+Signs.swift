@@ -1,7 +1,8 @@
 import Base
 
-/// Signs of life and counts. A frame with a sign is allowed if any act that may have caused it
-/// was allowed between its start and the frame's arrival.
+/// Checks signs of activity (presence, delivery and read receipts, typing, signals, statuses) and
+/// unread counts. A frame with such a sign is allowed if an act that may have caused it was allowed
+/// at some time between the act's start and the frame's arrival.
 extension PrivacyHolds {
     /// Looks at the fields of one object.
     mutating func checkSigns(in object: JSONValue, for reader: Role, _ shown: Disclosure) {
@@ -31,7 +32,7 @@ extension PrivacyHolds {
         }
     }
 
-    /// For the marker of a signal or a status.
+    /// Checks a signal or a status that `reader` has received, and that `deed` has written.
     mutating func checkSign(writtenBy deed: Deed, for reader: Role, _ shown: Disclosure) {
         if case .signal(let talk) = deed.act {
             let reason = reasonToStop(deed, in: talk, before: reader, shown)
@@ -47,8 +48,9 @@ extension PrivacyHolds {
         judge(.status, "the status of \(deed.user)", in: shown, against: reason)
     }
 
-    /// For the answer to a message. The node takes `offline` from its own replica of the accounts,
-    /// so it is judged at that replica's position.
+    /// Checks the list `offline` in the acknowledgement of a message. The node computes it from its
+    /// own replica of the accounts, which may lag. So the check allows each state since the last
+    /// change that all replicas had applied.
     mutating func checkOffline(_ shown: Disclosure, after post: Deed) {
         let start = min(post.began, post.accountsApplied ?? post.began)
         let times = start...shown.view.times.upperBound
@@ -75,7 +77,8 @@ extension PrivacyHolds {
             ? nil : "one of them is not in the chat"
     }
 
-    /// A frame needs a `watch` on its connection. Its node may hear of a later block only later.
+    /// The times in which a presence must have been visible. For a frame they begin with the
+    /// `watch` on its connection, because the node may learn of a later block only with a delay.
     private func presenceTimes(for reader: Role, _ shown: Disclosure) -> PrivacyModel.Times {
         guard let greeted = shown.greeted else { return shown.view.times }
         let watch = record.deeds.first {
@@ -84,7 +87,8 @@ extension PrivacyHolds {
         return (watch.map(shown.view.since) ?? shown.view).times
     }
 
-    /// A frame needs an act that may have moved her that far: her mark or entry, or her joining.
+    /// The times in which a receipt must have been visible. They begin with the first act that may
+    /// have moved the user to `position`: marking the chat as read, writing an entry, or joining.
     private func receiptTimes(
         _ position: Int64, of user: Role, in talk: Talk, _ shown: Disclosure
     ) -> PrivacyModel.Times {

@@ -1,12 +1,13 @@
 import Base
 
-/// No text, file or sign of life reaches a user, the operator or the hook unless `PrivacyModel`
+/// No text, file or sign of activity reaches a user, the operator or the hook unless `PrivacyModel`
 /// allows it, and no call succeeds that the model forbids.
 ///
 /// It walks through all JSON of each answer, frame and event, so it also finds a text in a field
 /// that it does not know.
 public struct PrivacyHolds {
-    /// What it counts. A run must show each of them, except `offline` in a run with regions.
+    /// The things that the checker counts. A run that lacks one of them proves nothing, except that
+    /// a run with regions may lack `offline`.
     enum Kind: String, CaseIterable {
         case push = "texts in pushes"
         case resumedPush = "texts after a resume"
@@ -43,13 +44,13 @@ public struct PrivacyHolds {
     }
 
     static let name = "PrivacyHolds"
-    /// The cluster reads the message of a notification at least 2 s after it was sent. A node's
-    /// clock may run fast.
+    /// The cluster reads the text for a notification at least 2 s after the message was sent. This
+    /// value is lower, because a node's clock may run fast.
     private static let notificationDelay = 1_500 * Nanoseconds.millisecond
 
     let model: PrivacyModel
     var record: SceneRecord { model.record }
-    /// Only for lookups.
+    /// Only for lookups: its order is random.
     var counts: [Kind: Int] = [:]
     private var violations: [Violation] = []
 
@@ -99,14 +100,15 @@ public struct PrivacyHolds {
 
     // MARK: Frames and events
 
-    /// The network may delay a frame for any time, so a push is judged by position: a node that
-    /// had pushed an entry to anybody before a session was resumed must resume it in that state.
+    /// Checks a pushed frame. The network may delay it for any time, so its arrival says little
+    /// about what the node knew. But a node that had pushed an entry to anybody before it resumed a
+    /// session knew that entry, and the resumed session's frames must reflect it.
     private mutating func check(_ frame: SceneRecord.Frame) {
         var view = PrivacyModel.View(times: .start...frame.at)
         for earlier in record.frames where frame.isResumed && earlier.node == frame.node {
             if earlier.at < frame.greeted { recordEntry(earlier.value, in: &view) }
         }
-        // A member who was removed stays at the position of his removal.
+        // A removed member gets no entries after the removal, whatever the node knows.
         if model.deeds(until: frame.at).contains(where: { model.removes(frame.reader, $0) }) {
             view.heads[.group] = nil
         }
@@ -211,7 +213,7 @@ public struct PrivacyHolds {
             let seen = deeds.flatMap { model.versions(reportedBy: $0, until: end) }
             return seen.contains { $0.index == version.index } ? nil : "no reporter saw it"
         }
-        // The hook and an export need no membership.
+        // The hook, and the export of a user's own messages, need no membership.
         guard let reader = shown.reader, shown.kind != .export || version.user != reader else {
             return model.reasonToDrop(version, in: view) { _ in true }
         }

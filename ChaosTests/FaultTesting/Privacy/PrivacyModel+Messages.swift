@@ -1,19 +1,20 @@
 /// Who may have a text or a file. A **version** is the deed that sent or edited a message.
 extension PrivacyModel {
-    /// When something was shown, and what its source certainly knew.
+    /// When something was shown, and what the node that showed it certainly knew.
     struct View {
         var times: Times
-        /// The source had each chat's entries up to here. Only for lookups.
+        /// The node had each chat's entries up to this `seq`. Only for lookups: its order is
+        /// random.
         var heads: [Talk: Int64] = [:]
 
-        /// Nothing shows a deed before the deed has begun.
+        /// The same view without the time before `deed` began, when nothing could show the deed.
         func since(_ deed: Deed) -> View {
             let start = min(max(times.lowerBound, deed.began), times.upperBound)
             return View(times: start...times.upperBound, heads: heads)
         }
     }
 
-    /// Whether the source of a view certainly had the entry of this deed.
+    /// Whether the node of the view certainly had the entry of this deed.
     func knows(_ deed: Deed, _ view: View) -> Bool {
         guard let seq = deed.seq, let talk = record.talk(writtenBy: deed.act) else { return false }
         return deed.isDone(by: view.times.lowerBound) || seq <= view.heads[talk] ?? 0
@@ -25,7 +26,8 @@ extension PrivacyModel {
 
     /// Why the version is certainly not part of the message's present state; nil if it may be.
     ///
-    /// - Parameter replaces: whether a later edit replaces the part in question.
+    /// - Parameter replaces: whether a later edit replaces what is being checked, such as the text
+    ///   or the files.
     func reasonToDrop(_ version: Deed, in view: View, _ replaces: (Act) -> Bool) -> String? {
         guard version.mayHaveEffect, let message = version.act.writtenMessage else {
             return "it was refused"
@@ -40,7 +42,7 @@ extension PrivacyModel {
         return edit.map { "deed \($0.index) has replaced it" }
     }
 
-    /// Why `reader` certainly cannot read the version's message; nil if he may.
+    /// Why `reader` certainly cannot read the version's message; nil if the reader may.
     func reasonToWithhold(_ version: Deed, from reader: Role, in view: View) -> String? {
         guard let talk = record.talk(writtenBy: version.act),
             let post = version.act.writtenMessage.flatMap(record.post(of:)),
@@ -60,7 +62,7 @@ extension PrivacyModel {
         }
     }
 
-    /// Why `reader` must not have the version's text; nil if he may.
+    /// Why `reader` must not have the version's text; nil if the reader may.
     func reasonToHideText(_ version: Deed, from reader: Role, in view: View) -> String? {
         reasonToDrop(version, in: view) { _ in true }
             ?? reasonToWithhold(version, from: reader, in: view)
@@ -77,8 +79,9 @@ extension PrivacyModel {
         }
     }
 
-    /// Whether the report may copy this version although no user can read it. It may if its author
-    /// got the message, unless she has certainly written in the chat and never left it.
+    /// Whether the report may copy this version although no user can read it any more. It may if
+    /// the reporter received the message, unless the reporter has certainly written in the chat and
+    /// never left it.
     func mayRecover(_ version: Deed, by report: Deed, until end: WorldTime) -> Bool {
         guard case .report(let message) = report.act, version.act.writtenMessage == message,
             version.mayHaveEffect, let post = record.post(of: message),
@@ -116,7 +119,7 @@ extension PrivacyModel {
             let seq = version.act.writtenMessage.flatMap(record.post(of:))?.seq
         else { return false }
         return values(from: false, during: times) { deed -> Bool? in
-            // Her settings of a group end with her membership.
+            // A user's settings for a group chat end with the membership.
             if talk == .group, mayRemove(reader, deed) { return false }
             return deed.user == reader && deed.act == .clear(talk) ? deed.through >= seq : nil
         } == [true]

@@ -1,8 +1,10 @@
-/// What the deeds of a scene say about its users. It shares no code with the product.
+/// What the deeds of a scene say about who may see and do what. It shares no code with the product,
+/// so that it cannot repeat the product's mistakes.
 ///
 /// A deed is certainly in force from its answer on. It may be in force from its start, and an
-/// attempt without an answer may take effect at any later time. Each question is about a span of
-/// time, and names what is *possible* in it or what is *certain* through all of it.
+/// attempt without an answer may take effect at any later time. So each function is about a span of
+/// time. It says either what is *possible* at some moment of the span (`mayBeFriends`), or what is
+/// *certain* through all of it (`blocks`).
 struct PrivacyModel {
     typealias Times = ClosedRange<WorldTime>
 
@@ -24,7 +26,7 @@ struct PrivacyModel {
         return current.union(late)
     }
 
-    /// Whether the user's `act` is certainly in force, and not undone by her act `undoing`.
+    /// Whether the user's `act` is certainly in force, and not undone by that user's act `undoing`.
     func holds(_ act: Act, undoing: Act? = nil, of user: Role, during times: Times) -> Bool {
         possibilities(of: act, undoing: undoing, of: user, during: times) == [true]
     }
@@ -57,7 +59,8 @@ struct PrivacyModel {
         mayWantFriend(one, other, during: times) && mayWantFriend(other, one, during: times)
     }
 
-    /// Whether her direct chat with `other` may be no request for her.
+    /// Whether `user` may have agreed to the direct chat with `other`, so that it is no longer a
+    /// chat request.
     func mayHaveConsented(_ user: Role, to other: Role, until time: WorldTime) -> Bool {
         let talk = Talk.between(user, other)
         return mayBeFriends(user, other, during: .start...time)
@@ -68,8 +71,8 @@ struct PrivacyModel {
             }
     }
 
-    /// Whether she has certainly declined a request of `sender`, and has not turned to him since.
-    /// No run lasts for the day after which he may ask again.
+    /// Whether `user` has certainly declined a chat request of `sender`, and has not contacted
+    /// `sender` since. A declined sender may ask again after a day, but no run lasts that long.
     func hasDeclined(_ user: Role, _ sender: Role, during times: Times) -> Bool {
         guard !mayBeFriends(user, sender, during: .start...times.upperBound) else { return false }
         let talk = Talk.between(user, sender)
@@ -99,13 +102,14 @@ struct PrivacyModel {
             && isRequest(of: sender, to: deed.user, during: deed.began...(deed.done ?? deed.began))
     }
 
-    /// Whether `sender` has certainly begun a direct chat to which she has not agreed.
+    /// Whether `sender` has certainly begun a direct chat to which `user` has not agreed.
     func isRequest(of sender: Role, to user: Role, during times: Times) -> Bool {
         holds(.open(user), of: sender, during: times)
             && !mayHaveConsented(user, to: sender, until: times.upperBound)
     }
 
-    /// Whether `sender` has created the group with her, and nothing has happened to it since.
+    /// Whether `sender` has created the group chat with the deed's user in it, and nothing else has
+    /// happened in the scene.
     private func isGroupRequest(of sender: Role, before deed: Deed) -> Bool {
         let earlier = record.deeds[..<deed.index].filter {
             ![.register, .logIn, .connect].contains($0.act)
@@ -123,14 +127,14 @@ struct PrivacyModel {
         }
     }
 
-    /// Whether her choice of `presence` certainly leaves `reader` out.
+    /// Whether the `presence` setting of `user` certainly excludes `reader`.
     func choiceHides(_ user: Role, from reader: Role, during times: Times) -> Bool {
         let audiences = audiences(of: user, during: times)
         return !audiences.contains(.contacts)
             && !(audiences.contains(.friends) && mayBeFriends(user, reader, during: times))
     }
 
-    /// Why `reader` must not see her presence; nil if he may.
+    /// Why `reader` must not see the presence of `user`; nil if the reader may.
     func reasonToHidePresence(of user: Role, from reader: Role, during times: Times) -> String? {
         if blocks(user, reader, during: times) { return "she has blocked him" }
         if choiceHides(user, from: reader, during: times) { return "her choice leaves him out" }
@@ -138,7 +142,7 @@ struct PrivacyModel {
             ? nil : "they are not friends, and she has not agreed to a direct chat"
     }
 
-    /// Why `sender` must not begin a chat with her or add her; nil if he may.
+    /// Why `sender` must not begin a chat with `user` or add that user; nil if the sender may.
     func reasonToKeepAway(_ sender: Role, from user: Role, during times: Times) -> String? {
         if blocks(user, sender, during: times) { return "\(user) has blocked him" }
         if mayBeFriends(user, sender, during: times) { return nil }
@@ -148,7 +152,7 @@ struct PrivacyModel {
             ? "only friends may reach \(user)" : nil
     }
 
-    // MARK: The group
+    // MARK: The group chat
 
     func mayBeMember(_ user: Role, of talk: Talk, during times: Times) -> Bool {
         guard talk == .group else { return talk.partner(of: user) != nil }
@@ -168,7 +172,8 @@ struct PrivacyModel {
             }
     }
 
-    /// Whether the last invite of `admin` has certainly ended with his standing.
+    /// Whether the last invite of `admin` has certainly ended, because the admin was banned,
+    /// removed or demoted.
     func hasInviteEnded(of admin: Role, by time: WorldTime) -> Bool {
         let done = record.deeds.filter { $0.isDone(by: time) }
         guard let invite = done.last(where: { $0.user == admin && $0.act == .invite }),

@@ -2,7 +2,7 @@ import Base
 
 /// The sockets of a scene. One that breaks stays closed until the script connects again.
 extension Scene {
-    /// A user who is deleted or disabled never gets `welcome`.
+    /// Attempts to connect are limited, because a deleted or disabled user never gets `welcome`.
     private static let triesMaximum = 5
     private static let pingInterval = 3 * Nanoseconds.second
 

@@ -1,7 +1,8 @@
 import Base
 import HTTPWire
 
-/// Plays one script with users of its own: one act after the other, each until it has an answer.
+/// Plays one `Script` with users of its own. It performs one act after the other, and retries each
+/// until it has an answer.
 struct Scene: Sendable {
     /// One attempt of the last deed's request.
     private struct Attempt: Sendable {
@@ -19,7 +20,7 @@ struct Scene: Sendable {
     }
 
     static let answerTimeout = 3 * Nanoseconds.second
-    /// The id of a connection has the scene's number above this bit.
+    /// The bits of a connection's id from this one up hold the scene's number.
     static let connectionBits: UInt64 = 32
 
     var record: SceneRecord
@@ -31,13 +32,13 @@ struct Scene: Sendable {
     private var steps: ArraySlice<Script.Step>
     private var call: SceneCall?
     private var attempt: Attempt?
-    /// The pages so far of an export.
+    /// While an export is being read: when it began, and the entries of its pages so far.
     private var export: (began: WorldTime, entries: [JSONValue])?
     private var connectionsCount: UInt64 = 0
-    // Both are only for lookups.
+    // Both are only for lookups: their order is random.
     var sockets: [Role: SceneSocket] = [:]
     var sessions: [Role: Session] = [:]
-    /// The user who waits for `welcome`, and how many more connections she will try.
+    /// The user who waits for `welcome`, and how many more connections to try.
     var connecting: (user: Role, triesLeft: Int)?
     let sharesNode: Bool
     /// See `Deed.accountsApplied`.
@@ -69,7 +70,8 @@ struct Scene: Sendable {
         world.wake(client, at: time)
     }
 
-    /// Most acts follow the last answer at once, while other nodes may still lag.
+    /// Schedules the next act. Most acts follow the last answer at once, while other nodes may
+    /// still lag behind.
     mutating func rest(_ world: inout some ClientWorld) {
         let longest = (random.chance(0.7) ? 1 : 100) * Nanoseconds.millisecond
         wake(after: random.within(1...longest), &world)

@@ -1,6 +1,7 @@
 import Base
 
-/// The HTTP request of an act, written from the protocol and without the types of `ChatWire`.
+/// The HTTP request of an act. It is written from the protocol's documentation, without the types
+/// of `ChatWire`.
 struct SceneCall: Sendable {
     static let exportPath = "/admin/v1/exports/entries"
 
@@ -37,7 +38,7 @@ struct SceneCall: Sendable {
 
 /// Makes the request or frame of a deed from the ids that the scene has learnt so far.
 struct CallWriter {
-    /// An earlier act was refused, so this one has nothing to name.
+    /// The act needs an id that the scene never got, because an earlier act was refused.
     struct MissingID: Error {}
 
     private static let picture: Bytes = "a picture"
@@ -125,7 +126,8 @@ struct CallWriter {
 
     // MARK: Bodies
 
-    /// The directory finds the beginnings of words, so that of scene 1 must not begin scene 17's.
+    /// The directory searches by prefix. The `x` keeps a search for scene 1 from finding the users
+    /// of scene 17.
     private var namePrefix: String { "scene\(record.number)x-" }
     private var name: String { "\(namePrefix)\(deed.user)" }
     private var credentials: JSONValue { ["name": .text(name), "password": "what a scene needs"] }

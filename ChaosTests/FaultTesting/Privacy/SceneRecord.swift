@@ -24,10 +24,10 @@ public struct SceneRecord: Sendable {
 
     let number: Int
     let title: String
-    /// One after the other: a deed begins after the answer to the one before.
+    /// The deeds are sequential: each one begins after the answer to the one before.
     public var deeds: [Deed] = []
     public var frames: [Frame] = []
-    // The ids that the cluster has given. All three are only for lookups.
+    // The ids that the cluster has given. All three are only for lookups: their order is random.
     public var users: [Role: String] = [:]
     public var chats: [Talk: String] = [:]
     public var files: [Int: String] = [:]
@@ -67,12 +67,12 @@ public struct SceneRecord: Sendable {
     }
 }
 
-/// An act with its outcome. It covers all attempts of one request.
+/// An `Act` that a user has performed, with its outcome. It covers all attempts of one request.
 public struct Deed: Sendable {
     public struct Answer: Sendable {
         let status: Int
         let body: JSONValue
-        /// From the start of the attempt that got it.
+        /// From the start of the attempt that got this answer, to the answer.
         let times: ClosedRange<WorldTime>
 
         public init(status: Int, body: JSONValue, times: ClosedRange<WorldTime>) {
@@ -80,21 +80,21 @@ public struct Deed: Sendable {
         }
     }
 
-    /// Its place in the record.
+    /// The deed's index in `SceneRecord.deeds`.
     let index: Int
     let user: Role
     let act: Act
     let began: WorldTime
-    /// Among the user's devices.
+    /// The index among the user's devices.
     public var device = 0
     /// Nil for a frame, and while no attempt has a definite answer.
     public var answer: Answer?
     /// An attempt had no definite answer, and may take effect at any later time.
     public var isUncertain = false
-    /// The `seq` up to which it marks or clears.
+    /// The `seq` up to which the deed marks a chat as read, or clears it.
     public var through: Int64 = 0
-    /// When it was sent, all nodes had applied the changes of accounts that were answered until
-    /// then. Nil if they had all of them.
+    /// How far the replicas of the accounts lagged when the request was sent. All nodes had applied
+    /// the changes that were answered before this time. Nil if no node lagged.
     var accountsApplied: WorldTime?
 
     public init(index: Int, user: Role, act: Act, began: WorldTime) {
@@ -117,7 +117,8 @@ public struct Deed: Sendable {
     }
 }
 
-/// The start of a text, status or signal. It names the deed that wrote it.
+/// A unique text for a message, status or signal. It names the deed that wrote it, so that the
+/// checker can trace each text that a user is shown.
 struct Marker: Hashable, Sendable {
     /// Each text has this word, so one search finds all.
     static let word = "secret"

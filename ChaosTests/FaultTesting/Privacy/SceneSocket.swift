@@ -1,7 +1,8 @@
 public import Base
 import HTTPWire
 
-/// The WebSocket of one user of a scene, or of a thief. It keeps the frames as JSON.
+/// The WebSocket of one user of a scene, or of a thief in the simulator's `Thefts`. It keeps the
+/// frames as JSON.
 public struct SceneSocket: Sendable {
     private static let mask: UInt32 = 0x5CE7_E001
 
@@ -9,7 +10,7 @@ public struct SceneSocket: Sendable {
     public let node: Int
     /// When `hello` was sent.
     var greeted: WorldTime?
-    /// Nil before `welcome`.
+    /// Whether the session was resumed; nil before `welcome`.
     var isResumed: Bool?
     /// When the client last sent a frame.
     var lastSent = WorldTime.start

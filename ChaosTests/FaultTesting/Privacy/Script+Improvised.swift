@@ -52,7 +52,7 @@ extension Script {
         ])
     }
 
-    /// - Parameter authors: of each message so far.
+    /// - Parameter authors: the author of each message so far.
     private static func writing(
         by user: Role, to other: Role, in talk: Talk, _ authors: inout [Role],
         _ random: inout SeededRandom

@@ -84,7 +84,7 @@ extension Script {
             .ben(.post(3, .between(.ben, .cleo))), .ben(.delete(3)), .dan(.post(4, .group)),
         ])
 
-    // MARK: Standing
+    // MARK: Roles
 
     static func lostStanding(_ random: inout SeededRandom) -> Script {
         Script(
@@ -117,7 +117,7 @@ extension Script {
             .ben(.look(.list)),
         ])
 
-    // MARK: The present state
+    // MARK: Edits, deletions and history
 
     static let newcomer = Script(
         "a newcomer",

@@ -1,12 +1,12 @@
 import Base
 
-/// The acts of a scene. A script expects nothing: it only leads to a state in which a rule
-/// matters, and a checker judges each script by the same model.
+/// The acts of a scene. A script has no expected results. It only leads to a state in which a rule
+/// matters, and one checker judges all scripts by the same model.
 struct Script: Sendable {
     struct Step: Sendable {
         let user: Role
         let act: Act
-        /// Among the user's devices. Only the first one has a socket.
+        /// The index among the user's devices. Only the first device has a socket.
         var device = 0
 
         func on(_ device: Int) -> Step { Step(user: user, act: act, device: device) }
@@ -22,7 +22,8 @@ struct Script: Sendable {
 
     let title: String
     let steps: [Step]
-    /// Whether the sockets go to one node, so that one shows what the node knows of the others.
+    /// Whether all sockets go to one node. The frames on one socket then prove what that node knew
+    /// when it served the others.
     var sharesNode = false
 
     init(_ title: String, _ parts: [Step]...) {
@@ -30,7 +31,8 @@ struct Script: Sendable {
         steps = parts.flatMap(\.self)
     }
 
-    /// With the log-ins of all who act, and with what an act needs just before it.
+    /// The steps, preceded by the registrations and log-ins of their users. A step that needs a
+    /// connection or an upload gets one just before it.
     var allSteps: [Step] {
         let cast = Role.allCases.filter { user in steps.contains { $0.user == user } }
         let logIns = cast.flatMap { user -> [Step] in
@@ -52,7 +54,7 @@ struct Script: Sendable {
         return looks.map { Step(user: user, act: .look($0)) }
     }
 
-    /// The written scripts take turns with improvised ones.
+    /// The written scripts alternate with improvised ones.
     static func numbered(_ number: Int, _ random: inout SeededRandom) -> Script {
         let written: [Script] = [
             request(&random), choices(&random), declinedChat(&random), declinedGroup(&random),

@@ -5,10 +5,10 @@ public import Base
 public struct Stage: Sendable {
     private static let lastScenesMaximum = 4
 
-    /// The index under which all scenes use their `ClientWorld`.
+    /// The client index that all scenes share in their `ClientWorld`.
     public let client: Int
     public private(set) var hasBegun: Bool
-    /// All running nodes have applied the changes of accounts that were answered until then.
+    /// All running nodes have applied the changes of accounts that were answered before this time.
     public var accountsApplied: WorldTime?
     private let plan: FaultPlan
     private var random: SeededRandom
@@ -43,7 +43,8 @@ public struct Stage: Sendable {
         }
     }
 
-    /// After the faults, friends do all that is allowed. So a cluster that shows nothing fails.
+    /// Plays a scene after the faults in which friends do all that is allowed. Without it, a
+    /// cluster that shows nothing to anybody would pass.
     public mutating func playLastScene(_ world: inout some ClientWorld) {
         guard plan.scenes > 0 else { return }
         calmSince = calmSince ?? world.now
@@ -63,8 +64,9 @@ public struct Stage: Sendable {
         }
     }
 
-    /// Whether the run must go on for a notification that is owed. If a late fault or a route's
-    /// pause has cost the last scenes their evidence, they are played again.
+    /// Whether the run must go on because a notification is still due. A late fault or a
+    /// `Retry-After` may keep the last scenes from reaching all situations that the checker needs.
+    /// This function then plays them again.
     public mutating func awaitsNotifications(
         after calls: [ReceiverCall], _ world: inout some ClientWorld
     ) -> Bool {
@@ -98,7 +100,8 @@ public struct Stage: Sendable {
         for index in scenes.indices {
             if let due = scenes[index].dueAt, due <= world.now { scenes[index].run(&world) }
         }
-        // A late fault or a move of the ring may have ended a session of the last scene.
+        // Play the last scene again if it had no resumed session with a text. A late fault or a
+        // change of the user's home node may have ended that session.
         guard !plan.hasPush, (1..<Self.lastScenesMaximum).contains(scenes.count - plan.scenes),
             let last = scenes.last, last.dueAt == nil,
             !last.record.frames.contains(where: { $0.isResumed && $0.value["text"] != nil })

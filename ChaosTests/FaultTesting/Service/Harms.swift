@@ -20,7 +20,7 @@ extension RunRecord {
     private func recovery(after end: WorldTime, _ states: Spans<FaultLog.NodeSighting.State>)
         -> WorldTime
     {
-        // A sighting rests on answers that may be a second old.
+        // Skip the first second: a sighting may be based on answers from before the end.
         let earliest = end.advanced(by: Nanoseconds.second)
         let latest = end.advanced(by: plan.healSeconds * Nanoseconds.second)
         let ready = states.overlapping(earliest...latest).first { $0.value == .ready }
@@ -29,7 +29,7 @@ extension RunRecord {
 }
 
 extension FaultLog.NodeSighting.State {
-    /// Whether the node has a process that the run lets work.
+    /// Whether the node has a process that is neither paused nor stopping.
     var isRunning: Bool {
         switch self {
         case .absent, .down, .paused, .stopping: false

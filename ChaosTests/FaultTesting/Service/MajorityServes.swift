@@ -1,12 +1,16 @@
 import Base
 import Placement
 
-/// While the same majority of each needed group's voters stays unharmed, no client of an unharmed
-/// node waits longer than `pauseSecondsMaximum`.
+/// Checks availability. While the same majority of each needed replica group's voters stays
+/// unharmed, no client of an unharmed node waits longer than `pauseSecondsMaximum`.
 ///
-/// It must be the same majority: faults that hit one leader after the other may stop any cluster.
-/// A group counts from its first sighting until it is retired. A call may need the membership
-/// groups of a name, the actor, other users and the chat, so it counts as needing all of them.
+/// It must be the same majority, because faults that hit one leader after the other may stop any
+/// cluster. For example, with the voters n1, n2 and n3, a wait counts while only n1 is harmed. A
+/// wait during which first n1 and then n2 is harmed is cut into periods, and each is judged alone.
+///
+/// A group counts from its first sighting until it is retired after a split. A call may need the
+/// membership groups of a name, of several users and of a chat, so the checker assumes that each
+/// call needs all membership groups.
 struct MajorityServes {
     /// One client waits for one answer.
     private struct Wait {
@@ -16,7 +20,8 @@ struct MajorityServes {
         let operations: () -> [String]
     }
 
-    /// A time with a majority, and the nanoseconds of it that count as waiting.
+    /// A period of a wait in which one majority was unharmed, and the nanoseconds of it that count
+    /// as waiting.
     private typealias Part = (times: ClosedRange<WorldTime>, waited: Int64)
 
     /// The time of a wait at one node.
@@ -27,15 +32,16 @@ struct MajorityServes {
     }
 
     private static let name = "MajorityServes"
-    /// What a harmed node may cost a session: its timeouts for an answer and for a new connection.
+    /// The extra time that a session gets for each harmed node. It may be connected to that node,
+    /// and needs its timeouts for an answer and for a new connection to get away.
     private static let detour = 15 * Nanoseconds.second
 
     private let record: RunRecord
     private let harms: Spans<NodeID>
-    /// Those of the plan and their successors, ascending.
+    /// The replica groups of the plan and those that splits have made, ascending.
     private let allGroups: [ReplicaGroupID]
     private let groups: [ReplicaGroupID: Spans<FaultLog.GroupSighting>]
-    /// Only for lookups.
+    /// When each group that was split was seen to be gone. Only for lookups: its order is random.
     private let retirements: [ReplicaGroupID: WorldTime]
 
     private init(_ record: RunRecord) {
@@ -88,7 +94,7 @@ struct MajorityServes {
         let common = allGroups.filter { !GroupNumbers.storesMessages($0) }
         let successors = allGroups.filter(GroupNumbers.isSuccessor)
         return allGroups.flatMap { group in
-            // A probe keeps the name of its group when its chat passes to a successor.
+            // After a split, a probe still has the old group's name, but a successor serves it.
             let needed = common + [group] + (retirements[group] == nil ? [] : successors)
             let all = Probe.all(of: group, in: record.history)
             return record.plan.nodeIDs.enumerated().flatMap { index, node in
@@ -102,7 +108,7 @@ struct MajorityServes {
         }
     }
 
-    /// An attempt does not name its chat, so it needs all groups.
+    /// The HTTP requests. An attempt does not record its chat, so it counts as needing all groups.
     private var requests: [Wait] {
         var all: [[History.Attempt]] = []
         var latest: [Int: Int] = [:]
@@ -167,9 +173,11 @@ struct MajorityServes {
         return violation
     }
 
-    /// Tries all parts that begin when a harm ends or voters change, and end before either.
+    /// Finds the longest period of the wait in which one majority was unharmed. It tries all
+    /// periods that begin when a harm ends or voters change, and that end just before the next harm
+    /// or change.
     ///
-    /// - Returns: nil if none is longer than `floor` nanoseconds.
+    /// - Returns: nil if no period is longer than `floor` nanoseconds.
     private func longestPart(of wait: Wait, above floor: Int64) -> Part? {
         guard let began = wait.stays.map(\.times.lowerBound).min(),
             let ended = wait.stays.map(\.times.upperBound).max(),
@@ -196,7 +204,8 @@ struct MajorityServes {
 
     private func harmed(within times: ClosedRange<WorldTime>) -> Set<NodeID> {
         let harmed = Set(harms.overlapping(times).map(\.value))
-        // The ends of a broken link reach each other only through a third node.
+        // With `brokenLink`, n1 and n2 reach each other only through a third node. If all those are
+        // harmed, no majority is connected.
         let nodes = record.plan.nodeIDs
         let isCut = record.plan.hasBrokenLink && nodes.dropFirst(2).allSatisfy(harmed.contains)
         return isCut ? Set(nodes) : harmed
@@ -214,7 +223,8 @@ struct MajorityServes {
         }
     }
 
-    /// Leaves out the time at harmed nodes, and that in which the run itself was held up.
+    /// The waiting time within `times`, without the time at harmed nodes and the time in which
+    /// `chaos` itself was held up.
     private func waited(_ wait: Wait, within times: ClosedRange<WorldTime>, _ harmed: Set<NodeID>)
         -> Int64
     {

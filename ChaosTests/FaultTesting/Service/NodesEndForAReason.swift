@@ -24,7 +24,7 @@ enum NodesEndForAReason {
         .readError: [.diskFailed, .startRefused],
         .damage: [.diskFailed, .startRefused],
         .downgrade: [.startRefused],
-        // Lost names can leave snapshots without a log.
+        // Lost directory entries can leave a node with snapshots but without a log.
         .lyingSync: [.startRefused],
         // The preloaded library sends the signal.
         .killMidWrite: [.killed],
@@ -32,7 +32,7 @@ enum NodesEndForAReason {
         .command: [.stopped, .killed, .terminated, .diskFailed],
     ]
 
-    /// A node that should stop gives up if its disk does not answer.
+    /// During these faults, a node that gets SIGTERM may exit with the status of a failed disk.
     private static let hangingDisks: Set<NemesisKind> = [
         .diskStall, .logStall, .readStall, .readsHang, .filesHang, .logHangs,
     ]

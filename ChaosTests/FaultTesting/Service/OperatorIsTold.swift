@@ -4,11 +4,13 @@ import Base
 /// lists no problem that a fault has caused.
 public enum OperatorIsTold {
     private static let name = "OperatorIsTold"
-    /// The longest delay of a problem in the manual, and the time after it in which it must appear.
+    /// The manual allows a problem at most `delay` to appear. The checker then looks for it in the
+    /// lists of the next `window`.
     private static let delay = 60 * Nanoseconds.second
     private static let window = 30 * Nanoseconds.second
 
-    /// Faults that stop a node or a link. Others, such as a slow link, may be too mild to tell.
+    /// Faults that stop a node or a link. Others, such as a slow link, may be too mild to be
+    /// reported.
     private static let severe: Set<NemesisKind> = [
         .killOne, .killLeader, .killSeveral, .killAll, .stayAway, .gracefulRestart, .pause,
         .powerOffOne, .powerOffAll, .partition, .isolate, .isolateLeader, .oneWay, .suspend,

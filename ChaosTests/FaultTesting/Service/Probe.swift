@@ -1,10 +1,10 @@
 public import Base
 
-/// A send that asks one node to serve one message group. Unlike the workload's clients, the probes
-/// stay with a node that fails them.
+/// A test message that asks one node to serve one message group. The workload's clients leave a
+/// node that fails them, but probes keep asking it, and so measure each node's availability.
 public enum Probe {
-    /// Of its `Call`, which has the group as its key. It is `fail` if the node refused the message
-    /// for good, and `info` if the node said to try again, or nothing.
+    /// The `op` of a probe's `Call`, whose key is the group. The outcome is `fail` if the node
+    /// refused the message for good, and `info` if the node asked for a retry or did not answer.
     public static let op = "probe"
 
     /// The time from a probe to the next definite answer, to it or to a later probe.
@@ -19,7 +19,8 @@ public enum Probe {
         return history.calls.filter { $0.op == op && $0.key == key }
     }
 
-    /// The waits of a client that has sent all `probes`, and is content with any answer.
+    /// The waits of an imagined client that has sent all `probes`, and stops waiting when any of
+    /// them gets a definite answer.
     public static func waits(of probes: [Call]) -> [Wait] {
         var waits: [Wait] = []
         var open: [Call] = []

@@ -1,4 +1,5 @@
-/// Within `healSeconds` after the faults, and under load, `clusterctl status` is content.
+/// Within `healSeconds` after the faults, and under load, `clusterctl status` reports nothing
+/// wrong.
 enum ReplicasCatchUp {
     private static let name = "ReplicasCatchUp"
 

@@ -7,7 +7,8 @@ public enum SendsArePrompt {
     private static let name = "SendsArePrompt"
     private static let op = "slowest-send"
     private static let waitMaximum = Nanoseconds.second
-    /// After a fault: a registration ends, the ring moves, and the node catches up.
+    /// How long sends may still be slow after a fault. Meanwhile the node's registration expires,
+    /// its users move to other nodes, and the node catches up.
     private static let aftermath = 10 * Nanoseconds.second
 
     /// The record of the slowest among the `count` sends of one second.

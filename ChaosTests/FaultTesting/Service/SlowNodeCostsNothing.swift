@@ -42,7 +42,8 @@ enum SlowNodeCostsNothing {
             violations)
     }
 
-    /// Nodes keep their groups up to a sync or a round trip of 200 ms.
+    /// The one node that the fault makes so slow that it must hand over its leaderships. Nodes keep
+    /// leading with syncs or round trips of up to 200 ms.
     private static func slowNode(of fault: FaultLog.Fault) -> NodeID? {
         let (step, value) = (fault.step, fault.step.value ?? 0)
         guard step.kind == .slowDisk && value >= 250 || step.kind == .slowLinks && value >= 125,

@@ -44,7 +44,9 @@ public enum SlowReadsAreAvoided {
             violations)
     }
 
-    /// A node cannot know of the fault before it reads. Nil if that was too late, or never.
+    /// The period in which the cluster must have reacted to the fault. A node cannot notice the
+    /// fault before it reads, so the period begins 20 s after the first slow request. Nil if there
+    /// was no such request, or if the fault ended before those 20 s.
     private static func settledTimes(of fault: FaultLog.Fault, _ record: RunRecord)
         -> ClosedRange<WorldTime>?
     {
@@ -66,7 +68,8 @@ public enum SlowReadsAreAvoided {
         log.workingTime(within: attempt.times) >= waitMilliseconds * Nanoseconds.millisecond
     }
 
-    /// Reads of several seconds also count as stalled.
+    /// Returns a violation if no problem names the node's reads. Reads of several seconds may be
+    /// reported as `disk_stalled` instead of `disk_slow`.
     private static func silence(
         about fault: FaultLog.Fault, during times: ClosedRange<WorldTime>, _ log: FaultLog
     ) -> Violation? {

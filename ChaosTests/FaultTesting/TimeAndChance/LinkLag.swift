@@ -7,8 +7,8 @@ public struct LinkLag: Sendable {
     /// Long enough to reach the highest peak, and to stay there for a while.
     public static let lengthMilliseconds: ClosedRange<Int64> = 50_000...60_000
 
-    /// Seconds of delay that each second adds. Nodes send on each link once a second and close it
-    /// after six silent ones, so the gaps must stay well below that.
+    /// Seconds of delay that each second adds. Nodes send on each link once a second, and close it
+    /// after six seconds of silence, so the gaps between arrivals must stay well below that.
     private static let growth: Int64 = 2
 
     private let times: ClosedRange<WorldTime>
@@ -19,7 +19,7 @@ public struct LinkLag: Sendable {
         peak = peakMilliseconds * Nanoseconds.millisecond
     }
 
-    /// The nanoseconds by which bytes are late that are sent now.
+    /// The delay, in nanoseconds, of bytes that are sent now.
     public func delay(at now: WorldTime) -> Int64 {
         let passed: Int64 = now.nanoseconds - times.lowerBound.nanoseconds
         let left: Int64 = times.upperBound.nanoseconds - now.nanoseconds

@@ -8,11 +8,11 @@ public enum WideRange: Sendable {
     case roundTripMilliseconds
     case bytesPerSecond
     case lostPacketsPerThousand
-    /// How long a process waits for a processor between two turns.
+    /// How long a process waits for a processor between two iterations of its event loop.
     case turnMilliseconds
-    /// From a throttled control group to a migrating virtual machine.
+    /// From a throttled cgroup to a migrating virtual machine.
     case pauseMilliseconds
-    /// Far beyond real clocks.
+    /// The range goes far beyond the drift of real clocks.
     case driftPartsPerMillion
     case faultMilliseconds
 
@@ -41,7 +41,8 @@ public enum WideRange: Sendable {
         }
     }
 
-    /// Each doubling within the range is about equally likely.
+    /// Draws a value on a logarithmic scale: each doubling within the range is about equally
+    /// likely.
     public func draw(_ random: inout SeededRandom) -> Int64 {
         let doublings =
             Int64.bitWidth - ((range.upperBound - 1) / range.lowerBound).leadingZeroBitCount

@@ -1,5 +1,6 @@
-/// A situation that a run is meant to meet. A `Tally` counts each of them. `chaos` has the
-/// correspondents' counts in its history.
+/// A situation that a run is meant to reach, because a rule could be broken in it. A `Tally` counts
+/// each case, and a plan's `expects` can demand a minimum. The simulator counts all cases. `chaos`
+/// counts only those of the correspondents.
 public enum CheckedCase: String, CaseIterable, Sendable {
     /// Entries that had to show their content, and files that had to be there.
     case liveEntries, liveFiles
@@ -19,24 +20,29 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     /// Messages of the clients that were sent and acknowledged between the plan's first fault and
     /// the end of its faults.
     case acknowledgedMessages
-    /// Faults before the clients had logged in, and starts that found the end of their log torn.
+    /// Faults before the clients had logged in, and starts at which a node found a torn write at
+    /// the end of its log.
     case faultsInFounding, tornLogs
     /// Power cuts while a backup was taken, and while restored nodes first started.
     case faultsInBackups, faultsInRestores
-    /// Files that were sent during a backup, and captured states whose last run was on no disk.
+    /// Files that were sent during a backup, and backups that captured a group's state before its
+    /// newest history file was on any disk.
     case filesSentInBackups, unwrittenRuns
-    /// Runs of a history that a restore gave up, and runs with another bad block in each copy.
+    /// History files from a history that a restore had abandoned, and history files whose copies
+    /// each had a different bad block.
     case abandonedRunsSupplied, differentBlocksDamaged
     /// Acknowledged edits, deletions, reactions and pins, and files that were uploaded and sent.
     case amendments, uploads
 
-    /// Answers of `status`, and outages that it had to report.
+    /// Answers of `clusterctl status` that were healthy (green) or not, and outages that it had to
+    /// report.
     case green, notGreen, outagesTold
-    /// The loss of a domain near the end of a run.
+    /// The loss of a node, host or zone near the end of a run.
     case oneNodeLost, severalNodesLost, nothingToLose, oldChatsServed
     /// At rest, three voters of the coordination group on five nodes or more.
     case threeCoordinators
-    /// Endings for which the faults and the operator have left too few nodes.
+    /// Final scenarios that were skipped, because the faults and the operator had left too few
+    /// nodes.
     case endingsSkipped
     /// Upgrades node by node from the previous format, and the key `addsBucket`.
     case rollingUpgrades, bucketsAdded
@@ -47,7 +53,8 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case movesInterrupted, newVotersLost
     /// Commands that were undone while their replies were lost, and lists that `sync` has matched.
     case undoneCommands, convergedLists
-    /// Messages that an overloaded shell had refused, and runs in which service then returned.
+    /// Messages of clients that an overloaded node refused, and runs in which service then
+    /// returned.
     case shedMessages, overloadsSurvived
     case replicasOfDeadNode
     /// What the median node and the coordination group's leader send in an idle second.
@@ -63,8 +70,8 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case majoritiesWiped, witnessesBelieved, logsKept, logsPutBack
     /// Machines that were replaced, and those that served clients before their replicas were whole.
     case machinesReplaced, servedBeforeWhole
-    /// Runs that had to serve while slow, those that were too slow for that, and those in which one
-    /// node was much slower than the others.
+    /// Runs in which the cluster had to serve although it was slow, runs in which it was too slow
+    /// for that, and runs in which one node was much slower than the others.
     case servedWhileSlow, tooSlowToServe, loneSlowNodes
     /// Revoking calls that ended with a success, with a refusal because an earlier attempt had done
     /// the work, and with either while a link lagged.
@@ -88,7 +95,8 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     case accountsAway
     /// The coordination group was recovered from a replica that lacked a split.
     case splitsForgotten
-    /// Crashes at a moment of a change. `CrashPoint` in the simulator describes each moment.
+    /// Crashes at chosen moments of a join, a removal or a split. `CrashPoint` in the simulator
+    /// describes each moment.
     case crashesOfController, crashesOfSeed, crashesOfNewNode, lossesOfNewNode, crashesOfLeavingNode
     case crashesBeforeEnd, crashesBeforeSuccessors, crashesAfterSuccessors, absencesForSplit
     case fullDisksInSplit, crashesInTrim, crashesWithNotes
@@ -104,42 +112,47 @@ public enum CheckedCase: String, CaseIterable, Sendable {
     /// Requests to the bucket, and their faults.
     case bucketRequests, bucketRefusals, bucketHangs, unansweredChanges, wrongReads, droppedWrites
     case lateChanges, lateDeletions, writesAfterDeletion, throttledRequests
-    /// What has happened to files that have been cold, and to their groups.
+    /// What has happened to attachments that were only in the bucket (cold), and to their groups.
     case partsCooled, coldDownloads, coldDownloadsFailed, coldFilesExpired, coldFilesErased
     case powerCutsWithColdParts, successorsWithColdParts, newVotersWithColdParts
-    /// The endings of runs with a bucket.
+    /// The final scenarios of runs with a bucket.
     case bucketOutages, prefixesOfOthers, cooledBesideLastCopy, bucketsTurnedOff, prefixesEmptied
     case expiryRules, objectsExpired, objectsArchived
     case coldPartsBackedUp, restoresOntoDisks, restoresIntoPrefix
     case recoveriesFromReplica, recoveriesFromBackup, revivedPartsGivenUp, straysDeleted
 
-    /// The readers' rows for which the model has one count, or only bounds.
+    /// Rows of the `Readers`' chat lists for which the model knows the exact unread count, or only
+    /// bounds.
     case exactRows, boundedRows
-    /// Exact rows with messages beyond the recent list, with unread replies before `read`, with
-    /// messages that will expire, and of a user who has blocked somebody.
+    /// Exact rows of special kinds: with messages older than the chat's list of recent ones, with
+    /// unread replies before `read`, with messages that will expire, and of a user who has blocked
+    /// somebody.
     case exactRowsWithOlder, exactRowsWithReplies, exactRowsWithTimers, exactRowsWithBlocks
     case totals, keptAndColdRows, chatsReadToTheEnd
     case threadStates, receipts, positionsAfterImports, rings
-    /// The phones' badges for which the model has one number or only bounds, and notifications
-    /// that came over a minute after their message.
+    /// Badges of the `Phones` for which the model knows the exact number or only bounds, and
+    /// notifications that came over a minute after their message.
     case exactBadges, boundedBadges, ringsAfterPresence
 
-    /// Posts by what the app's check has made of them. A failed check holds a post or lets it pass.
+    /// Messages by the result of the app's check. If the check fails, the message is either held
+    /// back or passed.
     case acceptedByCheck, changedByCheck, refusedByCheck, heldByFailedCheck, passedByFailedCheck
     case checkedEdits, checkedRepeats, checkedPairsInOrder
 
-    /// What living log-ins have got, and what ended ones have asked or waited for.
+    /// What valid log-ins have received, and what ended log-ins have tried to receive.
     case livingCalls, livingFrames, livingPushes
     case endedCalls, endedRefreshes, endedSockets, endedPushTokens, listsAfterEnd
-    /// Calls without proof, and codes that were mailed although a thief had entered an address.
+    /// Refused calls of thieves, and codes that were mailed after a thief had tried to enter an
+    /// address.
     case thievesRefused, mailsAfterTheft
-    /// Several nodes had one secret at the same time, and one accepted it.
+    /// A code or an ID token was presented to several nodes at the same time, and one accepted it.
     case mailedCodeRaces, stepRaces, recoveryCodeRaces, idTokenRaces
     case usedCodesTried, endedCodesTried
-    /// Keys that went to one of several rivals, to a second account, or to one after a thief.
+    /// Identities and addresses that went to one of several competing accounts, that passed to a
+    /// second account, or that an account took after a thief had been refused.
     case identityRaces, addressRaces, keysPassedOn, keysAfterRefusal
 
-    /// Thieves go on after the faults until they have met these.
+    /// The simulator's `Thefts` go on after the faults until they have reached these cases.
     public static let ofAccounts = Array(allCases.drop { $0 != .livingCalls })
 
     public static let ofCorrespondents = Array(allCases.prefix { $0 != .acknowledgedMessages })

@@ -5,7 +5,8 @@ extension Finding {
         return Self.promises[checker] ?? String(words.joined().lowercased().drop { $0 == " " })
     }
 
-    /// By checker. For the others, the words of the name say enough.
+    /// The descriptions by checker. A checker that is missing here is described by the words of its
+    /// name.
     private static let promises: [String: String] = [
         "AcceptedIsNeverLost": "no acknowledged message is lost",
         "AnswersAreWellFormed": "answers follow the protocol",

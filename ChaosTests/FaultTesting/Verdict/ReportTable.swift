@@ -20,7 +20,7 @@ public struct ReportTable: Sendable {
         }
     }
 
-    /// With more faults, a report sums them up by kind.
+    /// A report lists up to this many faults one by one. With more, it sums them up by kind.
     public static let singleFaultsMaximum: Int = 12
 
     public let columns: [Column]
@@ -42,7 +42,7 @@ public struct ReportTable: Sendable {
         }
     }
 
-    /// The last column may be of any length. Longer cells of the others are cut.
+    /// The table for a terminal. Cells are cut to 56 characters, except in the last column.
     public var text: String {
         let lines = ([columns.map(\.name)] + rows.map(\.cells)).map { cells in
             cells.dropLast().map { $0.printable(limit: 56) } + cells.suffix(1)

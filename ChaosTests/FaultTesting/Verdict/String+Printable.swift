@@ -1,7 +1,8 @@
-/// Texts from plans, logs and users stay text, wherever a report shows them.
+/// Escapes texts from plans, logs and users, so that a terminal, a page or a shell cannot interpret
+/// them.
 extension String {
-    /// At most `limit` scalars, of which none steers a terminal, turns the direction of writing,
-    /// or is forbidden in XML.
+    /// At most `limit` scalars, of which none controls a terminal, changes the direction of
+    /// writing, or is forbidden in XML.
     public func printable(limit: Int = 400) -> String {
         var result = ""
         for scalar in unicodeScalars.prefix(limit) {

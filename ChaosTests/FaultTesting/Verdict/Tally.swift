@@ -1,13 +1,13 @@
 import Base
 
-/// What a run has met: how often each checker has compared something, and how often each
-/// `CheckedCase` has occurred. A plan's `expects` names the least numbers for a run to prove
-/// anything.
+/// What a run has exercised: how often each checker has compared something, and how often each
+/// `CheckedCase` has occurred. A run proves nothing unless it reaches the numbers in its plan's
+/// `expects`.
 public struct Tally: Equatable, Sendable {
     /// All that a run can count: the checkers, and then the cases.
     public static let names: [String] = checkers + CheckedCase.allCases.map(\.rawValue)
 
-    /// Only for lookups. It has no zeros.
+    /// Only for lookups: its order is random. It has no zeros.
     private var counts: [String: Int] = [:]
 
     public init() {}

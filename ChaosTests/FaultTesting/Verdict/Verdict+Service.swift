@@ -3,7 +3,7 @@ import Base
 extension Verdict {
     /// The checkers of service, processes and reports during the faults.
     static func ofService(_ record: RunRecord) -> [Finding] {
-        // A simulated run has no log: its own checkers see inside the nodes.
+        // A simulated run has no fault log. The simulator's own checkers see inside the nodes.
         guard record.log.loadBegan != nil || !record.log.ends.isEmpty else { return [] }
         return [
             MajorityServes.finding(in: record), ReplicasCatchUp.finding(in: record),
@@ -14,11 +14,12 @@ extension Verdict {
         ].compactMap(\.self)
     }
 
-    /// All other checkers pass if nothing works. This one doubts such a run.
+    /// A cluster that serves nothing would pass all other checkers. This one marks such a run as
+    /// proving nothing.
     private static func ofLoad(_ record: RunRecord) -> Finding {
         let history = record.history
         let first = record.log.faults.map(\.began).min() ?? FaultLog.never
-        // Clients also try the nodes that have not joined yet.
+        // Leave out the attempts at nodes that have not joined yet.
         let early = history.attempts.filter {
             $0.times.upperBound < first && $0.node < record.plan.nodes - record.plan.lateNodes
         }

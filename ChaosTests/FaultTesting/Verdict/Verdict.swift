@@ -16,11 +16,11 @@ public struct Finding: Sendable {
     public let checker: String
     /// How much it looked at, such as `412 messages`.
     public var lookedAt: String
-    /// How many things it compared. For `chaos`, a checker of the history counts what it was
-    /// offered instead.
+    /// How many things the checker compared. In `chaos`, the checkers of `HistoryChecker` give the
+    /// size of their input instead.
     public var count: Int
     public var violations: [Violation]
-    /// Why it could not decide.
+    /// Why the checker could not decide. Any entry here means that the run proves nothing.
     public var doubts: [String] = []
 
     public init(

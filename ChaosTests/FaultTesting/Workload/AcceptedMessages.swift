@@ -4,7 +4,7 @@ import Base
 struct AcceptedMessages: Sendable {
     private(set) var positions: [SequenceNumber] = []
     private(set) var highest = SequenceNumber.zero
-    /// The index in the history of each of `positions`, ascending.
+    /// For each element of `positions`, the index of its send in the history. They ascend.
     private var sends: [Int] = []
 
     mutating func insert(_ seq: SequenceNumber, ofSend send: Int) {

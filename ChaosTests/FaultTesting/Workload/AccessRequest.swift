@@ -20,7 +20,7 @@ public struct AccessRequest: Sendable {
     var body = Bytes()
     var input = JSONObject()
     var credential = Credential.token
-    /// The user whom it concerns, and the number of its invite.
+    /// The user whom the request affects, and the number of its invite.
     var user: UserID?
     var invite: Int?
     /// The indexes of its records in the history. `call` is that of the current attempt.
@@ -28,7 +28,8 @@ public struct AccessRequest: Sendable {
     var send: Int?
     var call: Int?
 
-    /// A node remembers a key for the next request of a connection, and must forget it in time.
+    /// Whether the client keeps the connection open for the same request again. A node caches a
+    /// server key for a connection's next request, and must drop it when the key is revoked.
     var keepsConnection: Bool { operation == .readAsBot || operation == .readOnBehalf }
 }
 

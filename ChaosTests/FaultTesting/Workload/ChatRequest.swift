@@ -2,7 +2,7 @@ public import Base
 public import ChatWire
 import HTTPWire
 
-/// An HTTP request that a client repeats until it gets a definite response.
+/// An HTTP request that a client retries until it gets a definite response.
 public enum ChatRequest: Sendable {
     case register
     case openSession
@@ -10,7 +10,8 @@ public enum ChatRequest: Sendable {
     case add(UserID, to: ChatID, change: Int)
     case remove(UserID, from: ChatID, change: Int)
     case post(MessageDraft, to: ChatID, send: Int)
-    /// Repeats an accepted message much later; `send` has its first result.
+    /// Retries an accepted message much later. `send` is the index of its first result in the
+    /// history.
     case repost(MessageDraft, to: ChatID, send: Int)
     case amend(MessageDraft, in: ChatID, amendment: Int)
     case read(ChatID, after: SequenceNumber?)
@@ -84,14 +85,15 @@ public enum ChatRequest: Sendable {
         if case .file(.get) = self { true } else { false }
     }
 
-    /// Whether a rejected token is replaced, and the request repeated.
+    /// Whether the client logs in again and retries the request if its token is rejected.
     var renewsToken: Bool {
         if case .logOut = self { false } else { needsToken }
     }
 
-    /// The chat whose message group answers 404 to this request only if the user is not a member.
+    /// The request's chat, if a 404 proves that the user is not a member of it.
     ///
-    /// Nil for changes of members: the membership group refuses them, and may be ahead of the log.
+    /// Nil for changes of members. The membership group refuses those, and it may be ahead of the
+    /// chat's log.
     var membersOnlyChat: ChatID? {
         switch self {
         case .read(let chat, _), .readWhole(let chat), .readAll(let chat, _, _): chat

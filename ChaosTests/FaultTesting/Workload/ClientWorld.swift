@@ -7,11 +7,12 @@ public protocol ClientWorld {
     var now: WorldTime { get }
     /// Includes nodes that are down, or that join later.
     var nodesCount: Int { get }
-    /// How far the right wall time is ahead of `VirtualClock.wall(at: now)`.
+    /// How far the correct wall time is ahead of `VirtualClock.wall(at: now)`.
     var wallOffsetMilliseconds: Int64 { get }
     var adminToken: String { get }
 
-    /// For the simulator's transcript: a line of text, and numbers that equal seeds must repeat.
+    /// `recordLine` adds a line to the simulator's transcript. `mix` adds numbers to the
+    /// transcript's hash, which must be equal in two runs of one seed.
     mutating func recordLine(_ text: @autoclosure () -> String)
     mutating func mix(_ first: UInt64, _ second: UInt64)
 

@@ -9,7 +9,7 @@ struct SimulatedClient: Sendable {
     let index: Int
     let name: String
     let password: Bytes
-    /// Fast or slow, as the clocks of phones are.
+    /// The device's clock, which may be ahead or behind, as the clocks of phones are.
     var clock: VirtualClock
     var random: SeededRandom
 
@@ -25,7 +25,8 @@ struct SimulatedClient: Sendable {
     var attempt: RequestAttempt?
     var queuedRequests: [ChatRequest] = []
     var kept: KeptConnection?
-    /// The request that waits for a new token may have taken effect with the old one.
+    /// Whether the request that waits for a new token may already have taken effect with the old
+    /// one.
     var repeatsUncertainRequest = false
     var lastConnection: UInt64 = 0
     /// When the client acts next without an event.
@@ -36,19 +37,20 @@ struct SimulatedClient: Sendable {
     var chats = SortedMap<ChatID, SequenceNumber>()
     /// The last entry of each chat that `session` has shown.
     var shown = SortedMap<ChatID, SequenceNumber>()
-    /// Unacknowledged sends over the live connection; only for lookups.
+    /// Unacknowledged sends over the live connection; only for lookups: its order is random.
     var waitingSends: [ClientMessageID: Int] = [:]
     /// Whether the client starts no new operations.
     var isFinishing = false
     /// The token of the live connection.
     var sessionToken: Bytes?
-    /// Tokens that were logged out, and when the client knew.
+    /// Tokens that were logged out, and when the log-out was answered.
     var revokedTokens: [(token: Bytes, at: WorldTime)] = []
     /// The versions of the user's own data, as far as the live connection told them.
     var versions = SortedMap<String, UInt64>()
-    /// Those that the cluster has stored in the end.
+    /// The versions that the cluster has stored at the end of the run.
     var storedVersions = SortedMap<String, UInt64>()
-    /// The live connection tells only what changes from now on.
+    /// Whether the client must read all its own data, because a new live connection reports only
+    /// later changes.
     var mustReadValues = false
 
     init(index: Int, clock: VirtualClock, random: SeededRandom) {

@@ -1,9 +1,10 @@
 import Base
 import ChatWire
 
-/// The calls and answers of requests that give, end or need a right.
+/// Records the requests that grant, end or need a right, for `RevokedStaysOut`.
 extension Workload {
-    /// Called when an attempt's bytes leave. An attempt that got no connection is no call.
+    /// Records the start of a call when an attempt's bytes are sent. An attempt that got no
+    /// connection cannot take effect, and is not recorded.
     mutating func beginCall(_ client: Int, to node: Int, at now: WorldTime) {
         guard case .access(var request) = clients[client].attempt?.request else { return }
         var call = Call(
@@ -62,7 +63,7 @@ extension Workload {
         }
     }
 
-    /// Whether the client may begin one more request. If so, it will run at once.
+    /// Wakes the client at once if it may queue one more request. Returns whether it may.
     mutating func alert(_ client: Int, _ world: inout some ClientWorld) -> Bool {
         guard !clients[client].isFinishing, clients[client].queuedRequests.count < 4 else {
             return false

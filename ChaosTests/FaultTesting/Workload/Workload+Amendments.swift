@@ -4,11 +4,13 @@ import ChatWire
 
 /// Edits, deletions, reactions and pins.
 extension Workload {
-    /// Amends any message of the chat, whether or not the client may. Or reads a page of it.
+    /// Edits, deletes, reacts to or pins any message of the chat, whether or not the client has the
+    /// right. Sometimes it reads a page of the chat instead.
     mutating func amend(_ client: Int, _ chat: ChatID, at now: WorldTime) {
         let targets = accepted[chat]?.positions ?? []
         guard let user = clients[client].user, !targets.isEmpty else { return }
-        // Half of them go to the same few, so that amendments meet each other across seals.
+        // Half of the amendments go to the chat's first three messages. So one message gets many,
+        // before and after it is flushed into a history file.
         let count = clients[client].random.chance(0.5) ? 3 : targets.count
         let target = targets[clients[client].random.below(min(count, targets.count))]
         let isOn = clients[client].random.chance(0.7)
@@ -38,8 +40,9 @@ extension Workload {
             if ![400, 403, 404, 409].contains(status) { reportViolation(attempt, status, body) }
             return
         }
-        // A node that repeats a request calls no recent answer a duplicate, so the answer alone
-        // does not say whether the amendment changed anything. The checker finds that out.
+        // The `duplicate` flag does not say whether the amendment changed anything, because a node
+        // that has retried the request itself may clear it. So `MessagesAreCurrent` finds that out
+        // from the log.
         history.amendments[amendment].answeredAt = try SendReceipt(decoding: body).seq
     }
 

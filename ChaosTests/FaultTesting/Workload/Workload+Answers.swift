@@ -15,7 +15,7 @@ extension Workload {
         do throws(FrameFailure) {
             switch attempt.request {
             case .register:
-                // If an earlier attempt succeeded, its repetition finds the name in use.
+                // If an earlier attempt succeeded, the retry finds the name in use.
                 if !isGood, status != 409 { reportViolation(attempt, status, body) }
             case .openSession:
                 guard isGood else { return reportViolation(attempt, status, body) }
@@ -193,8 +193,9 @@ extension Workload {
             .insert(receipt.seq, ofSend: send)
     }
 
-    /// A client whose message was refused for the time in its id corrects its clock, or does not,
-    /// as apps do. After the faults, no message with the right time is refused for it.
+    /// Handles a refused message. If the time in its id was the reason, the client corrects its
+    /// clock in half of the cases, since some apps do and others do not. After the faults, it is a
+    /// violation if a message with the correct time is refused for its time.
     mutating func refused(
         _ id: ClientMessageID, of client: Int, by report: ErrorReport, _ world: some ClientWorld
     ) {
@@ -213,7 +214,7 @@ extension Workload {
         }
     }
 
-    /// Checks that a repeated message gets its first position while the service remembers its id.
+    /// Checks that a retried message gets its first position while the service remembers its id.
     private mutating func reposted(
         _ send: Int, _ status: Int, _ body: Bytes
     ) throws(FrameFailure) {
@@ -224,7 +225,7 @@ extension Workload {
             // with a time says that the id is too old or too new.
             let report: ErrorReport = try ErrorReport(decoding: body)
             guard report.code != .notFound, report.time == nil else { return }
-            // The repeat of a message with a file has only its text, so it is another message.
+            // The workload retries only the text of a message with a file, which is a conflict.
             if report.code == .clientIDConflict, fileOfSend[send] != nil { return }
             let text: String =
                 "\(history.sends[send].id) was accepted at \(first) of"

@@ -1,11 +1,11 @@
 import Base
 import ChatWire
 
-/// A step in the life of a file; its number is that in the history.
+/// A request for an attachment. `file` is the index in `History.files`.
 public enum FileRequest: Sendable {
     case create(file: Int, size: Int)
     case put(file: Int, id: String, offset: Int, Bytes)
-    /// From `offset` to the end.
+    /// Downloads from `offset` to the end.
     case get(file: Int, id: String, offset: Int, isFinal: Bool)
 
     var route: APIRoute {
@@ -66,7 +66,8 @@ extension Workload {
             continueUpload(file, at: 0, client, &world)
         case (.put(let file, _, let offset, let bytes), 200):
             let stored = Int(try ChunkAnswer(decoding: body).offset)
-            // A late repeat of the creation may have begun an attachment anew that had ended.
+            // The offset may be 0: a delayed attempt of the creation may have created the
+            // attachment again after it had expired.
             guard stored == offset + bytes.count || stored == 0 else {
                 return reportViolation(attempt, status, body)
             }

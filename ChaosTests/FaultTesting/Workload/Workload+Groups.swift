@@ -5,7 +5,7 @@ import ChatWire
 /// A group chat whose members change only by calls that `RevokedStaysOut` knows.
 struct ModeratedGroup: Sendable {
     let chat: ChatID
-    /// As the last answers told them. They only steer the choice of calls.
+    /// The roles, as the last answers gave them. They only steer the choice of calls.
     var roles = SortedMap<UserID, ChatRole>()
     var invites: [(number: Int, code: String)] = []
     var invitesCount = 0
@@ -14,7 +14,8 @@ struct ModeratedGroup: Sendable {
 
 /// Roles, invites, bans and silences, by users with and without the right.
 extension Workload {
-    /// A call with an unknown outcome leaves its facts open for good, so groups are replaced.
+    /// After this many operations the clients create a new group chat. Each call with an unknown
+    /// outcome leaves a fact uncertain for good, so an old chat proves less and less.
     private static let groupOperationsMaximum = 60
     /// In the year 2255, so that no jump of a clock ends a silence.
     private static let silenceEnd = WallTime(milliseconds: 9_000_000_000_000)
@@ -33,7 +34,8 @@ extension Workload {
         let isWorn = groups.last.map { $0.operationsCount >= Self.groupOperationsMaximum } ?? true
         if isWorn, !isCreatingGroup { return createGroup(client, user, others, at: world.now) }
         guard !groups.isEmpty else { return }
-        // Bans and revocations must also outlast restarts and snapshots.
+        // Sometimes use an older chat, to test that bans and revocations outlast restarts and
+        // snapshots.
         let age = clients[client].random.chance(0.15) ? clients[client].random.below(4) : 0
         let group = max(0, groups.count - 1 - age)
         groups[group].operationsCount += 1
@@ -82,7 +84,7 @@ extension Workload {
             readsWholeChats ? .readWhole(chat) : .read(chat, after: nil))
     }
 
-    /// Queues a call for a user or, without one, for an invite.
+    /// Queues a call that affects the user `target`, or an invite if `target` is nil.
     private mutating func ask(
         _ operation: AccessOperation, in group: Int, of target: UserID?, _ client: Int,
         _ now: WorldTime, invite: Int? = nil
@@ -148,7 +150,7 @@ extension Workload {
             seq =
                 request.operation == .add
                 ? try MemberAnswer(decoding: body).seq : try ConversationAnswer(decoding: body).seq
-        // Their answers may name a join or a change of the role.
+        // Their `seq` is not recorded, because it may belong to a join or to a change of the role.
         case .promote: groups[group].roles[user] = .admin
         case .demote: groups[group].roles[user] = .member
         case .remove:
@@ -181,7 +183,8 @@ extension Workload {
         groups.append(group)
     }
 
-    /// A node that lags would accept a call just after the answer that ended its right.
+    /// Lets the user try a right just after the answer that ended it. That is when a lagging node
+    /// would wrongly accept the call.
     private mutating func tryLostRight(
         after request: AccessRequest, of user: UserID, _ world: inout some ClientWorld
     ) {
@@ -220,7 +223,8 @@ extension AccessRequest {
 }
 
 extension AccessOperation {
-    /// How the checkers of chats see it. A ban is left out: its answer may name any entry.
+    /// The change of members that the history records for this operation. A ban is left out,
+    /// because its answer may name any entry.
     fileprivate func change(of user: UserID) -> History.Change.Kind? {
         if self == .remove { return .remove(user) }
         return [.add, .promote, .demote, .join].contains(self) ? .add(user) : nil

@@ -13,7 +13,7 @@ struct WorkloadKey: Sendable {
 
 /// Server keys: their creation and revocation on the admin port, and calls with them.
 extension Workload {
-    /// Few keys are valid at a time, so that each revocation meets calls with its key.
+    /// Only this many keys are valid at a time, so that each key is in use when it is revoked.
     private static let liveKeysCount = 3
 
     mutating func useKeys(_ client: Int, _ world: inout some ClientWorld) {
@@ -100,7 +100,8 @@ extension Workload {
             return
         }
         keys[request.subject].state = .ended
-        // The connections on which nodes have accepted the key are the first to try it again.
+        // Try the revoked key at once on the connections where a node has accepted it, and may have
+        // cached it.
         for client in clients.indices where clients[client].kept?.request.key == request.key {
             if alert(client, &world) { repeatKeptRequest(client) }
         }

@@ -3,7 +3,7 @@ import ChatWire
 import ClientCore
 
 /// A load whose rate the caller sets. Its messages are in the history like all others, and the
-/// sessions repeat them until they are acknowledged.
+/// sessions retry them until they are acknowledged.
 extension Workload {
     /// The messages of the client's session that are not acknowledged yet.
     public func waitingSendsCount(of client: Int) -> Int { clients[client].waitingSends.count }

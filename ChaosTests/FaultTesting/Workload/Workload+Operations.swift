@@ -15,7 +15,7 @@ extension Workload {
         if groupPercent > 0, clients[client].random.below(100) < groupPercent {
             return useGroups(client, &world)
         }
-        // Bots come after the clients, whose users must have the first ids.
+        // Create bots only after all clients have registered, whose users must get the first ids.
         if keyPercent > 0, hasAllUsers, clients[client].random.below(100) < keyPercent {
             return useKeys(client, &world)
         }
@@ -54,7 +54,7 @@ extension Workload {
         guard !others.isEmpty else { return }
         let request: ConversationRequest
         if readsWholeChats {
-            // The chat that the client waits for will do.
+            // Begin no further chat while a request is open. It may be creating one already.
             guard clients[client].attempt == nil else { return }
             let title = History.title(ofChange: history.changes.count)
             request = .group(GroupRequest(title: title, members: others.sorted()))
@@ -74,7 +74,8 @@ extension Workload {
     private mutating func changeMember(
         _ client: Int, _ chat: ChatID, removes: Bool, _ world: inout some ClientWorld
     ) {
-        // A session may show a moderated group before its creation is answered.
+        // Leave the moderated group chats alone. A session may show one before its creation is
+        // answered, so only chats in `plainChats` are certainly not among them.
         guard groupPercent == 0 || plainChats.contains(chat) else { return }
         let known = users.compactMap(\.self)
         let user = clients[client].random.choice(of: known)
@@ -112,7 +113,8 @@ extension Workload {
         return random.chance(mentionOfAllProbability)
     }
 
-    /// The mentions follow from the id, so that each repeat has the same.
+    /// The message for an id and a text. Its mentions are derived from the id, so that each retry
+    /// has the same ones.
     func draft(_ id: ClientMessageID, _ text: String) -> MessageDraft {
         var draft = MessageDraft(clientID: id, text: Bytes(text))
         guard awayClient != nil else { return draft }
@@ -145,7 +147,7 @@ extension Workload {
     /// very few are as long as a text may be.
     private mutating func makeText(_ client: Int) -> String {
         let start = "\(clients[client].name) \(history.sends.count)"
-        // A page ends after 512 KiB.
+        // Keep texts short, so that a whole chat fits into one page of 512 KiB.
         if readsWholeChats { return start }
         let padding =
             switch clients[client].random.below(2_000) {
@@ -157,8 +159,8 @@ extension Workload {
         return padding == 0 ? start : start + " " + String(repeating: "x", count: padding)
     }
 
-    /// A client makes one request at a time, so slow answers slow down all its operations. These
-    /// messages go over its session, and wait for none of them.
+    /// Sends a message over the client's live connection. A client makes one HTTP request at a
+    /// time, so slow answers would lower its load. These messages do not wait for its requests.
     mutating func sendFurtherMessage(_ client: Int, _ world: inout some ClientWorld) {
         guard canSendLive(client) else { return }
         if let chat = chooseChat(client) { return sendLive(client, chat, &world) }
@@ -183,11 +185,11 @@ extension Workload {
         clients[client].queuedRequests.append(.post(draft, to: chat, send: send))
     }
 
-    /// Repeats one of the client's accepted messages.
+    /// Retries one of the client's accepted messages.
     mutating func repost(_ client: Int) {
         let count = history.sends.count
         guard count > 0 else { return }
-        // Choose from all messages, so that old ones are repeated as well.
+        // Choose from all messages, so that old ones are retried as well.
         for _ in 0..<8 {
             let send = clients[client].random.below(count)
             let record = history.sends[send]

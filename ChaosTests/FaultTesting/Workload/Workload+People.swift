@@ -7,7 +7,8 @@ extension Workload {
         let others = users.indices.filter { $0 != client }.compactMap { users[$0] }
         switch clients[client].random.below(20) {
         case 0..<2:
-            // Some users stay logged in: a new session reads all data, and hides what was missed.
+            // Only every second client logs out. A new session reads all data again, which would
+            // hide a change that the old session has missed.
             if client.isMultiple(of: 2) { clients[client].queuedRequests.append(.logOut) }
         case 2..<4:
             guard !clients[client].revokedTokens.isEmpty else { return }
@@ -63,7 +64,8 @@ extension Workload {
                 "client\(client + 1): \(attempt.request.route) -> \(status) with a revoked token"))
     }
 
-    /// A message was accepted over the live connection, which must not outlive its token.
+    /// Checks a message that was accepted over the live connection. That connection must not
+    /// outlive its token.
     mutating func checkSocket(of client: Int, after invoked: WorldTime) {
         guard let token = clients[client].sessionToken,
             let revoked = clients[client].revokedTokens.last(where: { $0.token == token }),
@@ -75,12 +77,13 @@ extension Workload {
                 "client\(client + 1) wrote at \(invoked) with a token revoked at \(revoked.at)"))
     }
 
-    /// Names a user whose presence a partner in a direct chat does not see as it is. After the
-    /// faults all are connected, so they appear online unless they have blocked the watcher, or
-    /// have left his request without an answer.
+    /// Names a user whose presence the partner in a direct chat sees wrongly. After the faults all
+    /// users are connected. So they must appear online, unless they have blocked the partner or
+    /// have not answered the partner's chat request.
     public var wrongPresence: String? {
         guard peoplePercent > 0 else { return nil }
-        // Only for lookups. Users ask for the same direct chat many times.
+        // The chats seen so far, since users ask for the same direct chat many times. Only for
+        // lookups: its order is random.
         var chats: Set<ChatID> = []
         let consents = consents
         let directs = history.directs.filter { chats.insert($0.chat).inserted }
@@ -102,7 +105,7 @@ extension Workload {
     }
 
     /// Whether a user has agreed to a direct chat; absent if the history leaves it open. Only for
-    /// lookups.
+    /// lookups: its order is random.
     private var consents: [UserInChat: Bool] {
         var consents: [UserInChat: Bool] = [:]
         for direct in history.directs where direct.isNew {
@@ -125,7 +128,7 @@ extension Workload {
         for case .data(let key, let version) in received.news {
             clients[client].versions[key] = max(clients[client].versions[key] ?? 0, version)
         }
-        // A list without a cursor tells nothing of earlier changes.
+        // A chat list that was fetched without a cursor has no earlier changes, so read all data.
         if received.isReset || (received.hasNewList && clients[client].mustReadValues) {
             clients[client].mustReadValues = false
             clients[client].queuedRequests.append(.readValues)

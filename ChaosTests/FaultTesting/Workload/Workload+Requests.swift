@@ -2,7 +2,7 @@ import Base
 import ChatWire
 import HTTPWire
 
-/// HTTP requests, mostly one per connection, repeated at other nodes until the outcome is known.
+/// HTTP requests, mostly one per connection, retried at other nodes until the outcome is known.
 extension Workload {
     mutating func runRequests(_ client: Int, _ world: inout some ClientWorld) {
         guard let attempt = clients[client].attempt else { return beginRequest(client, &world) }
@@ -32,7 +32,7 @@ extension Workload {
 
     private mutating func connect(_ client: Int, _ world: inout some ClientWorld) {
         if reuseConnection(client, &world) { return }
-        // A client that a node has failed goes on to the next one.
+        // After a failed attempt, the client tries the next node.
         let node =
             clients[client].attempt?.lastNode.map { ($0 + 1) % world.nodesCount }
             ?? clients[client].random.below(world.nodesCount)
@@ -48,7 +48,8 @@ extension Workload {
         }
     }
 
-    /// Sends the request over the kept connection, if that has carried the same one.
+    /// Sends the request over the kept connection, if that connection has carried the same request
+    /// before.
     private mutating func reuseConnection(_ client: Int, _ world: inout some ClientWorld) -> Bool {
         guard let kept = clients[client].kept,
             let request = clients[client].attempt?.request.access,
@@ -206,7 +207,7 @@ extension Workload {
             until: world.now.advanced(by: pause * Nanoseconds.millisecond))
     }
 
-    /// The token has expired: log in and repeat the request.
+    /// The token has expired: log in and retry the request.
     private mutating func renewToken(_ client: Int, _ world: inout some ClientWorld) {
         guard let attempt = clients[client].attempt else { return }
         clients[client].queuedRequests.insert(contentsOf: [.openSession, attempt.request], at: 0)

@@ -66,7 +66,8 @@ extension Workload {
     private mutating func watchEverybody(_ client: Int, _ world: inout some ClientWorld) {
         guard peoplePercent > 0 else { return }
         var directives: [ChatClientDirective] = []
-        // One membership group gives the first ids, so those who register later are watched, too.
+        // With one membership group, the clients get the first user ids. Watching these ids also
+        // covers the clients that have not registered yet.
         var everybody = clients.indices.map { UserID(UInt64($0) + 1) }
         everybody += users.compactMap(\.self).filter { !everybody.contains($0) }
         clients[client].session?.watch(everybody, into: &directives)
@@ -135,7 +136,7 @@ extension Workload {
             accept(send, receipt, at: world.now)
         case .refused(let id, let chat, let report):
             guard let send = clients[client].waitingSends.removeValue(forKey: id) else { return }
-            // It may have been sent over an earlier connection and be rejected only now.
+            // The outcome is unknown: an attempt over an earlier connection may have been stored.
             history.finish(send, .unknown, at: world.now)
             refused(id, of: client, by: report, world)
             if report.code == .notFound { clients[client].chats[chat] = nil }
@@ -157,7 +158,7 @@ extension Workload {
         history.showings.append(
             History.Showing(client: client, user: user, entry: entry, at: world.now))
         clients[client].shown[entry.chat] = entry.seq
-        // A new direct chat lets its members see each other.
+        // A new direct chat lets its members see each other's presence.
         if entry.seq.rawValue == 1 { watchEverybody(client, &world) }
         if entry.kind == .leave, entry.users.contains(user) {
             clients[client].chats[entry.chat] = nil

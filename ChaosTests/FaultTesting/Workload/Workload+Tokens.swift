@@ -1,7 +1,7 @@
 public import Base
 
 extension Workload {
-    /// The token that a client uses now, for further readers in its name.
+    /// The client's current token, so that other readers can act as its user.
     public func currentToken(of client: Int) -> Bytes? { clients[client].token }
 
     /// Nil until the client has logged in.

@@ -1,12 +1,15 @@
 import Base
 import ChatWire
 
-/// Short chats that one page holds, so that each read returns a whole list, as Elle needs.
+/// The key `wholeChats`: chats stay so short that one page holds them. Each read then returns a
+/// whole list, which the checker Elle needs.
 extension Workload {
-    /// Half of them are messages. Each adds one entry at most, and a page has up to 200.
+    /// The operations on one chat. Half of them are messages. Each adds at most one entry, and a
+    /// page has up to 200.
     private static let shortChatOperationsMaximum = 60
 
-    /// The client's oldest chat that is still short, so that clients meet in the same ones.
+    /// The client's oldest chat that is still short. Taking the oldest makes all clients use the
+    /// same chats.
     mutating func takeShortChat(_ client: Int) -> ChatID? {
         let chat = clients[client].chats.keys.first {
             operationsCounts[$0] ?? 0 < Self.shortChatOperationsMaximum

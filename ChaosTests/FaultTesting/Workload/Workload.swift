@@ -27,32 +27,37 @@ public struct Workload: Sendable {
     let readsWholeChats: Bool
     var groups: [ModeratedGroup] = []
     var isCreatingGroup = false
-    /// The chats that are known to be none of `groups`. Only for lookups.
+    /// The chats that are certainly not among `groups`. Only for lookups: its order is random.
     var plainChats: Set<ChatID> = []
     var keys: [WorkloadKey] = []
-    /// Indexes into the history, which is too long to search for each operation. Only for lookups.
+    /// Two indexes of the history, which is too long to search for each operation. Both are only
+    /// for lookups: their order is random.
     var accepted: [ChatID: AcceptedMessages] = [:]
     var fileOfSend: [Int: Int] = [:]
     /// The files that have an id, ascending.
     var createdFiles: [Int] = []
-    /// How many operations each chat has had, if chats stay short. Only for lookups.
+    /// How many operations each chat has had, if chats stay short. Only for lookups: its order is
+    /// random.
     var operationsCounts: [ChatID: Int] = [:]
     /// The client that never connects, in a plan with a hook.
     let awayClient: Int?
-    /// The faults are over, and nodes' clocks are right.
+    /// Whether the final phase has begun, in which the faults are over, the nodes' clocks are
+    /// correct, and each client writes once more.
     var writesOnceMore = false
-    /// No wall clock jumps in this run. Nodes tell repeats by time.
+    /// Whether no wall clock jumps in this run. Nodes use the time to recognise retries.
     let hasSteadyClocks: Bool
-    /// One node's clock is wrong for the whole run, and none jumps. Clients must not notice it.
+    /// Whether one node's clock is wrong for the whole run, and no clock jumps. Clients must not
+    /// notice the wrong clock.
     public let hasOneWrongClock: Bool
-    /// The last attempt that a node has left without any answer.
+    /// The last attempt that timed out.
     public internal(set) var lastTimeout: Timeout?
     /// Errors that the service should not have returned.
     public var violations: [Violation] = []
 
-    /// Time after which an attempt is repeated at another node.
+    /// Time after which a request is retried at another node.
     public static let answerTimeout = 6 * Nanoseconds.second
-    /// The same in slow plans that allow such pauses, since creating a chat takes several syncs.
+    /// Replaces `answerTimeout` in plans with slow disks and links that allow such pauses, since
+    /// creating a chat takes several syncs.
     private static let slowAnswerSeconds: Int64 = 20
     let attemptTimeout: Int64
 
@@ -136,7 +141,8 @@ public struct Workload: Sendable {
             .map(\.index)
     }
 
-    /// Sets the clients' wall clocks by the world's. Call it before `begin`.
+    /// Moves the wall clocks of all clients, so that they match the world's. Call it before
+    /// `begin`.
     public mutating func moveClocks(byMilliseconds offset: Int64) {
         for index in clients.indices {
             let skew = clients[index].clock.wallOffsetMilliseconds
@@ -200,7 +206,8 @@ public struct Workload: Sendable {
     public mutating func finishOperations() {
         for index in clients.indices where !clients[index].isFinishing {
             clients[index].isFinishing = true
-            // A fault may have lost that a user's message accepted a request. Her list repeats it.
+            // A message accepts a chat request, but a fault may have kept the account from
+            // recording that. Reading the chat list repairs it.
             guard peoplePercent > 0, clients[index].user != nil else { continue }
             clients[index].queuedRequests.append(.readCounts(limit: Page.limitMaximum))
         }
