@@ -1,7 +1,8 @@
 public import Base
 import SystemIO
 
-/// Why a run had to stop. A fault that a run finds in the cluster is a `LoadViolation`.
+/// Why a run had to stop. A broken guarantee is not a failure of this kind, but a `Violation` or a
+/// `LoadViolation`.
 public enum ChaosFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case system(String)
     /// A node ended that the run did not stop.
@@ -26,7 +27,7 @@ public enum ChaosFailure: Error, Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// Makes calls of the operating system, whose failure stops the run.
+/// Runs `body`, and turns a failed system call into a `ChaosFailure`.
 func system<Result>(_ body: () throws(SystemCallFailure) -> Result) throws(ChaosFailure) -> Result {
     do throws(SystemCallFailure) {
         return try body()

@@ -61,7 +61,7 @@ final class BadClients: RunPart, SocketOwner {
         return true
     }
 
-    /// Opens one connection a turn for each fault that has too few.
+    /// Opens one more connection for each fault that has too few.
     func advance() {
         guard let user, !counts.isEmpty else { return }
         close { $0.closesAt <= run.now }
@@ -86,7 +86,7 @@ final class BadClients: RunPart, SocketOwner {
             counts[id]?.opened += 1
         case .received:
             connection.fault.tookEffect = true
-            // Not earlier, because the handshake of TLS must be read.
+            // Stop reading only now, because the TLS handshake had to be read.
             if connection.kind.manner == .deaf { run.turns.sockets.loop.suspendReading(key) }
         case .closed:
             connections.removeValue(forKey: key)
@@ -106,7 +106,7 @@ final class BadClients: RunPart, SocketOwner {
         let key = run.turns.sockets.open(kind.address(of: node), for: self)
         let bytes = kind.bytes(as: user, &fault.random)
         if !bytes.isEmpty { run.turns.sockets.send(bytes, over: key) }
-        // Most make way for others soon. A few outlast the nodes' time limits of 5 and 10 s.
+        // Most connections are replaced soon. A few outlast the nodes' time limits of 5 and 10 s.
         let longest: Int64 = fault.random.chance(0.1) ? 20 : 2
         let lifetime = fault.random.within(0...longest * Nanoseconds.second)
         connections[key] = Connection(
@@ -117,7 +117,8 @@ final class BadClients: RunPart, SocketOwner {
         for key in connections.filter({ isDue($0.value) }).map(\.key) {
             connections.removeValue(forKey: key)
             run.turns.sockets.close(key)
-            // The connection ends when all is sent, and the node may wait for it to read first.
+            // A connection closes only after all its bytes are sent. The node may not take them
+            // until its own answers are read.
             run.turns.sockets.loop.resumeReading(key)
         }
     }

@@ -3,7 +3,8 @@ import FaultTesting
 import SystemIO
 import ZooKeeperWire
 
-/// One ZooKeeper client. It uses the registers, and now and then it goes through the lock:
+/// One ZooKeeper client. It reads and writes three znodes (the registers), and now and then it
+/// takes the lock:
 ///
 ///     join ──▶ acquire ──▶ readCounter ──▶ increment ──▶ release
 ///
@@ -21,20 +22,23 @@ final class CoordinationClient: SocketOwner {
         .noNode, .nodeExists, .badVersion, .sessionExpired,
     ]
 
-    /// Steps that come before all others. Each is repeated until it has an answer.
+    /// Steps that come before all others. Each is retried until it has an answer.
     var agenda: [ZnodeStep] = []
     private unowned let run: PlanRun
     private let session: ZooKeeperSession
     private var random: SeededRandom
     private var pending: (step: ZnodeStep, call: Int?)?
-    /// The next step with the lock, and the session that has joined its queue.
+    /// The client's next step in the lock recipe, and the session with which it has joined the
+    /// lock's queue.
     private var lock: (step: ZnodeStep, session: CoordinationSessionID)?
     private var versions: [ZnodePath: Int32] = [:]
     private var lastValue: Int64
     private var nextOperation = WorldTime.start
     private var silentUntil = WorldTime.start
-    /// The first client falls silent often until the fence has stopped it once, so that short runs
-    /// need the fence, too. A new leader prolongs sessions, so one silence may not be enough.
+    /// Whether the client must still provoke a fenced write: an increment that fails because its
+    /// session has expired. The first client falls silent often until that has happened once, so
+    /// that even short runs test it. A new leader prolongs sessions, so one silence may not be
+    /// enough.
     private var owesSilence: Bool
 
     init(_ index: Int, _ run: PlanRun) {
@@ -45,12 +49,12 @@ final class CoordinationClient: SocketOwner {
         owesSilence = index == 0
     }
 
-    /// What it still has to do, or nil.
+    /// What the client still has to do, or nil.
     var unfinished: String? {
         (pending?.step ?? agenda.first ?? lock?.step).map { "\(session.name) waits for \($0)" }
     }
 
-    /// - Parameter isLoading: whether it may begin new operations.
+    /// - Parameter isLoading: whether the client may begin new operations.
     func advance(isLoading: Bool) {
         guard run.now >= silentUntil || !isLoading else { return }
         if session.isIdle, let step = nextStep(isLoading: isLoading) {
@@ -70,7 +74,8 @@ final class CoordinationClient: SocketOwner {
         if let step = agenda.first { return step }
         if case .increment = lock?.step { return lock?.step }
         if lock?.session != session.id { lock = nil }
-        // A holder hurries. A client that waits for the lock goes on with the registers.
+        // The holder of the lock does not pause. A client that waits for the lock goes on with the
+        // registers.
         if case .readCounter = lock?.step { return lock?.step }
         if case .release = lock?.step { return lock?.step }
         guard run.now >= nextOperation else { return nil }
@@ -80,7 +85,8 @@ final class CoordinationClient: SocketOwner {
         if random.chance(0.4) { return lock?.step ?? .join }
         let path = random.choice(of: ZnodeStep.registers)
         if random.chance(0.4) { return .read(path) }
-        // Each client has its own remainder, so no two writes have the same value.
+        // Each client's values have their own remainder modulo the number of clients, so no two
+        // writes have the same value.
         lastValue += Int64(run.plan.coordinationClients)
         return .write(path, lastValue, ifVersion: random.chance(0.6) ? versions[path] ?? 0 : nil)
     }
@@ -90,7 +96,7 @@ final class CoordinationClient: SocketOwner {
     private func take(_ answer: ZooKeeperSession.Answer?) {
         guard let answer, let (step, call) = pending else { return }
         pending = nil
-        // These two are never repeated, whatever their outcome.
+        // `join` and `increment` are never retried, whatever their outcome.
         if case .join = step { lock = (.acquire(nil), session.id) }
         if case .increment(let ticket, _) = step { lock?.step = .release(ticket) }
         let ending: Result =
@@ -101,7 +107,8 @@ final class CoordinationClient: SocketOwner {
             }
         let now = run.now
         if let call { run.history.calls[call].complete(ending.outcome, ending.output, at: now) }
-        // Only a new connection ends an unknown request: the tree refuses those of older ones.
+        // After an unknown outcome, reconnect. The request then cannot take effect later, because
+        // the service refuses the requests of a session's older connections.
         guard ending.outcome != .info, ending.output != "sessionExpired" else {
             return disconnect()
         }

@@ -22,7 +22,7 @@ final class CoordinationClients: RunPart {
         for client in clients { client.advance(isLoading: hasZnodes && run.hasLoad) }
     }
 
-    /// Each client in the lock's queue gets the lock. Then one reads all znodes.
+    /// Lets each client in the lock's queue get the lock. Then one client reads all znodes.
     func finish() throws(ChaosFailure) {
         guard let first = clients.first else { return }
         if try complete() {
@@ -35,7 +35,8 @@ final class CoordinationClients: RunPart {
 
     private var unfinished: String? { clients.lazy.compactMap(\.unfinished).first }
 
-    /// The clients get the lock one after the other, so each has `healSeconds`.
+    /// Waits until all clients are done. They get the lock one after the other, so each of them
+    /// gets `healSeconds`.
     private func complete() throws(ChaosFailure) -> Bool {
         var waitingCount: Int { clients.count { $0.unfinished != nil } }
         while let what = unfinished {

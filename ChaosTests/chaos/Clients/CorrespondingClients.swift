@@ -2,13 +2,14 @@ import FaultTesting
 
 /// Runs the `Correspondents`, from before the faults until they have searched the nodes' files.
 ///
-/// They wait for each answer, and an operator's step waits for its end. So they run in a
-/// `Coroutine`, and go on during splits and repairs.
+/// The correspondents block until each answer arrives, and an operator's step blocks until it ends.
+/// To go on during such a step, for example a split, they run in a `Coroutine`.
 final class CorrespondingClients: RunPart {
     private unowned let run: PlanRun
     private var coroutine: Coroutine?
 
-    /// The correspondents may set a retention, which would remove the messages that these expect.
+    /// Refuses the keys and nemeses whose checks expect that messages stay, because the
+    /// correspondents may set a retention.
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
         guard plan.hasCorrespondents else { return [] }
         let kinds: [NemesisKind] = [.erase, .restore, .recover]
@@ -41,7 +42,7 @@ final class CorrespondingClients: RunPart {
             }
         } catch {
             // After the run has stopped, calls get no answer and searches find nothing. `Witness`
-            // has then recorded a doubt.
+            // has then recorded that the run proves nothing.
             if coroutine?.isCancelled == true { return run.report(users.firstViolation) }
             run.report(error)
         }

@@ -9,7 +9,8 @@ struct ExtraUser {
     let token: Bytes
     let chat: ChatID
 
-    /// Registers users with the names `prefix0`, `prefix1` and so on. It takes turns.
+    /// Registers users with the names `prefix0`, `prefix1` and so on. It waits, and runs the event
+    /// loop meanwhile.
     static func register(_ count: Int, named prefix: String, in run: PlanRun) throws(ChaosFailure)
         -> [ExtraUser]
     {
@@ -19,7 +20,8 @@ struct ExtraUser {
         let registrations = names.map {
             NodeRequest(.createUser(UserRequest(name: $0, password: password)), to: address)
         }
-        // A repeat finds its name taken. The log-in notices every other refusal.
+        // Ignore the answers, because a retry finds its name taken. If a registration has really
+        // failed, the log-in fails too.
         _ = try run.turns.ask(registrations, "register further users")
         let logIns = names.map {
             NodeRequest(.openSession(SessionRequest(name: $0, password: password)), to: address)
@@ -40,7 +42,7 @@ struct ExtraUser {
         return Bytes("GET /v1/socket HTTP/1.1\r\nHost: chaos\r\n\(lines)\r\n")
     }()
 
-    /// `upgrade`, and the frame that begins the user's session.
+    /// The `upgrade` request, followed by the frame `hello` that begins the user's session.
     var greeting: Bytes {
         var writer = ByteWriter()
         ClientFrame.hello(Hello(id: nil, token: token)).encode(into: &writer)

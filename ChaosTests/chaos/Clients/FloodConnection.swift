@@ -5,14 +5,16 @@ import HTTPWire
 import SystemIO
 
 /// A WebSocket that keeps more sends unacknowledged than a node takes from one connection. It
-/// repeats a failed send as the protocol says: with the same client id, after its `after_ms` or on
+/// retries a failed send as the protocol says: with the same client id, after its `after_ms` or on
 /// the next connection.
 ///
-/// One thread must outrun the cluster. So it copies one frame, and decodes few answers.
+/// One thread must send faster than the cluster can answer. So this class copies one prepared frame
+/// for many messages, and decodes only few answers.
 final class FloodConnection: SocketOwner {
-    /// A node works on 256 requests of a connection by default, and lets 1,024 wait.
+    /// How many sends stay unacknowledged. Each has a slot. By default a node works on 256 requests
+    /// of a connection, and lets 1,024 more wait.
     private static let slotsCount: Int = 1_500
-    /// The frame's id in the first slot. All have four digits.
+    /// The frame id of the first slot. All frame ids have four digits.
     private static let firstID: Int = 1_000
     /// The end of each slot's frame: the last digits of the client id, and the frame's id.
     private static let endings: [Bytes] = (firstID..<firstID + slotsCount).map {
@@ -38,7 +40,8 @@ final class FloodConnection: SocketOwner {
     private var starts = [Bytes?](repeating: nil, count: FloodConnection.slotsCount)
     private var freeSlots: [Int] = Array(0..<FloodConnection.slotsCount)
     private var repeats = DeadlineQueue<Int>()
-    /// The last error that was decoded, and its bytes behind the id.
+    /// The last error that was decoded, and its bytes after the id. An equal error need not be
+    /// decoded again.
     private var lastError: (tail: Bytes, report: ErrorReport)?
     private var dialsAt = WorldTime.start
 
@@ -95,7 +98,8 @@ final class FloodConnection: SocketOwner {
         (self.key, upgrade, decoder) = (key, HTTPResponseDecoder(), Self.newDecoder)
     }
 
-    /// Shared by frames that differ in their endings. A mask of 0 changes no byte.
+    /// The start of a frame, which several slots complete with their endings. That works because a
+    /// WebSocket mask of 0 changes no byte.
     private func newStart(_ random: inout SeededRandom) -> Bytes {
         let id = ClientMessageID(
             time: SystemClock.now().wall, random: (random.next(), random.next()))

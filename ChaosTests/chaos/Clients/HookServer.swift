@@ -5,8 +5,8 @@ import HTTPWire
 import Settings
 import SystemIO
 
-/// The operator's server in a plan with `live`. It gets all events. While faults last, it refuses
-/// some requests and leaves others without an answer.
+/// The server behind the hook (webhook) in a plan with `live`. It gets all events. While faults
+/// last, it refuses some requests and leaves others without an answer.
 final class HookServer: RunPart, SocketOwner {
     private static let name = "app"
 
@@ -35,14 +35,15 @@ final class HookServer: RunPart, SocketOwner {
             "hooks: [{ name: \"\(Self.name)\", url: \"\(url)\", events: \(HookSettings.kinds) }]")
     }
 
-    /// A leader adds the hook's positions first of all, and all groups had leaders before the users
-    /// registered.
+    /// From now on the hook must get every entry. A leader starts to track the hook before it does
+    /// anything else, and all groups had leaders before the users registered.
     func start() {
         let now = run.now
         if address != nil { run.history.hook.since = now }
     }
 
-    /// `HooksGetEverything` says what is missing if the events stop too early.
+    /// Waits for the remaining events. If they stop too early, `HooksGetEverything` reports what is
+    /// missing.
     func finish() throws(ChaosFailure) {
         guard address != nil else { return }
         while !run.history.hasAllHookEvents {
@@ -56,7 +57,7 @@ final class HookServer: RunPart, SocketOwner {
         }
     }
 
-    /// Ends the wait for a cluster that repeats its events for ever.
+    /// The end of that wait, in case the cluster resends its events for ever.
     private var deadline: WorldTime {
         let seconds = 10 * run.plan.healSeconds + run.plan.faultSeconds
         return (run.log.faultsEnded ?? .start).advanced(by: seconds * Nanoseconds.second)

@@ -23,7 +23,8 @@ struct Misbehaviour {
         case deaf
     }
 
-    /// What the requests read. The answers to a deaf connection are more than the kernel holds.
+    /// The text that the requests read. It is so long that the answers to a `deaf` connection
+    /// overflow the kernel's buffers.
     static let longText = String(repeating: "€", count: 2_000)
     private static let deafRequestsCount = 1_000
     private static let znode: ZnodePath = "/bad"

@@ -62,7 +62,7 @@ final class Overload: RunPart {
         let errors = Set(connections.flatMap(\.errors))
         let calm = medianLatency(during: .start...(run.log.faultsBegan ?? .start))
         let flooded = medianLatency(during: fault.record.began...run.now)
-        // A flood that gets nothing through is not the cause of what the workload sees.
+        // A flood of which no message was accepted cannot be the cause of the workload's delays.
         let wasPushedBack = !errors.isDisjoint(with: [.overloaded, .rateLimited])
         let wasSlowed = calm.map { (flooded ?? 0) >= 4 * $0 } ?? false
         fault.tookEffect = sum(\.acceptedCount) > 0 && (wasPushedBack || wasSlowed)
@@ -78,7 +78,8 @@ final class Overload: RunPart {
 
     var needsLoad: Bool { !users.isEmpty && GoodputReturns.needsLoad(run.record, at: run.now) }
 
-    /// Of the workload's messages, in nanoseconds. Unanswered ones count with their age.
+    /// The median latency of the workload's messages, in nanoseconds. Unanswered messages count
+    /// with their age.
     private func medianLatency(during period: ClosedRange<WorldTime>) -> Int64? {
         let now = run.now
         let latencies = run.history.sends.filter { period.contains($0.invoked) }

@@ -34,7 +34,8 @@ final class RecordingClients: RunPart {
                 run.log.doubts.append("no command was undone while its reply was lost")
             }
         } catch {
-            // After the run has stopped, calls get no answer. `Witness` has then recorded a doubt.
+            // After the run has stopped, calls get no answer. `Witness` has then recorded that the
+            // run proves nothing.
             if coroutine?.isCancelled != true { run.report(error) }
         }
     }

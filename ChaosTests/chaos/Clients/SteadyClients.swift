@@ -3,9 +3,9 @@ import ChatWire
 import FaultTesting
 import SystemIO
 
-/// The devices of the suites, beside a plan's workload. They send far more messages than a history
-/// can keep, so the suites' checks judge them, and the history gets the slowest send of each
-/// second.
+/// The plan's `steadyClients`, which are the load generator of `chaos kills` (`ClusterRun`). They
+/// send far more messages than a history can keep. So `HistoryCheck` judges them, and the history
+/// gets only the slowest send of each second.
 final class SteadyClients: RunPart {
     private static let sendsPerSecondEach = 5
     private static let violationsMaximum = 100
@@ -78,7 +78,7 @@ final class SteadyClients: RunPart {
         }
     }
 
-    /// The load asks only these nodes. It never starts their processes.
+    /// Tells the load generator which nodes to ask. It never starts their processes.
     private func usePresentNodes(_ load: ClusterRun) {
         load.nodes = run.machines.filter(\.isWanted).map {
             NodeProcess(
@@ -87,7 +87,8 @@ final class SteadyClients: RunPart {
         }
     }
 
-    /// `HooksGetEverything` checks that no entry is left out before the last one that came.
+    /// Waits until the hook has the last message of each chat. `HooksGetEverything` checks that no
+    /// earlier entry was left out.
     private func waitForHook(_ load: ClusterRun) throws(ChaosFailure) {
         guard run.plan.isLive else { return }
         var missing: [ChatID: SequenceNumber] = [:]

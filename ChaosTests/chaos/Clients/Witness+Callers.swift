@@ -5,11 +5,12 @@ import FaultTesting
 import HTTPWire
 import SystemIO
 
-/// The world of callers on real processes. Each request has a connection of its own.
+/// Lets a `Caller` run on real processes. Each request has a connection of its own.
 extension Witness: CallerWorld {
     /// How long `proceed` waits if nothing happens.
     private static let moment = Duration.milliseconds(5)
-    /// A request is lost if its connection closes before it is sent.
+    /// Even a request whose answer nobody wants gets this long, so that its connection does not
+    /// close before it is sent.
     private static let timeoutMinimum = Duration.milliseconds(100)
 
     var now: WorldTime { run.now }
@@ -52,7 +53,8 @@ extension Witness: CallerWorld {
             to: request.isAdmin ? node.admins : node.clients)
     }
 
-    /// A caller throws only violations, so a failure of the run becomes a doubt here.
+    /// Returns nil if the run has had to stop. A `Caller` can throw only violations, so the failure
+    /// is recorded as a reason why the run proves nothing.
     private func unlessStopped<Value>(_ body: () throws(ChaosFailure) -> Value) -> Value? {
         do throws(ChaosFailure) {
             return try body()
@@ -84,7 +86,8 @@ extension Witness: RecordingWorld {
 
 extension Witness: CorrespondentsWorld {
     var faultsBegan: WorldTime? { run.log.faultsBegan }
-    /// If the cluster has not recovered by then, `ReplicasCatchUp` reports it.
+    /// Whether the run has stopped waiting for the cluster to recover. If the cluster has not
+    /// recovered, `ReplicasCatchUp` reports that.
     var isSettled: Bool { run.log.healing != nil }
 
     func readFiles(where isWanted: (String) -> Bool, _ body: (Int, String, Bytes) -> Void) {

@@ -26,7 +26,7 @@ enum ZnodeStep {
     case read(ZnodePath)
     case write(ZnodePath, Int64, ifVersion: Int32?)
     case join
-    /// Without a ticket if the answer to `join` was lost.
+    /// The ticket is nil if the answer to `join` was lost.
     case acquire(Ticket?)
     case readCounter(Ticket?)
     case increment(Ticket, to: Int64)
@@ -66,7 +66,7 @@ enum ZnodeStep {
         }
     }
 
-    /// Nil for `create`, which comes before the history.
+    /// The step as a call of the history. Nil for `create`, which only prepares the znodes.
     func call(in session: ZooKeeperSession, at now: WorldTime) -> Call? {
         func call(_ kind: CoordinationCall, _ path: ZnodePath, _ input: JSONValue) -> Call {
             var call = Call(

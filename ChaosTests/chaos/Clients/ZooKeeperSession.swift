@@ -12,13 +12,14 @@ final class ZooKeeperSession {
     enum Answer {
         case body(ReplyBody)
         case refused(ZooKeeperError)
-        /// The connection has ended first.
+        /// The connection has ended before the answer came.
         case lost
     }
 
     private enum State {
         case away(until: WorldTime)
-        /// `call` is in the history once the node has accepted the connection.
+        /// The handshake. `call` is its index in the history, once the node has accepted the
+        /// connection.
         case greeting(call: Int?, until: WorldTime)
         case idle(since: WorldTime)
         case waiting(Xid, OperationCode, until: WorldTime)
@@ -36,7 +37,8 @@ final class ZooKeeperSession {
     private var key: UInt64?
     private var decoder = ZooKeeperReplyDecoder()
     private var granted: ConnectResponse?
-    /// An expired session is tried once more, to see that no node takes it back.
+    /// Whether a node has called the session expired. The client then tries that session once more,
+    /// to check that no node revives it.
     private var hasExpired = false
     private var lastZxid = Zxid.zero
     private var lastXid: Int32 = 0
@@ -50,7 +52,7 @@ final class ZooKeeperSession {
     var id: CoordinationSessionID { granted?.session ?? .none }
     var isIdle: Bool { if case .idle = state { true } else { false } }
 
-    /// In nanoseconds, as the node has granted it.
+    /// The session timeout that the node has granted, in nanoseconds.
     var timeout: Int64 {
         Int64(granted?.timeoutMilliseconds ?? Self.timeoutMilliseconds) * Nanoseconds.millisecond
     }
@@ -95,7 +97,7 @@ final class ZooKeeperSession {
         }
     }
 
-    /// The next `advance` goes on at any node.
+    /// Closes the connection. A later `advance` connects to a random node.
     ///
     /// - Returns: `lost` if a request was under way.
     func disconnect() -> Answer? {

@@ -12,26 +12,26 @@ struct ClusterFiles {
         let admins: SocketAddress
         let coordination: SocketAddress
         let data: Folder
-        /// The file with its standard error.
+        /// The path of the file with the node's log, which is its standard error.
         let observations: String
 
         var index: Int { Int(id.rawValue) - 1 }
     }
 
-    /// What one configuration file has beyond the draft.
+    /// What one configuration file has in addition to the `ClusterDraft`.
     struct Configuration {
-        /// The node that reads it; nil for the file of `clusterctl`.
+        /// The node that reads the file; nil for the file of `clusterctl`.
         let reader: NodeID?
         var members: [NodeID]
-        /// Where the reader finds other nodes, if not at their own ports.
+        /// The ports at which the reader finds other nodes, if it must reach them through relays.
         var peerPorts = SortedMap<NodeID, UInt16>()
         /// Further keys of the top level, such as `hooks: [...]`.
         var sections: [String] = []
         /// Sections that replace the draft's settings.
         var settings: String?
-        /// What the reader has in place of the plan's settings.
+        /// Settings of this node alone, which override the plan's.
         var ownSettings: [FaultPlan.Setting] = []
-        /// Another number of message groups than the cluster has.
+        /// A wrong number of message groups, for the nemesis `otherShards`.
         var shardsCount: Int?
         /// The nodes through which the reader joins.
         var seeds: [NodeID] = []
@@ -52,7 +52,7 @@ struct ClusterFiles {
     private let draft: ClusterDraft
     private var ports: [UInt16]
 
-    /// The file of `clusterctl`.
+    /// The path of the configuration file that `clusterctl` reads.
     var configuration: String { folder.path(of: "cluster.json5") }
     var secrets: Folder { Folder(folder.path(of: "secrets")) }
     /// The membership groups and the message groups.

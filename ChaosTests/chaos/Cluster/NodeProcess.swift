@@ -1,7 +1,8 @@
 import Base
 import SystemIO
 
-/// A node's process in a suite, which starts and ends it by explicit calls. Plans have `Machine`.
+/// A node's process in `chaos kills`, `ring` or `rolling`, which start and end it by explicit
+/// calls. Runs of plans use `Machine` instead.
 ///
 /// A class, because it owns a process.
 final class NodeProcess {

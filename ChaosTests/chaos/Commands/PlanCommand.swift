@@ -110,7 +110,7 @@ struct PlanCommand {
         return counts[1] > 0 ? .violated : counts[2] > 0 ? .provesNothing : .passed
     }
 
-    /// A run removes files in its folder, so the folder must be its own.
+    /// The folder for the runs. It must be new or empty, because a run removes files in it.
     private func makeFolder() throws -> Folder {
         guard let folder = arguments.into else {
             return try Folder.temporary(prefix: "rookery-chaos")
@@ -133,7 +133,7 @@ struct PlanCommand {
         return (report, isWhole)
     }
 
-    /// All processes have ended when it returns.
+    /// Runs the plan. All processes have ended when it returns.
     private static func record(_ plan: FaultPlan, _ options: RunOptions, in folder: Folder)
         throws(ChaosFailure) -> (RunRecord, isWhole: Bool)
     {
@@ -159,12 +159,13 @@ struct PlanCommand {
         return (run.record, isWhole)
     }
 
-    /// A run judges from its files, so that `chaos check` comes to the same verdict.
+    /// Reads the record back from the run's files. The checkers judge that copy, so that `chaos
+    /// check` later comes to the same verdict.
     private static func reread(_ record: RunRecord, from folder: Folder) -> RunRecord {
         do throws(RecordFailure) {
             var loaded = try RunRecord.load(from: folder)
             loaded.plan.name = record.plan.name
-            // The failure to write a file is in no file.
+            // Keep the `doubts` that are only in memory, such as a failure to write these files.
             loaded.log.doubts += record.log.doubts.filter { !loaded.log.doubts.contains($0) }
             return loaded
         } catch {
@@ -174,7 +175,7 @@ struct PlanCommand {
         }
     }
 
-    /// The plan with all that the run did as steps.
+    /// A plan that repeats the run: it has each fault as a step, including the random ones.
     private static func repetition(of plan: FaultPlan, with done: [PlanStep]) -> FaultPlan {
         var plan = plan
         guard !done.isEmpty else { return plan }
@@ -184,7 +185,8 @@ struct PlanCommand {
         return plan
     }
 
-    /// Leaves the plan, the history, the logs and the report.
+    /// Removes the subfolders, such as the nodes' data. The plan, the history, the logs and the
+    /// report stay.
     private func removeData(in folder: Folder) throws(SystemCallFailure) {
         for name in try folder.names() where !name.contains(".") {
             try Folder(folder.path(of: name)).removeTree()

@@ -10,7 +10,8 @@ enum Damage: Int64, CaseIterable {
     case truncation
 
     private static let sectorBytes = 512
-    /// Nothing proves that the last frames of a log were synced, so their loss is a torn write.
+    /// The last frames of a log are never damaged. No later frame proves that they were synced, so
+    /// a node would take their loss for a torn write.
     private static let sparedFramesCount = 3
 
     /// Changes the file in place.
@@ -24,7 +25,7 @@ enum Damage: Int64, CaseIterable {
         let file = try OpenFile(path, .readAndWrite)
         let old = try file.readAll()
         let drawn = random.within(range.lowerBound...range.upperBound - 1)
-        // Zeros in the place of zeros would be no damage.
+        // Choose a byte that is not zero, because zeroing a zero would be no damage.
         let offset =
             [drawn..<range.upperBound, range].lazy.joined().first { old[$0] != 0 } ?? drawn
         switch self {
@@ -44,7 +45,8 @@ enum Damage: Int64, CaseIterable {
         }
     }
 
-    /// The frames of a segment that later frames prove synced; empty if there are none.
+    /// The bytes of a write-ahead log segment whose frames were certainly synced, as later frames
+    /// prove. Empty if there are none.
     static func syncedFrames(of segment: Bytes) -> Range<Int> {
         // Source: `FileHeader` and `Frame` of LogStorage — the lengths, and a frame's sequence.
         let frameHeaderBytes = 48

@@ -3,7 +3,8 @@ import Base
 import FaultTesting
 import SystemIO
 
-/// Faults by rules of the preloaded library: power cuts, bad disks and wrong clocks.
+/// Power cuts, bad disks and wrong clocks. Each fault is a `DiskRule` that the preloaded library
+/// applies inside the node's process.
 final class DiskFaults: RunPart {
     static let nemeses = [
         Nemesis(
@@ -58,7 +59,8 @@ final class DiskFaults: RunPart {
     private static let powerFading = 80 * Nanoseconds.millisecond
     /// How long a fault waits for the end of a process whose sync has failed.
     private static let haltMaximum = 15 * Nanoseconds.second
-    /// Steps without `value` go through these numbers of calls, one after the other.
+    /// Steps of `killMidWrite` without a `value` kill at the 1st call, then at the 2nd, and so on
+    /// up to this number.
     private static let crashPointsCount: Int64 = 24
 
     /// A rule in force on one node.
@@ -67,23 +69,24 @@ final class DiskFaults: RunPart {
         let node: NodeID
         let rule: DiskRule
         let slot: NodeDisk.Slot
-        /// Makes the node read its files.
+        /// For a fault of reads: the request for a scrub, which makes the node read its files.
         let scrub: Exchange?
 
-        /// Whether its process should end when the rule has met `rule.value` calls.
+        /// Whether the node's process should end when the rule has matched `rule.value` calls.
         var isFatal: Bool { rule.action == .die || rule.action == .failOnce }
     }
 
     private unowned let run: PlanRun
     private var orders: [Order] = []
     private var crashesCount: Int64 = 0
-    /// The node of `oneClockAhead`. Nodes remember a peer's clock for some seconds, so a second
-    /// node would make two wrong clocks.
+    /// The node that each `oneClockAhead` of the run affects. Nodes remember a peer's clock for
+    /// some seconds, so with a second node they would see two wrong clocks at once.
     private var wrongClockNode: NodeID?
 
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
         plan.steps.filter { step in nemeses.contains { $0.kind == step.kind } }.flatMap { step in
-            // An unreadable log loses data, which only `damage` may do.
+            // `readError` must spare the write-ahead log. An unreadable log loses data, which only
+            // `damage` may do.
             step.diskProblems(onlyHistory: step.kind == .readError)
         }
     }
@@ -192,7 +195,7 @@ final class DiskFaults: RunPart {
             total += count
             guard count >= (order.isFatal ? order.rule.value : 1) else { continue }
             fault.tookEffect = true
-            // The process must not end later, when no fault explains it.
+            // Kill the process now. If it ended later by itself, no fault would explain that.
             if order.isFatal { try run[order.node].kill(for: fault) }
         }
         if total > 0 || !fault.tookEffect {
@@ -218,7 +221,7 @@ final class DiskFaults: RunPart {
         }
     }
 
-    /// - Returns: how many calls the rule has met.
+    /// - Returns: how many calls the rule has matched.
     private func withdraw(_ order: Order) throws(ChaosFailure) -> Int64 {
         orders.removeAll { $0.node == order.node && $0.slot == order.slot }
         return try system { () throws(SystemCallFailure) in

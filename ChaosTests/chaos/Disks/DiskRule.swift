@@ -1,6 +1,7 @@
 import Base
 
-/// One order for the preloaded library. `preload.c` has the same numbers and the same layout.
+/// A rule that tells the preloaded library (`ChaosPreload`) how to treat a node's system calls.
+/// `preload.c` has the same numbers and the same layout.
 public struct DiskRule: Sendable {
     public enum Action: Int64, Sendable {
         /// Only counts the calls.
@@ -19,7 +20,7 @@ public struct DiskRule: Sendable {
         case lie
         /// The data directory has space for `value` bytes. Writes beyond that fail with ENOSPC.
         case fill
-        /// The same with EDQUOT, while the disk reports space.
+        /// Like `fill`, but writes fail with EDQUOT, and the disk still reports free space.
         case quota
         /// The wall clock is `value` seconds ahead.
         case shift
@@ -27,8 +28,8 @@ public struct DiskRule: Sendable {
         case journal
         /// The monotonic clock runs fast by `value` parts per million, and keeps what it gains.
         case drift
-        /// The monotonic clock stands still during the next gap of more than `value` milliseconds
-        /// between two of its readings.
+        /// The monotonic clock skips the next gap of more than `value` milliseconds between two of
+        /// its readings. So the node does not notice that it was paused.
         case stand
     }
 
@@ -44,19 +45,20 @@ public struct DiskRule: Sendable {
         public static let name = Calls(rawValue: 8)
         /// A process has loaded the library.
         static let start = Calls(rawValue: 16)
-        /// A line of the log meets a full pipe.
+        /// A write of a log line finds its pipe full.
         static let blockedLog = Calls(rawValue: 32)
     }
 
     static let bytesCount = 128
     static let filesBytesMaximum = 96
-    /// Where the library counts the calls that the rule has met.
+    /// The offset in the encoded rule at which the library counts the matching calls.
     static let countOffset = 8
 
     let action: Action
     let calls: Calls
     let value: Int64
-    /// The beginning of the names that it concerns; empty for all, and for the directory itself.
+    /// The prefix of the file names to which the rule applies. If empty, it applies to all files
+    /// and to the directory itself.
     let files: String
 
     public init(_ action: Action, _ calls: Calls = [], value: Int64 = 0, files: String = "") {

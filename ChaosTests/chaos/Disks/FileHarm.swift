@@ -5,9 +5,10 @@ import SystemIO
 
 /// Faults that lose data of one node.
 ///
-/// The cluster promises to survive them while a majority of intact replicas is left. So each begins
-/// only in a whole cluster, and lasts until that is whole again. They take the operator's turn,
-/// which keeps them apart from each other and from changes of members.
+/// The cluster promises to survive them while a majority of intact replicas is left. So each fault
+/// begins only when the cluster is whole, which means that all voters have caught up, and lasts
+/// until it is whole again. These faults run as operator's steps, of which there is only one at a
+/// time. So they never overlap each other, or a change of voters.
 final class FileHarm: RunPart {
     static let nemeses = [
         Nemesis(.wipe, .operators, "the node starts again with an empty data directory"),
@@ -26,13 +27,14 @@ final class FileHarm: RunPart {
             "syncs do nothing for `seconds`; then a power cut loses `value` percent"),
     ]
 
-    /// How often a node is asked to look for damage, as a restart ends its scrub.
+    /// How often a node is asked for a scrub. One request is not enough, because a restart ends the
+    /// scrub.
     private static let scrubInterval = Duration.seconds(5)
 
     private unowned let run: PlanRun
-    /// Reports from before this time do not show the last harm.
+    /// When data was last lost. Status reports from before then do not show that loss.
     private var harmedAt = WorldTime.start
-    /// A run or part that the node has not repaired yet.
+    /// A history file or attachment part that the node has not repaired yet.
     private var harmedFile: DamageIsRepaired?
 
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
@@ -87,7 +89,7 @@ final class FileHarm: RunPart {
 
     // MARK: When data may be lost
 
-    /// Whether each group has at least three voters, and all of them are in step.
+    /// Whether each group has at least three voters, and all of them have caught up.
     func isWhole(since time: WorldTime = .start) -> Bool {
         guard run.watch.isReady(since: max(time, harmedAt)) else { return false }
         return run.groups.allSatisfy { group in
@@ -101,20 +103,21 @@ final class FileHarm: RunPart {
         }
     }
 
-    /// Only running nodes that have heard of the lost entries can tell a node that its log is too
-    /// short. Any other fault may hinder them.
+    /// Whether no other fault is active, or has begun since this one. A node learns that its log is
+    /// too short only from running peers that know of the lost entries, and any other fault could
+    /// prevent that.
     private func isAlone(_ fault: Fault) -> Bool {
         run.schedule.faults.last === fault && run.schedule.active.count == 1
     }
 
-    /// Takes turns for the step's `seconds`. Returns false as soon as another fault begins.
+    /// Runs the event loop for the step's `seconds`. Returns false as soon as another fault begins.
     private func staysAlone(_ fault: Fault) throws(ChaosFailure) -> Bool {
         try !run.turns.holds(within: .milliseconds(fault.step.milliseconds ?? 0)) {
             !isAlone(fault)
         }
     }
 
-    // MARK: The log
+    // MARK: The write-ahead log
 
     private func wipe(_ fault: Fault, _ machine: Machine) throws(ChaosFailure) {
         try machine.kill(for: fault)
@@ -195,7 +198,8 @@ final class FileHarm: RunPart {
         return damage
     }
 
-    /// Starts the node, and takes turns until the cluster is whole, at most for `healSeconds`.
+    /// Starts the node, and runs the event loop until the cluster is whole, at most for
+    /// `healSeconds`.
     ///
     /// It empties the data directory where the manual tells an operator to: if the node refuses to
     /// start, and if the others may be unable to tell it that its log is too short.
@@ -220,12 +224,12 @@ final class FileHarm: RunPart {
         }
     }
 
-    // MARK: Runs and parts
+    // MARK: History files and attachment parts
 
     private func harmRun(_ fault: Fault, _ node: NodeID) throws(ChaosFailure) -> Bool {
         let (disk, damage) = (run.disk(of: node), drawDamage(for: fault))
         do throws(SystemCallFailure) {
-            // Files that are still being written have a further ending.
+            // Skip names with an extension: those files are still being written.
             let names = try disk.names(startingWith: fault.step.files ?? "").filter {
                 ($0.hasPrefix("history-") || $0.hasPrefix("attachment-")) && !$0.contains(".")
             }
@@ -241,7 +245,7 @@ final class FileHarm: RunPart {
             guard error.isMissing else { throw ChaosFailure(error) }
             return fault.refuse("the node has just removed the file")
         }
-        // Clients must notice nothing.
+        // The node must go on serving, so it does not count as harmed.
         fault.harmed = []
         fault.tookEffect = true
         try awaitRepair()

@@ -19,7 +19,8 @@ final class GroupWipes: RunPart {
     private static let option = "--keep-log"
 
     private unowned let run: PlanRun
-    /// They stay in force, since a repeat of the option must do nothing.
+    /// The number for `--keep-log` of each node. All later starts pass it again, which tests that
+    /// the option works only once.
     private var keptLogs: [NodeID: String] = [:]
 
     init(_ run: PlanRun) { self.run = run }
@@ -45,7 +46,8 @@ final class GroupWipes: RunPart {
         guard let group = fault.step.on?.group, let voters = run.watch.voters(of: group),
             run.part(FileHarm.self).isWhole(), run.schedule.active.count == 1
         else { return fault.refuse("the cluster is not whole, or another fault is active") }
-        // Without any replica of the tree, nobody would know that the group has existed.
+        // Without any replica of the coordination group, no node would know that the group has
+        // existed.
         guard run.watch.voters(of: GroupNumbers.coordination)?.allSatisfy(voters.contains) == false
         else { return fault.refuse("g0 would lose all its voters with \(group)") }
         (fault.nodes, fault.harmed) = (voters, voters)
@@ -92,8 +94,8 @@ final class GroupWipes: RunPart {
                 "OperatorIsTold", "\(group) has no replica, and the problems are only: \(codes)"))
     }
 
-    /// All nodes get their numbers at once. Each waits at least for the lost group, so none can
-    /// leave its log before that.
+    /// Restarts the nodes with the `--keep-log` numbers that they ask for, all at once. Each node
+    /// waits at least for the lost group, so none can give up its log before that.
     private func keepLogs(of nodes: [NodeID], _ fault: Fault) throws(ChaosFailure) {
         let (since, harm) = (run.now, run.part(FileHarm.self))
         let timeout = Duration.seconds(run.plan.healSeconds)

@@ -3,7 +3,8 @@ import FaultTesting
 import Glibc
 import SystemIO
 
-/// In a plan with `blockedLog`, nodes log into pipes, which this part copies to their files.
+/// In a plan with `blockedLog`, nodes log into pipes. This class copies the lines to the nodes' log
+/// files, except during the fault.
 final class LogPipes: RunPart {
     static let nemeses = [
         Nemesis(
@@ -31,7 +32,7 @@ final class LogPipes: RunPart {
 
         deinit { Glibc.close(descriptor) }
 
-        /// Copies all but the zeros of `fill`.
+        /// Copies the pipe's content to the log file, without the zeros that `fill` has written.
         func drain() throws(SystemCallFailure) {
             var buffer = [UInt8](repeating: 0, count: Self.pageBytes)
             while true {
@@ -41,7 +42,7 @@ final class LogPipes: RunPart {
             }
         }
 
-        /// A node logs too little to fill a pipe within a fault.
+        /// Fills the pipe with zeros, because a node logs too little to fill it during a fault.
         func fill() throws(SystemCallFailure) {
             let zeros = [UInt8](repeating: 0, count: Self.pageBytes)
             while write(descriptor, zeros, Self.pageBytes) > 0 { continue }
@@ -80,7 +81,7 @@ final class LogPipes: RunPart {
         guard fault.nodes.allSatisfy({ run.disk(of: $0).hasRoom }) else {
             return fault.refuse("the node has too many faults at once")
         }
-        // The cluster promises to serve as ever.
+        // The node must go on serving, so it does not count as harmed.
         fault.harmed = []
         try advance()
         for node in fault.nodes {
@@ -89,7 +90,8 @@ final class LogPipes: RunPart {
                 self[node].blocks.append((fault, slot))
                 try self[node].fill()
             }
-            // A reload makes the node log a line. SIGHUP would end a process that is just starting.
+            // SIGHUP makes the node reload and log a line. Send it only to a process that has
+            // answered, because it would end one that is just starting.
             let answered = run.watch.reports[node]?.at ?? .start
             if answered > run[node].startedAt { try run[node].send(SIGHUP) }
         }

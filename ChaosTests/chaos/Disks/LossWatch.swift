@@ -4,8 +4,9 @@ import SystemIO
 
 /// Reads the logs of nodes that have lost power, for `SyncedDataSurvives`.
 ///
-/// The other replicas would hide a node's loss from the clients. If they have it too, the cluster
-/// stays down and the run shows nothing more. So the first loss stops the run.
+/// If one node loses synced data, clients do not notice, because the other replicas have it. If all
+/// nodes lose it, the cluster stays down and the run shows nothing more. So this class looks at the
+/// logs, and stops the run at the first loss.
 final class LossWatch: RunPart {
     private unowned let run: PlanRun
     private var logs = LogFollower()

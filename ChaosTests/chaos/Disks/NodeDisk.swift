@@ -2,10 +2,10 @@ import Base
 import Glibc
 public import SystemIO
 
-/// A node's data directory, and the store in which the preloaded library has its orders and its
-/// journals. A class, because it owns a file.
+/// A node's data directory, and the folder (`store`) in which the preloaded library finds its rules
+/// and writes its journals. A class, because it owns a file.
 public final class NodeDisk {
-    /// The place of a rule among the orders.
+    /// The place of a rule in the file `orders`.
     public struct Slot: Hashable, Sendable {
         fileprivate let index: Int
         fileprivate var offset: Int { index * DiskRule.bytesCount }
@@ -17,9 +17,10 @@ public final class NodeDisk {
 
     public let data: Folder
     public let store: Folder
-    /// The library maps it, so it sees each write at once.
+    /// The file with the rules. The library maps it into memory, so it sees each write at once.
     private let orders: OpenFile
-    /// A slot waits long for its next rule, so that no thread takes that for the previous one.
+    /// A queue, so that a slot is reused as late as possible. Otherwise a thread of the node could
+    /// take the slot's new rule for its previous one.
     private var freeSlots = (0..<slotsCount).map(Slot.init)
 
     /// - Parameter parent: an existing folder. The data directory is `name` in it.
@@ -40,24 +41,25 @@ public final class NodeDisk {
 
     // MARK: Rules
 
-    /// Whether a further fault may place a rule. Some slots remain for those that cannot wait.
+    /// Whether a further fault may place a rule. Some slots are reserved for rules that cannot be
+    /// postponed.
     var hasRoom: Bool { freeSlots.count > 8 }
 
     public func place(_ rule: DiskRule) throws(SystemCallFailure) -> Slot {
         let slot = freeSlots.removeFirst()
         try orders.write(rule.body, at: slot.offset + DiskRule.countOffset)
-        // One byte puts the whole rule in force.
+        // The action comes last and is one byte, so the library never sees half a rule.
         try orders.write([UInt8(rule.action.rawValue)], at: slot.offset)
         return slot
     }
 
-    /// How many calls the rule has met.
+    /// How many calls the rule has matched.
     func count(of slot: Slot) throws(SystemCallFailure) -> Int64 {
         let start = slot.offset + DiskRule.countOffset
         return try orders.read(start..<start + 8).integer(at: 0)
     }
 
-    /// - Returns: how many calls the rule has met.
+    /// - Returns: how many calls the rule has matched.
     public func withdraw(_ slot: Slot) throws(SystemCallFailure) -> Int64 {
         try orders.write([0], at: slot.offset)
         freeSlots.append(slot)
@@ -66,7 +68,7 @@ public final class NodeDisk {
 
     // MARK: Files
 
-    /// Finds parts in their subfolders too.
+    /// The data directory, including the subfolders with attachment parts.
     var files: DataFolder { DataFolder(data) }
 
     /// The names in the data directory that begin with `prefix`, in ascending order.
@@ -90,19 +92,19 @@ public final class NodeDisk {
         }
     }
 
-    /// As the library counts them for a full disk: in whole blocks.
+    /// The size of all files in whole blocks, which is how the library counts for a full disk.
     func usedBytes() throws(SystemCallFailure) -> Int64 {
         try names().compactMap(status).reduce(0) { sum, file in
             sum + (Int64(file.st_size) + Self.blockBytes - 1) / Self.blockBytes * Self.blockBytes
         }
     }
 
-    /// Makes all that is in the data directory count as durable. No process may run.
+    /// Makes all that is in the data directory count as durable. The node must be down.
     func forgetJournals() throws(SystemCallFailure) {
         for name in try store.names() where name != Self.ordersName { try store.remove(name) }
     }
 
-    /// Empties the data directory. No process may run.
+    /// Empties the data directory. The node must be down.
     func wipe() throws(SystemCallFailure) {
         for name in try names() { try files.remove(name) }
         for folder in files.subfolders { try folder.removeTree() }

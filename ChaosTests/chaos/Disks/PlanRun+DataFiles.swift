@@ -3,11 +3,12 @@ import Glibc
 import SystemIO
 
 extension PlanRun {
-    /// Gives `body` the name and the content of each data file of the running cluster. It takes
-    /// turns.
+    /// Gives `body` the name and the content of each data file of the running cluster. It waits,
+    /// and runs the event loop meanwhile.
     func readDataFiles(_ body: (ClusterFiles.Node, String, Bytes) -> Void) throws(ChaosFailure) {
         for node in machines.filter(\.isWanted).map(\.files) {
-            // The node goes on, and may rename a file or move a text into a new one.
+            // List the files three times. The node keeps running, and may rename a file or move a
+            // text into a new one meanwhile.
             let files = DataFolder(node.data)
             var seen: Set<String> = []
             for _ in 0..<3 {
@@ -36,7 +37,8 @@ extension PlanRun {
 }
 
 extension Bytes {
-    /// Whether the text occurs in them. `memchr` keeps this fast in a build without the optimizer.
+    /// Whether these bytes contain the text. `memchr` keeps this fast in a build without the
+    /// optimizer.
     func has(_ text: String) -> Bool {
         let wanted = Array(text.utf8)
         return withUnsafeBytes { buffer in

@@ -3,7 +3,8 @@ import FaultTesting
 extension PlanStep {
     /// What is wrong with `files`.
     ///
-    /// - Parameter onlyHistory: whether the step may concern only runs and parts.
+    /// - Parameter onlyHistory: whether the step may affect only history files and attachment
+    ///   parts.
     func diskProblems(onlyHistory: Bool) -> [PlanFailure.Problem] {
         var texts: [String] = []
         if let files, onlyHistory, !["history-", "attachment-"].contains(where: files.hasPrefix) {

@@ -2,10 +2,15 @@ public import Base
 import Glibc
 public import SystemIO
 
-/// Undoes a random part of what a node has not synced, from the journals of the preloaded library.
+/// Imitates a power cut by undoing a random share of what a killed node had not synced.
 ///
-/// Each sector goes back to a state that it had since its file's last sync, and so does each size.
-/// Each change of a name is lost by itself, unless a later change that stays builds on it.
+/// SIGKILL alone loses nothing, because the kernel still writes its cache. So the preloaded library
+/// records in journals what each unsynced write has replaced. From them, each sector goes back to
+/// some state that it had since its file's last sync, and so does each file's size. For example, of
+/// a write of 1,024 bytes, the second sector may survive and the first one be lost.
+///
+/// Each creation, rename or removal of a file is lost independently, unless a later change that
+/// survives depends on it.
 public struct PowerCut {
     private struct Write {
         let range: Range<Int>
@@ -14,7 +19,8 @@ public struct PowerCut {
         let oldBytes: Bytes
     }
 
-    /// `name` had the file `before`, and has the file `after`, which was called `origin`.
+    /// A change of a directory: `name` referred to the file `before`, and now refers to the file
+    /// `after`. In a rename, that file was called `origin`.
     private struct NameChange {
         /// Inodes; 0 stands for no file.
         let before: UInt64
@@ -40,12 +46,13 @@ public struct PowerCut {
 
     var summary: String { "\(lostSectorsCount) sectors and \(lostNamesCount) names are lost" }
 
-    /// No process may run on the disk. What remains is durable afterwards.
+    /// Applies the power cut. The node must be down. What remains is durable afterwards.
     public mutating func strike(_ disk: NodeDisk) throws(SystemCallFailure) {
         for name in try disk.store.names()
         where name.hasPrefix("names") || name.hasPrefix("writes-") {
             let journal = try disk.store.read(name)
-            // A kill may have left a part of a record behind the length, or no length at all.
+            // A journal begins with its length. A kill may have left half a record beyond that
+            // length, or no length at all.
             let records = journal.count < 8 ? [] : journal.slice(8..<8 + journal.integer(at: 0))
             if name.hasPrefix("names") {
                 try undo(Self.nameChanges(in: records), on: disk)
@@ -125,7 +132,8 @@ public struct PowerCut {
         var keptNames = Set<String>()
         for change in changes.reversed() {
             let names = [change.name, change.origin].filter { !$0.isEmpty }
-            // A change that a kill has left without its record stays, and so do those before it.
+            // A kill may come between a change and its record in the journal. That change cannot be
+            // undone, so the earlier changes of the same name must stay too.
             let isLatest =
                 UInt64(disk.status(of: change.name)?.st_ino ?? 0) == change.after
                 && (change.origin.isEmpty || disk.status(of: change.origin) == nil)

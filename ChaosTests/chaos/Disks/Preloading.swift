@@ -3,7 +3,8 @@ import FaultTesting
 import Glibc
 import SystemIO
 
-/// Preloads the library into each node, and gives it the rules that hold for a whole run.
+/// Loads the library `ChaosPreload` into each node with `LD_PRELOAD`, and gives it the rules that
+/// hold for a whole run. The library intercepts the node's calls for disks and clocks.
 final class Preloading: RunPart {
     private static let fileName = "libChaosPreload.so"
 
@@ -63,7 +64,8 @@ final class Preloading: RunPart {
         launch.variables += variables(for: disk)
     }
 
-    /// With them a process obeys the rules of `disk`, and ends when `chaos` dies.
+    /// The environment variables that make a process obey the rules of `disk`, and end when `chaos`
+    /// dies.
     func variables(for disk: NodeDisk) -> [String] {
         [
             "LD_PRELOAD=\(library)", "ROOKERY_CHAOS_DATA=\(disk.data.path)",

@@ -3,7 +3,7 @@ import FaultTesting
 import Glibc
 import SystemIO
 
-/// `chaos check` and `chaos export`. Each gets the arguments behind its name, and returns the exit
+/// `chaos check` and `chaos export`. Each gets the arguments after its name, and returns the exit
 /// status.
 enum HistoryCommands {
     static func check(_ arguments: [String]) -> Int32 {

@@ -29,7 +29,8 @@ final class HistoryFile: RunPart {
         let now = run.now
         guard now >= nextWrite else { return }
         nextWrite = now.advanced(by: Self.interval)
-        // A read enters the history only with its answer, but its first line belongs at its start.
+        // Write only up to the oldest open request. A read enters the history with its answer, but
+        // its `invoke` line must stand at the time of its start.
         let horizon = min(
             run.clients.workload.oldestRequest?.since ?? now,
             run.part(LeaderReaders.self).oldestRead ?? now)

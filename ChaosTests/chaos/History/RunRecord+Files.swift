@@ -12,7 +12,8 @@ extension RunRecord {
     static let planFileName = "plan.json5"
     private static let fileBytesMaximum = 4 << 30
 
-    /// Reads what a run has left in its folder. What a crash has cut off becomes a doubt.
+    /// Reads what a run has left in its folder. If a crash has cut a file off, the run proves
+    /// nothing.
     static func load(from folder: Folder) throws(RecordFailure) -> RunRecord {
         let reader = try history(in: folder)
         var log = try log(in: folder)

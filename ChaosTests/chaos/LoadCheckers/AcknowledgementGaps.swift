@@ -25,8 +25,8 @@ public struct AcknowledgementGaps: Sendable {
 
     /// For each kill, the longest time without an acknowledgement from any group.
     public private(set) var ofAll: [Duration] = []
-    /// For each kill and each group that lost its leader, the longest time without one from this
-    /// group.
+    /// For each kill and each group that lost its leader, the longest time without an
+    /// acknowledgement from this group.
     public private(set) var ofGroups: [Duration] = []
 
     /// - Parameter acknowledgements: ascending by time.

@@ -29,7 +29,7 @@ public enum HistoryCheck {
         var indices: [ClientMessageID: Int] = [:]
         for (index, message) in messages.enumerated() { indices[message.id] = index }
         for reading in readings {
-            // For look-up only.
+            // Only for lookups: its order is random.
             var found: [Int: EntryFrame] = [:]
             for entry in reading.entries {
                 guard let id = entry.clientID else { continue }
@@ -71,7 +71,7 @@ public enum HistoryCheck {
     /// Each message is in the log once, however often it was sent.
     public static func nothingIsDoubled(in reading: ChatReading) -> [LoadViolation] {
         var violations: [LoadViolation] = []
-        // For look-up only.
+        // Only for lookups: its order is random.
         var seen: [ClientMessageID: SequenceNumber] = [:]
         for entry in reading.entries {
             guard let id = entry.clientID else { continue }
@@ -107,7 +107,7 @@ public enum HistoryCheck {
     /// All nodes return the same entries, and the same number of them.
     public static func replicasAgree(_ readings: [ChatReading]) -> [LoadViolation] {
         var violations: [LoadViolation] = []
-        // For look-up only.
+        // Only for lookups: its order is random.
         var first: [ChatID: ChatReading] = [:]
         for reading in readings {
             guard let other = first[reading.chat] else {
@@ -127,7 +127,8 @@ public enum HistoryCheck {
         return violations
     }
 
-    /// A message that was sent after another one of the chat had been acknowledged is behind it.
+    /// A message that was sent after another one of the chat had been acknowledged comes after it
+    /// in the log.
     public static func orderIsReal(_ messages: [SentMessage]) -> [LoadViolation] {
         var violations: [LoadViolation] = []
         var answered: [(at: Instant, chat: ChatID, seq: SequenceNumber)] = []

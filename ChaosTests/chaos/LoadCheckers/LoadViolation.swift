@@ -18,7 +18,7 @@ public struct LoadViolation: Hashable, Sendable, CustomStringConvertible {
         case invented
         /// The cluster rejected a request that it must accept.
         case refused
-        /// Arcs moved needlessly, or nodes have different rings.
+        /// Arcs of the hash ring changed their owner needlessly, or nodes have different rings.
         case ring
         /// Clients were relocated faster than configured.
         case pace

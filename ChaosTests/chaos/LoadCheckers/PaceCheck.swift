@@ -9,8 +9,8 @@ public struct PaceCheck: Sendable {
     /// The largest number in any second to one node.
     public let peakToOneNode: Int
 
-    /// The tolerated excess. Requests leave a node evenly spaced, but a harness with many clients
-    /// on one thread receives them less evenly.
+    /// The tolerated excess. A node spaces its requests to reconnect evenly, but `chaos` runs many
+    /// clients on one thread, and receives them less evenly.
     private static let tolerancePerCent = 5
 
     public init(_ reconnections: [Reconnection]) {
@@ -56,7 +56,7 @@ public struct PaceCheck: Sendable {
     }
 
     private static func bound(_ count: Int) -> Int {
-        // Two more, since the node may move a request by up to one interval.
+        // Allow two more, since the node may shift a request by up to one interval.
         count + 2 + count * tolerancePerCent / 100
     }
 }

@@ -5,7 +5,7 @@ import ClientCore
 /// A device that was connected before starts to connect again.
 public struct Reconnection: Hashable, Sendable {
     public enum Cause: Hashable, Sendable {
-        /// The node sent it to its home node.
+        /// The node sent the device to its user's home node.
         case ring
         /// The node was about to stop.
         case stop

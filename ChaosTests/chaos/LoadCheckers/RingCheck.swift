@@ -1,6 +1,7 @@
 public import Base
 
-/// Checks the ring after a node has left or joined. Pure functions of what the nodes returned.
+/// Checks the hash ring, which assigns users to home nodes, after a node has left or joined. The
+/// ring consists of equal ranges called arcs. These are pure functions of what the nodes returned.
 public enum RingCheck {
     /// Whether all readings have the same ring, in which each of `members` owns an equal share,
     /// rounded up or down, and no other node owns an arc.

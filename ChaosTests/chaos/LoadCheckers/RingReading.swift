@@ -2,11 +2,11 @@ import AdminWire
 public import Base
 import Placement
 
-/// The ring as one node returned it.
+/// The hash ring, which assigns users to home nodes, as one node returned it.
 public struct RingReading: Hashable, Sendable {
     public let node: NodeID
     public let epoch: RingEpoch
-    /// By arc.
+    /// The owner of each arc of the ring.
     public let owners: [NodeID]
 
     public init(node: NodeID, epoch: RingEpoch, owners: [NodeID]) {
@@ -26,10 +26,10 @@ public struct RingReading: Hashable, Sendable {
 
     public func owner(of user: UserID) -> NodeID { owners[Int(Ring.arc(of: user).rawValue)] }
 
-    /// Arcs that `node` owns.
+    /// How many arcs `node` owns.
     public func share(of node: NodeID) -> Int { owners.count { $0 == node } }
 
-    /// Arcs that have other owners in `later`.
+    /// How many arcs have other owners in `later`.
     public func moved(to later: RingReading) -> Int {
         zip(owners, later.owners).count { $0 != $1 }
     }

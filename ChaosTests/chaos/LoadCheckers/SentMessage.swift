@@ -26,7 +26,7 @@ public struct SentMessage: Hashable, Sendable {
         self.sentAt = sentAt
     }
 
-    /// The receipt; nil if the message was not acknowledged.
+    /// The acknowledgement; nil if there was none.
     public var receipt: SendReceipt? {
         if case .acknowledged(let receipt, _) = outcome { receipt } else { nil }
     }

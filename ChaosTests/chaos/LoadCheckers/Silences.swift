@@ -8,7 +8,7 @@ public struct Silences: Sendable {
     /// When each connected device heard something last.
     private var heardAt: [Int: Instant] = [:]
     private var isNodeAway = false
-    /// One for each absence.
+    /// The longest silence during each absence of a node.
     public private(set) var longest: [Duration] = []
 
     public init() {}

@@ -10,14 +10,16 @@ final class Backups: RunPart {
             "`clusterctl backup` into the run's folder, then `restore --check`")
     ]
 
-    /// The command waits for a minute each time that a leader or a node is missing.
+    /// The time limit of `clusterctl backup`. It is long, because the command waits for a minute
+    /// each time that a leader or a node is missing.
     private static let timeout = Duration.seconds(300)
 
     let folder: Folder
     /// When the last complete backup began; nil before the first.
     private(set) var lastBegan: WorldTime?
     private unowned let run: PlanRun
-    /// As each group's last leader reported them. A backup may begin during an election.
+    /// The voters as each group's last leader reported them. They are kept here because a backup
+    /// may begin during an election.
     private var voters: [ReplicaGroupID: [NodeID]] = [:]
 
     init(_ run: PlanRun) {

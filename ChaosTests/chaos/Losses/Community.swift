@@ -6,11 +6,11 @@ import Placement
 /// The accounts, chats, tokens and cursor that are made before a loss, and tried after it.
 struct Community {
     private let witness: Witness
-    /// It owns all chats, and is older than all that the loss takes.
+    /// The owner of all chats. This account is created so early that no loss takes it.
     private var owner: Person
     private var people: [Person] = []
     private var chats: [ChatID] = []
-    /// Those that no loss takes.
+    /// The chats that are created so early that no loss takes them.
     private var oldChats: [ChatID] = []
     private var cursor = Bytes()
 
@@ -25,13 +25,13 @@ struct Community {
 
     // MARK: Before the loss
 
-    /// New secrets may have ended the owner's token.
+    /// Logs the owner in again, because a rotation of the secrets may have ended the old token.
     mutating func logIn() throws(ChaosFailure) {
         people.append(owner)
         owner = try witness.required(try witness.logIn(owner.name))
     }
 
-    /// People register and get chats, and the owner writes to all chats.
+    /// Registers three more users with a chat each. Then the owner writes to all chats.
     mutating func grow() throws(ChaosFailure) {
         for _ in 0..<3 {
             let person = try witness.register()
@@ -50,7 +50,7 @@ struct Community {
         oldChats = chats
     }
 
-    /// Reads what the owner's device has stored when the loss comes.
+    /// Reads all chats and gets a cursor, as the owner's device would have done before the loss.
     mutating func remember() throws(ChaosFailure) {
         for chat in chats { _ = try witness.read(chat, as: owner) }
         cursor = try witness.cursor(of: owner)
@@ -59,7 +59,8 @@ struct Community {
 
     // MARK: After the loss
 
-    /// Reads everything back. Then new people take ids, and old tokens and the cursor are tried.
+    /// Reads everything back. Then it tries the old cursor, registers new users to see which ids
+    /// they get, and tries the old tokens.
     ///
     /// - Parameter kept: all that was acknowledged before this time must have survived.
     mutating func examine(keptBefore kept: WorldTime) throws(ChaosFailure) {
@@ -68,7 +69,8 @@ struct Community {
         try readWorkload(files: run.history.files(sentBefore: kept))
         for person in people { _ = try witness.logIn(person.name) }
         try witness.sync(owner, from: cursor)
-        // As many as may be lost, so that a counter that went back would reach a lost id.
+        // Create as many users and chats as may be lost. A counter of ids that went back would then
+        // give out a lost id again.
         for _ in people {
             _ = try witness.createChat(of: owner, with: [try witness.register()])
         }

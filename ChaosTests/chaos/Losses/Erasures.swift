@@ -4,7 +4,7 @@ import FaultTesting
 import Settings
 import SystemIO
 
-/// Erases accounts and messages, and looks whether their texts leave the disks.
+/// Erases accounts and messages, and checks that their texts leave the disks.
 final class Erasures: RunPart {
     static let nemeses = [
         Nemesis(
@@ -13,9 +13,9 @@ final class Erasures: RunPart {
     ]
 
     private unowned let run: PlanRun
-    /// Those whose purge was ordered.
+    /// The texts whose purge was ordered.
     private var erased: [MarkedTexts] = []
-    /// Written before all backups, and erased after them.
+    /// Texts that are written before all backups, and erased after them.
     private var backedUp: MarkedTexts?
 
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
@@ -38,12 +38,13 @@ final class Erasures: RunPart {
             try texts.search(.written)
             for node in fault.nodes { try run[node].kill(for: fault) }
             try erase(texts)
-            // They return when the others have nothing to purge any more.
+            // Keep these nodes down until the others have finished their purge.
             if !fault.nodes.isEmpty { try awaitPurge(of: [texts], except: fault.nodes) }
             (fault.tookEffect, fault.detail) = (true, "erased \(texts.author.name)")
             return true
         } catch {
-            // Other faults may take the service away, or spoil tokens and clocks.
+            // Other faults may stop the service, or invalidate tokens and clocks. That only refuses
+            // this step.
             switch error {
             case .timedOut, .answered: return fault.refuse("\(error)")
             case .system, .nodeEnded, .interrupted: throw error

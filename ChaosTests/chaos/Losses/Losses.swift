@@ -84,7 +84,8 @@ final class Losses: RunPart {
 
     func begin(_ fault: Fault) throws(ChaosFailure) -> Bool {
         guard var community else { unreachable("\(fault.kind) is not the last step") }
-        // Random faults may have gone on for longer than planned, and a saved plan is sorted.
+        // Give this step the latest time, so that it stays last in the saved plan. Random faults
+        // may have gone on for longer than planned.
         fault.step.atMilliseconds = run.schedule.faults.map(\.step.atMilliseconds).max() ?? 0
         run.clients.stop()
         try community.logIn()

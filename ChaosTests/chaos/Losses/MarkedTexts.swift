@@ -7,8 +7,8 @@ import HTTPWire
 import Settings
 import SystemIO
 
-/// A chat with texts and files that an erasure must remove. Each has a mark: a word that nothing
-/// else has. Nodes do not compress what they store, so a search of their files finds the marks.
+/// A chat with texts and files that an erasure must remove. Each contains a mark, which is a unique
+/// word. Nodes do not compress what they store, so a search of their files finds the marks.
 struct MarkedTexts {
     /// The account to erase.
     let author: Person
@@ -45,8 +45,8 @@ struct MarkedTexts {
 
     // MARK: Writing
 
-    /// Writes a message, an edited one and a file of the author, and of the reader an edited
-    /// message to delete and one to keep.
+    /// Writes a message, an edited message and a file as the author. As the reader, it writes an
+    /// edited message to delete later, and a message to keep.
     mutating func write() throws(ChaosFailure) {
         try post(text(\.erased), as: author)
         let edited = try post(text(\.erased), as: author)
@@ -62,7 +62,8 @@ struct MarkedTexts {
         deletions.append(deleted)
     }
 
-    /// Fills the chat until its group seals what was written so far, and waits for the run.
+    /// Fills the chat until its group flushes what was written so far, and waits for the history
+    /// file.
     mutating func flushHistory() throws(ChaosFailure) {
         let size = min(run.plan.sealBytes / 2, Limits.textScalarsMaximum)
         for _ in 0...run.plan.sealBytes / size {
@@ -93,7 +94,8 @@ struct MarkedTexts {
         try witness.required(try witness.logIn(reader.name))
     }
 
-    /// The mark stands three times, so that a border of a sector or a block leaves one whole.
+    /// A text with a new mark. The mark appears three times, so that one copy stays whole if the
+    /// text crosses the border of a sector or a block.
     private mutating func text(_ list: WritableKeyPath<MarkedTexts, [String]>) -> String {
         let mark = "mark" + HexDigits.encode(random.next())
         self[keyPath: list].append(mark)

@@ -6,7 +6,7 @@ import SystemIO
 extension PlanRun {
     /// - Returns: the index of the call.
     func begin(_ kind: LossCall, key: String, _ input: JSONValue = .null) -> Int {
-        // A loss and an erasure last while other calls come and go.
+        // A loss and an erasure get a caller of their own, because they overlap other calls.
         let caller = kind == .loss || kind == .erase ? "operator" : "witness"
         return history.begin(Call(kind.rawValue, key: key, input, by: caller, at: now))
     }
@@ -22,7 +22,7 @@ extension PlanRun {
             result.isSuccess ? .null : .text(result.summary))
     }
 
-    /// Repeats a command until it succeeds, for as long as a `Witness` repeats a call.
+    /// Retries a command until it succeeds, for as long as a `Witness` retries a call.
     func repeatClusterctl(_ arguments: [String]) throws(ChaosFailure) -> Command.Result {
         let end = SystemClock.instant() + Witness.timeout
         while true {

@@ -84,7 +84,8 @@ final class Recovery {
         try start([run[survivor]])
         if groups.contains(GroupNumbers.coordination) {
             try recoverCoordination(among: left)
-            // With their old disks they would bring the lost entries back.
+            // Start the lost nodes only if their disks are empty. With their old disks they would
+            // bring the lost entries back.
             try start(keepsDisks ? left : run.machines.filter(\.isWanted))
         }
         try run.turns.wait(for: "the groups without a majority have no leader") {
@@ -92,7 +93,7 @@ final class Recovery {
                 $0 == GroupNumbers.coordination || run.watch.leadership(of: $0) == nil
             }
         }
-        // It is refused until the registrations of the lost nodes have ended.
+        // Retry, because the command is refused until the lost nodes' registrations have expired.
         try run.require("group recover") { () throws(ChaosFailure) in
             try run.repeatClusterctl(["group", "recover", "--all", "--accept-loss"])
         }
@@ -106,14 +107,15 @@ final class Recovery {
         guard let newest else { throw .answered("no node that is left reports a replica of g0") }
         let machine = run[newest.node]
         try stop(left)
-        // The term of its last start may be an old one.
+        // Start the node once more to learn its current term. The term that it logged at its last
+        // start may be outdated.
         try start([machine])
         try stop([machine])
         options[machine.id] = ["--recover-coordination", try loggedTerm(of: machine)]
         try start([machine])
     }
 
-    /// From the last line `g0 recovered at term 7: ...` of the node.
+    /// The term in the last line `g0 recovered at term 7: ...` of the node's log.
     private func loggedTerm(of machine: Machine) throws(ChaosFailure) -> String {
         let name = String(machine.files.observations.split(separator: "/").last ?? "")
         let log = try system { () throws(SystemCallFailure) in try run.files.folder.read(name) }

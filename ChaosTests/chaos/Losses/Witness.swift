@@ -7,10 +7,10 @@ import HTTPWire
 import SystemIO
 
 /// A client beside the workload, which uses accounts, chats and tokens around a loss or an erasure.
-/// Each call takes turns until it has a definite answer, and is recorded as a `LossCall`. It is
-/// also the world in which a `Caller` runs on real processes.
+/// Each call blocks until it has a definite answer, and is recorded as a `LossCall`. It is also the
+/// world in which a `Caller` runs on real processes.
 struct Witness {
-    /// How long a call is repeated.
+    /// How long a call is retried.
     static let timeout = Duration.seconds(60)
 
     unowned let run: PlanRun
@@ -22,13 +22,13 @@ struct Witness {
         let index = run.begin(.register, key: name)
         let status = try ask(.createUser(UserRequest(name: name, password: Person.password)), index)
             .status
-        // A repeat finds its own name taken.
+        // A retry finds its own name taken, and gets 409.
         let isDone = status == 201 || status == 409
         run.complete(index, as: isDone ? .ok : .fail, isDone ? .null : .integer(Int64(status)))
         return try required(try logIn(name))
     }
 
-    /// Nil if it is refused.
+    /// Nil if the log-in is refused.
     func logIn(_ name: String, password: Bytes = Person.password) throws(ChaosFailure) -> Person? {
         let call = HTTPCall.openSession(SessionRequest(name: name, password: password))
         return try perform(call, run.begin(.logIn, key: name)) { (session: SessionAnswer) in
@@ -73,7 +73,7 @@ struct Witness {
         return try required(answer).chat
     }
 
-    /// Nil if it is refused.
+    /// Nil if the message is refused.
     @discardableResult
     func send(_ draft: MessageDraft, to chat: ChatID, as account: Person) throws(ChaosFailure)
         -> SequenceNumber?
@@ -130,7 +130,7 @@ struct Witness {
 
     // MARK: Requests
 
-    /// Stops the step if the last call was refused.
+    /// Unwraps the result of a call. If the call was refused, it throws, which ends the step.
     func required<Value>(_ value: Value?) throws(ChaosFailure) -> Value {
         if let value { return value }
         let last = run.history.calls.last { LossCall(rawValue: $0.op) != nil }
@@ -139,7 +139,8 @@ struct Witness {
 
     /// Asks random nodes until one gives a definite answer.
     ///
-    /// - Parameter index: of the recorded call, which is completed here if no answer comes.
+    /// - Parameter index: the call's index in the history. The call is completed here if no answer
+    ///   comes.
     func ask(_ call: HTTPCall, _ index: Int? = nil) throws(ChaosFailure) -> HTTPResponse {
         let end = SystemClock.instant() + Self.timeout
         var random = SeededRandom(seed: SystemRandom.seed())
@@ -159,7 +160,7 @@ struct Witness {
         throw .timedOut("\(call.name); \(last)")
     }
 
-    /// Completes the recorded call at `index`. Nil if it is refused.
+    /// Sends the call, and completes its record at `index`. Nil if the call is refused.
     private func perform<Answer: Body>(
         _ call: HTTPCall, _ index: Int, output: (Answer) -> JSONValue
     ) throws(ChaosFailure) -> Answer? {

@@ -1,16 +1,17 @@
 import Base
 import SystemIO
 
-/// An authority of a run's own. The program `openssl` makes its keys and certificates.
+/// A certificate authority for one run. The program `openssl` makes its keys and certificates.
 struct CertificateAuthority {
     static let program = "openssl"
 
-    /// In PEM.
+    /// The authority's own certificate, in PEM.
     private(set) var certificate = Bytes()
     private let folder: Folder
     private let name: String
 
-    /// Takes turns. Its files are in the subfolder `name` of `folder`.
+    /// Creates the authority, with its files in the subfolder `name` of `folder`. It waits, and
+    /// runs the event loop meanwhile.
     init(_ name: String, in folder: Folder, _ run: PlanRun) throws(ChaosFailure) {
         self.folder = Folder(folder.path(of: name))
         self.name = name
@@ -22,7 +23,8 @@ struct CertificateAuthority {
         certificate = try make(name, ["-selfsign", "-extensions", "authority"], run).certificate
     }
 
-    /// A new key, and a certificate for loopback, in PEM. Takes turns.
+    /// A new key, and a certificate for loopback, in PEM. It waits, and runs the event loop
+    /// meanwhile.
     func issue(for node: NodeID, _ run: PlanRun) throws(ChaosFailure)
         -> (certificate: Bytes, key: Bytes)
     {

@@ -2,7 +2,7 @@ import Base
 import SystemIO
 
 extension Command {
-    /// Runs a short program to its end, before a run has a folder and takes turns.
+    /// Runs a short program to its end. Use it before a run has a folder and an event loop.
     static func output(of program: String, _ arguments: [String]) throws(ChaosFailure) -> Result {
         let folder = try system { () throws(SystemCallFailure) in
             try Folder.temporary(prefix: "rookery-chaos")

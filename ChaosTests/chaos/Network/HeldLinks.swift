@@ -10,19 +10,20 @@ final class HeldLinks: RunPart {
         let fault: Fault
         let group: ReplicaGroupID
         let rule: LinkRule
-        /// Those that are not done yet.
+        /// The leadership transfers that are not done yet.
         var transfers: [Link]
         var exchange: Exchange?
     }
 
-    // Nodes give up a link after five silent seconds.
+    // The hold is short, because nodes give up a link after five seconds of silence.
     static let nemeses: [Nemesis] = [
         Nemesis(
             .holdLink, .lasting(1_500...3_500), on: .leader, keys: [.on, .value],
             "a link from (`value` 0) or to (1) a leader holds its bytes across two elections")
     ]
 
-    /// The link first holds some heartbeats of the old term, or their responses.
+    /// The wait before the first transfer, in which the link collects some heartbeats of the old
+    /// term, or their responses.
     private static let firstTransferDelay: Int64 = 150 * Nanoseconds.millisecond
 
     private unowned let run: PlanRun
@@ -63,7 +64,8 @@ final class HeldLinks: RunPart {
         return true
     }
 
-    /// Repeats a transfer that has failed: a leader refuses it until the target has responded.
+    /// Makes the next transfer. It retries a failed one, because a leader refuses a transfer until
+    /// the target has responded.
     func advance() {
         guard let held = hold, held.exchange?.isOver ?? true,
             run.now >= held.fault.record.began.advanced(by: Self.firstTransferDelay)

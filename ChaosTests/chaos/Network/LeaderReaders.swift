@@ -10,9 +10,9 @@ import SystemIO
 /// Looks for stale reads. As soon as a message is acknowledged, it asks each paused or cut off
 /// leader of that chat's group for the newest page.
 ///
-/// A deposed leader takes itself for the leader for a few milliseconds, so the workload's reads
-/// hardly ever reach it then. The connections are open beforehand: a node that wakes must find the
-/// request in its first turn.
+/// A deposed leader believes that it still leads for only a few milliseconds, so the workload's
+/// reads hardly ever reach it in time. The connections are opened beforehand, so that a node that
+/// wakes up finds the request in the first iteration of its event loop.
 final class LeaderReaders: RunPart, SocketOwner {
     private struct Read {
         let send: History.Send
@@ -29,17 +29,17 @@ final class LeaderReaders: RunPart, SocketOwner {
     /// The kinds of this run's faults after which a leader lives on without a quorum.
     private let kinds: [NemesisKind]
     private var connections = SortedMap<UInt64, Connection>()
-    /// The groups that each node led when it last told its status.
+    /// The groups that each node led when it last reported its status.
     private var led = SortedMap<NodeID, [ReplicaGroupID]>()
     private var nextConnecting = WorldTime.start
     private var lastLook = WorldTime.start
 
     private static let connectionsPerNode = 4
-    /// While a node leaves reads unanswered, further ones keep this distance.
+    /// The minimum time between reads at a node that leaves them unanswered.
     private static let spacing = 400 * Nanoseconds.millisecond
     private static let readMaximum = 30 * Nanoseconds.second
     private static let lookInterval = 3 * Nanoseconds.millisecond
-    /// Older sends are not searched for new acknowledgements.
+    /// Only this many of the latest sends are searched for new acknowledgements.
     private static let recentSendsCount = 64
 
     init(_ run: PlanRun) {

@@ -1,10 +1,11 @@
 import Base
 import FaultTesting
 
-/// What plans can ask of links.
+/// The nemeses of links, and the checks of their steps.
 extension LinkFaults {
     private static let all: [Nemesis.Key] = [.on, .to, .value]
-    /// Some end before the nodes give up their connections, and some after.
+    /// The usual length of a cut. Some cuts end before the nodes give up their connections, and
+    /// some after.
     private static let cut = Nemesis.Manner.lasting(500...5_000)
 
     static let nemeses = [
@@ -47,7 +48,7 @@ extension LinkFaults {
             "a node's open connections never pass anything again; new ones work"),
     ]
 
-    /// From where a missing `value` is drawn.
+    /// The ranges from which a missing `value` is drawn.
     static let usualValues: [NemesisKind: ClosedRange<Int64>] = [
         .oneWay: 0...1,
         .flap: 200...2_000,

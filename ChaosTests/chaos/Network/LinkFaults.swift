@@ -2,8 +2,8 @@ import Base
 import FaultTesting
 import SystemIO
 
-/// Faults of the links between nodes. A run has relays only if it needs them, since they cost
-/// processor time.
+/// Faults of the links between nodes. They work by passing all connections through `Relays`, which
+/// a run has only if it needs them, since they cost processor time.
 final class LinkFaults: RunPart {
     private unowned let run: PlanRun
     let relays: Relays?
@@ -62,12 +62,14 @@ final class LinkFaults: RunPart {
             Self.shape(rule, as: fault.kind, value: fault.step.value ?? 0)
         }
         if hasSteadyDelay(fault) {
-            // The round trip is the same if only one direction is slow.
+            // If only one direction is slow, it gets twice the delay, so that the round trip is the
+            // same.
             let share: Int64 = links.allSatisfy { links.contains($0.reversed) } ? 1 : 2
             rule.condition.delayMinimum = share * (fault.step.value ?? 0) * Nanoseconds.millisecond
             rule.condition.delayMean = 0
         }
-        // A rule of a single connection would hold both of its directions.
+        // These faults choose single connections. `loseReplies` must not, because a connection's
+        // own rule would block both of its directions.
         if rule.isAcknowledging && fault.kind != .loseReplies || rule.damage != nil {
             let open = relays.all.filter { $0.isEstablished && links.contains($0.link) }
             guard !open.isEmpty else { return fault.refuse("the node has no connections") }
@@ -98,14 +100,16 @@ final class LinkFaults: RunPart {
                 relay.close()
             }
         }
-        // A tunnel that has lost a connection does not find it again: the nodes must replace it.
+        // With `linksStick` the connections stay stuck, like those that a tunnel has forgotten. The
+        // nodes must replace them.
         if fault.kind != .linksStick {
             for relay in relays.all { relay.ownRules.removeAll { $0 === rule } }
         }
         try relays.advance()
     }
 
-    /// The limits of the manual are for round trips, so these must not vary.
+    /// Whether the delay must be constant. With `wideRanges` it must, because the checkers compare
+    /// it with the round trips that the manual allows.
     private func hasSteadyDelay(_ fault: Fault) -> Bool {
         run.plan.hasWideRanges && fault.kind == .slowLinks
     }
@@ -167,7 +171,7 @@ final class LinkFaults: RunPart {
         }
     }
 
-    // MARK: Turns
+    // MARK: The event loop
 
     var nextDeadline: Instant? { relays?.nextDue.map(run.instant) }
 

@@ -8,8 +8,9 @@ struct Link: Hashable {
 
     var reversed: Link { Link(from: to, to: from) }
 
-    /// A smallest set of `nodes` that has an end of each link, so that no link between the others
-    /// is among them. Of two such sets, that with the earlier nodes wins.
+    /// A smallest subset of `nodes` that contains an end of each link. The other nodes then have
+    /// only healthy links between them, so only this subset counts as harmed. Of two such sets, the
+    /// one with the earlier nodes wins.
     static func cover(of links: Set<Link>, among nodes: [NodeID]) -> [NodeID] {
         let masks = Set(
             links.map { link in
@@ -26,18 +27,19 @@ struct Link: Hashable {
 ///
 /// A class, because its fault changes it and all its relays count their hits in it.
 final class LinkRule {
-    /// Happens once to each connection.
+    /// Damage that is done once to each connection.
     enum Damage { case breaks, flipsBit }
 
     let links: Set<Link>
     var condition = LinkCondition()
-    /// For each connection and direction.
+    /// The bandwidth of each connection, in each direction.
     var bytesPerSecond: Int64?
     var damage: Damage?
     var lag: LinkLag?
-    /// Whether bytes that wait count as acknowledged, so that no kernel ends their connection.
+    /// Whether held bytes count as acknowledged by TCP. If not, the relay ends the connection after
+    /// 3 s, as the sender's kernel would.
     var isAcknowledging = false
-    /// How often it has held up or changed something.
+    /// How often the rule has delayed or changed something.
     var hitsCount = 0
     private var random: SeededRandom
 
@@ -54,12 +56,12 @@ final class LinkRule {
         (condition.delayMinimum, condition.delayMean) = (0, 0)
     }
 
-    /// Whether so many bytes in one piece do not pass.
+    /// Whether the rule blocks a piece of this size.
     func holds(_ bytesCount: Int) -> Bool {
         condition.isBlocked || bytesCount > condition.frameBytesMaximum
     }
 
-    /// In nanoseconds. TCP turns lost and overtaken packets into delays.
+    /// The delay of one piece, in nanoseconds. TCP turns lost and reordered packets into delays.
     func drawDelay(at now: WorldTime) -> Int64 {
         var delay = condition.delayMinimum + random.delay(around: condition.delayMean)
         delay += lag?.delay(at: now) ?? 0
@@ -74,7 +76,7 @@ final class LinkRule {
         return delay
     }
 
-    /// What is left of a piece after `damage`.
+    /// The piece after `damage`: cut off, or with one bit flipped.
     func damaged(_ bytes: Bytes) -> Bytes {
         hitsCount += 1
         let offset = random.below(bytes.count)

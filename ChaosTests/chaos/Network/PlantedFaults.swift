@@ -4,7 +4,8 @@ import FaultTesting
 import Settings
 import SystemIO
 
-/// `--plant NAME`: refuses a fault that the programs would ignore, and notes it in the run's log.
+/// Supports `--plant NAME`, which breaks a rule on purpose to test the checkers. It refuses a fault
+/// that the programs would ignore, and records the name in the run's log.
 final class PlantedFaults: RunPart {
     /// The preloaded library has this fault, so it works with any build.
     private static let ofLibrary = "syncsDoNothing"

@@ -2,11 +2,12 @@ import Base
 import FaultTesting
 import SystemIO
 
-/// One connection between two nodes: two sockets, and a queue for each direction.
+/// A TCP proxy for one connection between two nodes: two sockets, and a queue for each direction.
+/// It delays, holds or damages the bytes as the `LinkRule`s say.
 ///
-/// A class, because the keys of both sockets lead to it.
+/// A class, because the keys of both sockets refer to it.
 final class Relay {
-    /// Bytes as one read returned them; none for the end of the stream.
+    /// The bytes that one read returned. Empty for the end of the stream.
     private struct Piece {
         var bytes: Bytes
         let due: WorldTime
@@ -21,28 +22,30 @@ final class Relay {
         var isSuspended = false
         var pieces: ArraySlice<Piece> = []
         var bytesCount = 0
-        /// When a narrow link has carried what it got so far.
+        /// With limited bandwidth: when the bytes so far will have been carried.
         var freeAt = WorldTime.start
     }
 
     /// Rules for this connection alone.
     var ownRules: [LinkRule] = []
-    /// When a piece is due that no rule holds.
+    /// When the next piece is due. Pieces that a rule blocks do not count.
     private(set) var nextDue: WorldTime?
     private(set) var isOver = false
     private unowned let relays: Relays
-    /// That of the dialer, and that of the acceptor.
+    /// The side of the node that dialled, and then the side of the node that accepts.
     private var sides: [Side]
     private var unacknowledgedSince: WorldTime?
 
-    /// A fuller queue is not read into, so the sender waits as behind a full window.
+    /// The relay stops reading when a queue has this size. The sender then waits, as it would for a
+    /// full TCP window.
     private static let queueBytesMaximum = 256 << 10
-    /// Nodes set `TCP_USER_TIMEOUT` to this. It cannot work here: our kernel acknowledges all.
+    /// Nodes set `TCP_USER_TIMEOUT` to this. The option has no effect here, because the kernel
+    /// acknowledges all bytes on loopback. So the relay ends a silent connection itself.
     private static let silenceMaximum = 3 * Nanoseconds.second
     /// A narrow link carries its bytes in so many portions a second.
     private static let portionsPerSecond: Int64 = 50
 
-    /// - Parameter key: of the accepted socket.
+    /// - Parameter key: the key of the socket that was accepted.
     init(_ link: Link, accepted key: UInt64, _ relays: Relays) {
         self.relays = relays
         sides = [Side(link: link, key: key, isOpen: true), Side(link: link.reversed)]
@@ -67,7 +70,7 @@ final class Relay {
     /// Passes on what is due.
     func advance(to now: WorldTime) {
         nextDue = nil
-        // The dialer has given up before the acceptor knew of it, or nobody is left to tell.
+        // Close if the dialer gave up before the acceptor was dialled, or if both sides have ended.
         if sides[0].hasEnded, sides[1].key == nil || sides[1].hasEnded { return close() }
         if let refusal = relays.refusal(on: link) {
             refusal.hitsCount += 1
@@ -89,7 +92,7 @@ final class Relay {
         if let since = unacknowledgedSince, now >= since.advanced(by: Self.silenceMaximum) {
             return close()
         }
-        // A handshake needs both directions.
+        // Dial the acceptor only while the link is whole: a TCP handshake needs both directions.
         if sides[1].key == nil, !relays.isCut(link) { sides[1].key = relays.dial(for: self) }
     }
 
@@ -131,7 +134,7 @@ final class Relay {
         var count = piece.bytes.count
         if let rate = rules.compactMap(\.bytesPerSecond).min() {
             count = min(count, Int(rate / Self.portionsPerSecond))
-            // Turns come late. The link may make up for the time of one portion.
+            // The event loop may come late, so let the link catch up by at most one portion.
             let start = max(
                 sides[index].freeAt, now.advanced(by: -Nanoseconds.second / Self.portionsPerSecond))
             sides[index].freeAt = start.advanced(by: Int64(count) * Nanoseconds.second / rate)

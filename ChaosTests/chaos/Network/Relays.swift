@@ -20,7 +20,7 @@ final class Relays: SocketOwner {
     private unowned let run: PlanRun
     private var ports: [Port]
     private var byKey: [UInt64: Relay] = [:]
-    /// The rule for each node that is paused, or has just gone on.
+    /// For each node that is paused or has just resumed, the rule that holds back its peers' bytes.
     private var sleepers: [(node: NodeID, rule: LinkRule, until: WorldTime)] = []
 
     private static let wakingDelay = 100 * Nanoseconds.millisecond
@@ -40,7 +40,7 @@ final class Relays: SocketOwner {
 
     var nextDue: WorldTime? { all.lazy.compactMap(\.nextDue).min() }
 
-    /// Lets the reader of the file find the other nodes at our ports.
+    /// Makes the node that reads the file reach the other nodes through the relays' ports.
     func configure(_ configuration: inout ClusterFiles.Configuration) {
         for port in ports where port.link.from == configuration.reader {
             configuration.peerPorts[port.link.to] = port.address.port
@@ -55,7 +55,8 @@ final class Relays: SocketOwner {
         }
     }
 
-    /// The rule by which the link ends and refuses connections. No refusal passes a cut.
+    /// The rule by which the link ends and refuses connections. Nil if the link is cut, because a
+    /// refusal would not arrive either.
     func refusal(on link: Link) -> LinkRule? {
         rules.first { $0.condition.isRefusing && $0.links.contains(link) && !isCut(link) }
     }
@@ -67,8 +68,9 @@ final class Relays: SocketOwner {
         return key
     }
 
-    /// Followers start an election at once when their leader's port refuses them. So the ports of a
-    /// node that is down are closed, except behind a cut, which no refusal passes.
+    /// Opens or closes each relay's port to match its node. Followers start an election at once
+    /// when their leader's port refuses them, so the ports of a node that is down must be closed.
+    /// Behind a cut they stay open, because a refusal would not arrive.
     func updatePorts() throws(ChaosFailure) {
         for (index, port) in ports.enumerated() {
             let listens: Bool =
@@ -89,8 +91,9 @@ final class Relays: SocketOwner {
         for relay in all { advance(relay, to: now) }
     }
 
-    /// A node reads from its peers first, so after a pause it would know its successor before any
-    /// client asks. A real network may bring the peers' bytes later, and ours does.
+    /// Holds back the peers' bytes for a paused node, until 100 ms after it resumes. A node reads
+    /// from its peers first, so a deposed leader would otherwise learn of its successor before any
+    /// client could ask it. A real network may delay those bytes too.
     private func holdBytesForSleepers(at now: WorldTime) {
         for machine in run.machines where machine.isPaused {
             let until = now.advanced(by: Self.wakingDelay)

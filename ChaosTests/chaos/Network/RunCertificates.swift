@@ -3,7 +3,8 @@ import Base
 import FaultTesting
 import SystemIO
 
-/// The key `tls`: all ports of all nodes require TLS, under an authority of the run's own.
+/// The key `tls`: all ports of all nodes require TLS, with certificates from the run's own
+/// authority.
 final class RunCertificates: RunPart {
     static let nemeses = [
         Nemesis(
@@ -16,11 +17,12 @@ final class RunCertificates: RunPart {
     /// Nil in a run without TLS.
     private var authority: CertificateAuthority?
     private var authoritiesCount = 0
-    /// The content of the file `authority`.
+    /// The content of `authority.pem`.
     private var trusted = Bytes()
 
     private static let checker = "CertificatesAreValid"
-    /// The manual promises a second. The rest is for busy machines and other faults.
+    /// How long a node may take to show a new certificate. The manual promises a second, and the
+    /// rest is for busy machines and other faults.
     private static let renewalMaximum = Duration.seconds(30)
 
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
@@ -71,7 +73,8 @@ final class RunCertificates: RunPart {
 
     // MARK: Renewal
 
-    /// With a new authority, everybody trusts both until all nodes show their new certificates.
+    /// Renews all certificates. With a new authority, nodes and clients trust both authorities
+    /// until all nodes show their new certificates.
     func begin(_ fault: Fault) throws(ChaosFailure) -> Bool {
         fault.step.value = fault.step.value ?? fault.random.within(0...1)
         if fault.step.value == 1 {
@@ -94,8 +97,8 @@ final class RunCertificates: RunPart {
         return true
     }
 
-    /// Takes turns until a client that trusts only `pin` gets an answer, or the node is down: its
-    /// next process reads the new files.
+    /// Waits until a client that trusts only `pin` gets an answer. A node that is down counts too,
+    /// because its next process reads the new files.
     private func shows(_ pin: TLSTrust, _ machine: Machine) throws(ChaosFailure) -> Bool {
         let (request, sockets) = (
             run.request(AdminRoutes.status(), to: machine.id), run.turns.sockets

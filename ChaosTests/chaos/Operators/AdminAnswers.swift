@@ -25,7 +25,8 @@ private func decodeAnswer<Shape: AdminShape>(_ bytes: Bytes) throws(ChaosFailure
 }
 
 extension PlanRun {
-    /// What `clusterctl problems` lists; nothing if no node answers. It takes turns.
+    /// What `clusterctl problems` lists; nothing if no node answers. It waits, and runs the event
+    /// loop meanwhile.
     func problems() throws(ChaosFailure) -> [Problem] {
         let output = try clusterctl(["problems", "--json"]).output
         do throws(AdminFailure) {

@@ -1,7 +1,7 @@
 import Base
 import FaultTesting
 
-/// What the parts with operators' steps ask of a plan.
+/// Checks of a plan that several operators' steps share.
 extension FaultPlan {
     /// Refuses those of `kinds` that the plan wants at random.
     func problems(ifRandom kinds: [NemesisKind]) -> [PlanFailure.Problem] {
@@ -10,14 +10,16 @@ extension FaultPlan {
         }
     }
 
-    /// A problem at the first line that names the nemesis. `text` goes on from its name.
+    /// A problem at the first line that names the nemesis. Its message is that name, followed by
+    /// `text`.
     func problem(of kind: NemesisKind, _ text: String) -> PlanFailure.Problem {
         PlanFailure.Problem(
             line: steps.first { $0.kind == kind }?.line ?? lines[kind.rawValue],
             "\"\(kind)\" \(text)")
     }
 
-    /// Refuses those of `kinds` that would wait for `--may-stop` in vain.
+    /// Refuses those of `kinds` that the plan has, if it starts with fewer than three nodes. They
+    /// restart nodes, which `--may-stop` would never allow.
     func problemsOfRestarts(by kinds: [NemesisKind]) -> [PlanFailure.Problem] {
         guard firstNodes.count < 3 else { return [] }
         return kinds.filter(has).map {

@@ -54,7 +54,8 @@ final class GroupSteps: RunPart {
         let other = fault.random.choice(of: others)
         let target = fault.others.first ?? other
         fault.step.to = .nodes([target])
-        // When a run is repeated, the target may lead already. It then gets the group back.
+        // In a repeated run, the target may lead already. The group then goes to another voter
+        // first, and back to the target.
         for node in target == status.node ? [other, target] : [target] {
             let result = try run.clusterctl(["group", "transfer", "\(status.group)", "\(node)"])
             let leads = try run.turns.holds(
@@ -100,7 +101,8 @@ final class GroupSteps: RunPart {
         return hasChanged
     }
 
-    /// A change in that time could leave the group without a majority of intact replicas.
+    /// Whether a node has just lost data. A change of voters could then leave the group without a
+    /// majority of intact replicas.
     private var hasLostDataLately: Bool {
         let since = run.now.advanced(by: -Self.lossNoticeDelay)
         return run.schedule.faults.contains {

@@ -3,8 +3,9 @@ import Base
 import FaultTesting
 import Placement
 
-/// An operator lets nodes join from seeds, splits groups, or removes nodes. Each step ends
-/// when the cluster has done its part. The node in `to` is killed once while that work goes on.
+/// An operator lets nodes join through seed nodes, splits groups, or removes nodes. Each step ends
+/// when the cluster has finished the change. The node in `to` is killed once while that work goes
+/// on.
 ///
 /// Source: growth.md in the manual.
 final class GrowthSteps: RunPart {
@@ -31,11 +32,11 @@ final class GrowthSteps: RunPart {
         let isWaiting: Bool
     }
 
-    /// The run's map of one kind of group.
+    /// Selects the run's partition map of the message groups, or that of the membership groups.
     private typealias MapPath = WritableKeyPath<ClusterFiles, PartitionMap>
 
     private static let groupsMaximum: Int64 = 64
-    /// Source: deployment.md — the node cannot start, or was removed.
+    /// The exit status of a node that cannot start, or was removed. Source: deployment.md.
     private static let refusalStatus: Int32 = 78
 
     private unowned let run: PlanRun
@@ -186,7 +187,8 @@ final class GrowthSteps: RunPart {
 
     // MARK: Groups
 
-    /// Splits the widest group, again and again. The kill comes during the split in the middle.
+    /// Splits the group with the most partitions, until there are `count` groups. The node in `to`
+    /// is killed during the split in the middle.
     private func split(_ path: MapPath, into count: Int, _ acting: Operator)
         throws(ChaosFailure) -> Bool
     {

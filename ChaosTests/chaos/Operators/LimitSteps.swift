@@ -16,7 +16,8 @@ final class LimitSteps: RunPart {
     private static let usualValues: [Int64] = [
         500, 2_000, 20_000, Int64(Limits.textScalarsMaximum),
     ]
-    /// No `setLimit` has it, so a cluster that follows it has taken it from a file.
+    /// The limit that `otherLimits` writes into a file. `setLimit` cannot set this value, so a
+    /// cluster that has it must have taken it from a file.
     private static let valueInFiles: Int64 = 499
 
     private unowned let run: PlanRun

@@ -2,16 +2,16 @@ import AdminWire
 import Base
 import FaultTesting
 
-/// Changes of a group's configuration.
+/// Changes of a replica group's voters and learners.
 extension Operator {
-    /// A node's share in a group. The raw value is the `value` of `changeMembers`.
+    /// What a node is in a replica group. The raw value is the `value` of `changeMembers`.
     enum Standing: Int64, CaseIterable {
         case outsider = 0
         case learner = 1
         case voter = 2
     }
 
-    /// Nil while the group has no leader, or its configuration is joint.
+    /// Nil while the group has no leader, or is changing its voters (Raft's joint configuration).
     func standing(of node: NodeID, in group: ReplicaGroupID) -> Standing? {
         guard let status = run.watch.leadership(of: group), !status.isJoint else { return nil }
         guard let member = status.members.first(where: { $0.node == node }) else {
@@ -20,7 +20,7 @@ extension Operator {
         return member.standing == .learner ? .learner : .voter
     }
 
-    /// Takes turns until the leader of the group has reported again.
+    /// Runs the event loop until the leader of the group has reported again.
     func lookAgain(at group: ReplicaGroupID) throws(ChaosFailure) {
         let since = run.now
         _ = try run.turns.holds(within: .seconds(3)) {
@@ -29,8 +29,8 @@ extension Operator {
         }
     }
 
-    /// Repeats the commands that lead there, since other faults and a lagging learner make the
-    /// leader reject them for a while.
+    /// Makes the node a voter, a learner or an outsider of the group. It retries the commands,
+    /// since other faults and a lagging learner make the leader reject them for a while.
     func make(
         _ node: NodeID, _ wanted: Standing, of group: ReplicaGroupID,
         within timeout: Duration = Self.timeout

@@ -4,8 +4,8 @@ import FaultTesting
 
 /// The procedures of the manual, as one step performs them with `clusterctl`.
 ///
-/// Each takes turns. It returns false if it did not reach its end, and the step's `detail` then
-/// says why.
+/// Each procedure blocks, and runs the event loop meanwhile. It returns false if it did not reach
+/// its end, and the step's `detail` then says why.
 struct Operator {
     let run: PlanRun
     let step: Fault
@@ -16,7 +16,8 @@ struct Operator {
     /// After this time a service manager kills a node that stops.
     private static let stopTimeout = Duration.seconds(60)
 
-    /// The step itself harms no node. Each restart is an inner fault.
+    /// The step itself harms no node. Each of its restarts is recorded as a fault of its own, see
+    /// `Fault.isInner`.
     init(_ run: PlanRun, _ step: Fault) {
         self.run = run
         self.step = step
@@ -26,7 +27,7 @@ struct Operator {
     /// The nodes that should run.
     var present: [NodeID] { run.machines.filter(\.isWanted).map(\.id) }
 
-    /// What the node says of itself, if it is ready.
+    /// The node's status report, if the node is ready.
     func readyStatus(of node: NodeID) -> StatusReport? {
         guard let status = run.watch.reports[node]?.status, status.node.state == .ready,
             status.node.pid == run[node].processID, !run[node].isStopping
@@ -34,7 +35,8 @@ struct Operator {
         return status
     }
 
-    /// Repeats a command of `clusterctl` until it succeeds.
+    /// Retries a command of `clusterctl` until it succeeds. Returns nil if it has not within
+    /// `timeout`.
     func insist(_ arguments: [String], when isPossible: () -> Bool = { true })
         throws(ChaosFailure) -> Command.Result?
     {
@@ -89,8 +91,8 @@ struct Operator {
         return true
     }
 
-    /// `clusterctl status --wait`. Under other faults the status may never be content, so then the
-    /// operator goes on, and relies on the next `--may-stop`.
+    /// Runs `clusterctl status --wait`. During other faults that may never succeed. The operator
+    /// then goes on, and relies on the next `--may-stop`.
     func waitForStatus(undisturbedSince time: WorldTime) throws(ChaosFailure) -> Bool {
         guard run.members == present, !run.plan.hasBrokenLink else { return true }
         let command = try run.startClusterctl(["status", "--wait", "\(run.plan.healSeconds)"])
@@ -103,7 +105,9 @@ struct Operator {
             || step.refuse("clusterctl status --wait: \(result.summary)")
     }
 
-    /// - Returns: when the question began that was answered with yes.
+    /// Asks `--may-stop` until it says yes.
+    ///
+    /// - Returns: when the successful call began; nil if there was none.
     private func askWhetherItMayStop(_ node: NodeID) throws(ChaosFailure) -> WorldTime? {
         var times = (asked: run.now, answered: run.now)
         let result = try insist(["status", "--may-stop", node.digits]) {

@@ -3,8 +3,8 @@ import AdminWire
 import Base
 import FaultTesting
 
-/// A node is killed, and starts with a wrong number of message groups in its file. It must serve by
-/// the cluster's tables. Its next start has the right file.
+/// A node is killed, and starts with a wrong number of message groups in its file. It must ignore
+/// that number, and follow the cluster's own list of groups. Its next start has the right file.
 final class OtherShards: RunPart {
     static let nemeses = [
         Nemesis(
@@ -13,7 +13,7 @@ final class OtherShards: RunPart {
     ]
 
     private unowned let run: PlanRun
-    /// The nodes that have the wrong file, and were not ready with it yet.
+    /// The nodes that have the wrong file, and have not become ready with it yet.
     private var misled: [(node: NodeID, fault: Fault)] = []
 
     init(_ run: PlanRun) { self.run = run }

@@ -3,8 +3,8 @@ import Base
 import FaultTesting
 import SystemIO
 
-/// An operator changes the number of replicas, or takes a move back. No step waits for the
-/// controller, so other faults meet its work.
+/// An operator changes the number of replicas, or cancels the move of a replica. No step waits for
+/// the controller to finish, so other faults overlap its work.
 final class PlacementSteps: RunPart {
     static let nemeses = [
         Nemesis(
@@ -16,7 +16,8 @@ final class PlacementSteps: RunPart {
             "a replica of the group of `on` begins to move; then `clusterctl group cancel`"),
     ]
 
-    /// A small group would have moved before the next command starts, so its target syncs slowly.
+    /// The delay of each sync on a move's target. Without it, a small group would have moved before
+    /// the command to cancel starts.
     private static let syncDelayMilliseconds: Int64 = 400
 
     private unowned let run: PlanRun
@@ -27,7 +28,7 @@ final class PlacementSteps: RunPart {
     init(_ run: PlanRun) { self.run = run }
 
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
-        // The nemeses that take a disk count on three copies.
+        // The nemeses that lose a node's data need three replicas.
         let least = FileHarm.nemeses.contains { plan.has($0.kind) } ? 3 : 1
         let most = min(plan.nodes, Limits.votersMaximum)
         var found = plan.steps.compactMap { step -> PlanFailure.Problem? in
@@ -112,7 +113,7 @@ final class PlacementSteps: RunPart {
     }
 
     /// Whether no two voters share a host or a zone. The controller leaves an operator's choice
-    /// alone for ten minutes, so a crowded one would outlast the run. A host that has all nodes
+    /// alone for ten minutes, so co-located voters would outlast the run. A host that has all nodes
     /// does not count.
     private func isSpread(_ voters: [NodeID]) -> Bool {
         let count: Int = run.machines.count(where: \.isWanted)

@@ -17,7 +17,7 @@ final class PlanCommands: RunPart {
         let earliestEnd: WorldTime
     }
 
-    /// A command is killed so long after its `seconds`.
+    /// A command is killed this long after its `seconds`.
     private static let overtimeSeconds: Int64 = 60
 
     private unowned let run: PlanRun
@@ -64,7 +64,7 @@ final class PlanCommands: RunPart {
         }
     }
 
-    /// A command that is released is killed, with its children.
+    /// Drops the `Command`, which kills the program and its children.
     func end(_ fault: Fault) {
         guard let index = running.firstIndex(where: { $0.fault === fault }) else { return }
         running.remove(at: index)

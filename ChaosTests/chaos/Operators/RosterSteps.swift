@@ -3,8 +3,9 @@ import Base
 import FaultTesting
 import Placement
 
-/// An operator adds nodes to all files, or takes one out of them, and restarts the others.
-/// `GrowthSteps` has the way of the roster.
+/// An operator adds nodes to all configuration files, or takes one out of them, and restarts the
+/// others. `GrowthSteps` has the other way to change the node list (the roster), which needs no
+/// restarts.
 final class RosterSteps: RunPart {
     static let nemeses = [
         Nemesis(
@@ -52,7 +53,8 @@ final class RosterSteps: RunPart {
             guard let node = fault.nodes.first, run[node].isWanted else {
                 return fault.refuse("the node is not in the cluster")
             }
-            // Later steps of a repetition need the same nodes to be left.
+            // Save the node's id, so that a repeated run removes the same node. Its later steps
+            // need the same nodes to be left.
             fault.step.on = .nodes([node])
             fault.tookEffect = try remove(node, acting)
         }
@@ -84,14 +86,15 @@ final class RosterSteps: RunPart {
         }
         guard try acting.stopForGood(node),
             try acting.make(node, .outsider, of: GroupNumbers.coordination),
-            // A node that no file names would still be in the roster.
+            // Taking a node out of the files does not take it out of the cluster's node list.
             try acting.insist(["node", "remove", node.digits, "--wait", "40"]) != nil
         else { return false }
         try writeFile(for: run.members.filter { $0 != node })
         return try acting.restart(acting.present)
     }
 
-    /// The node keeps its replica of the coordination group, since it serves by that one.
+    /// Moves the node's replica of the group to another node. In the coordination group the node
+    /// only becomes a learner, because it needs that replica to serve.
     private func replace(_ node: NodeID, in group: ReplicaGroupID, _ acting: Operator)
         throws(ChaosFailure) -> Bool
     {

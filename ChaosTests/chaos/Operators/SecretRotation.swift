@@ -7,7 +7,7 @@ import HTTPWire
 import Settings
 import SystemIO
 
-/// An operator replaces the key that signs tokens. After each restart, a user of this part shows
+/// An operator replaces the key that signs tokens. After each restart, a user of its own presents
 /// tokens of both keys to all nodes, for `RotationLogsNobodyOut`.
 ///
 /// Source: security.md, "Secrets".
@@ -73,8 +73,9 @@ final class SecretRotation: RunPart {
         return true
     }
 
-    /// The last step waits until no token of the old key is valid, by the age of that key's file.
-    /// The workload's clients still have such tokens, and log in again as after those weeks.
+    /// Dates the old key's file back. The rotation's last step waits until all tokens of the old
+    /// key have expired, and judges that by the file's age. The workload's clients still have such
+    /// tokens, and must log in again.
     private func letTokensOfOldKeyExpire() throws(ChaosFailure) {
         let path = run.files.secrets.path(of: "tokens-previous")
         let lifetime = GatewaySettings().refreshLifetime.nanoseconds / Nanoseconds.second

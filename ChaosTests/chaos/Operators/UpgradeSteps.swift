@@ -68,7 +68,7 @@ final class UpgradeSteps: RunPart {
     private func install(_ programs: Folder, _ version: String, on node: NodeID, _ acting: Operator)
         throws(ChaosFailure) -> Bool
     {
-        // The package restarts nothing, and brings its own clusterctl.
+        // As with a real package, installing replaces `clusterctl` too, and restarts nothing.
         (run[node].programs, run.operatorsPrograms) = (programs, programs)
         guard try acting.restart(node) else { return false }
         var health: NodeHealth?
@@ -98,7 +98,7 @@ final class UpgradeSteps: RunPart {
         return true
     }
 
-    /// Whatever has happened since the upgrade, each node must have its format.
+    /// Checks that each node still has the new format, whatever faults came after the upgrade.
     func finish() throws(ChaosFailure) {
         guard let format = finishedFormat else { return }
         let nodes = run.machines.filter(\.isWanted).map(\.id)
@@ -112,8 +112,9 @@ final class UpgradeSteps: RunPart {
     }
 }
 
-/// The programs of the first nodes as the steps of a plan leave them. Where a step names its node
-/// by a group, only the run can tell.
+/// Tracks which programs the first nodes have after each step, to check the plan before it runs. If
+/// a step names its node by a group, such as `leader of g100`, the node is not known yet, so the
+/// sets say "maybe".
 private struct Versions {
     private let all: [NodeID]
     private var maybeEarlier: Set<NodeID>

@@ -5,17 +5,19 @@ public import FaultTesting
 /// What `--config` takes from a user's configuration file: the cluster's shape, and the settings
 /// that `CopyRule` lists. It opens no file and resolves no name that the file mentions.
 public struct ClusterCopy: Sendable {
-    /// The most that a plan's key `shards` takes, since a run saves its plan and reads it again.
+    /// The maximum of a plan's key `shards`. A copy cannot have more, since a run saves its plan
+    /// and reads it again.
     private static let shardsMaximum: Int = 256
     private static let fileBytesMaximum: Int = 1 << 20
 
-    /// As the user gave it.
+    /// The file's name, as the user gave it.
     let file: String
     public let shape: ClusterShape
     public private(set) var settings: [FaultPlan.Setting] = []
     /// The keys that the file has and the copy does not, in the order of the file.
     public private(set) var leftOut: [(key: String, reason: CopyRule.Reason)] = []
-    /// The file's ports, at which the clients of a stopped cluster may still call.
+    /// The ports in the file. The run avoids them, because the clients of a stopped cluster may
+    /// still call there.
     let ports: [UInt16]
     private let ids: [NodeID]
 

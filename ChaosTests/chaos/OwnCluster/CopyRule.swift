@@ -3,14 +3,14 @@ import Configuration
 /// What becomes of one key of a user's configuration file in the copy on which `--config` runs.
 ///
 /// Only the keys that are listed here as copied reach a run. A new key is left out until it is
-/// listed, and a test asks for that. Only numbers can be copied as settings, so no setting can name
-/// a host, a file or a secret.
+/// listed, and a test demands that each key is listed. Only numbers can be copied as settings, so
+/// no setting can name a host, a file or a secret.
 public enum CopyRule: Hashable, Sendable {
-    /// Part of the `ClusterShape`.
+    /// The key is part of the `ClusterShape`.
     case shape
     case copied
-    /// A lower value than the default would refuse the clients of a run. With `orZero`, 0 means no
-    /// limit.
+    /// The key is copied unless it is below its default, which could refuse the run's clients. With
+    /// `orZero`, 0 means no limit, and is copied too.
     case copiedUnlessLowered(orZero: Bool)
     case leftOut(Reason)
 

@@ -3,8 +3,9 @@ import Base
 import FaultTesting
 import SystemIO
 
-/// A node of a restored copy of the cluster runs at the addresses of one of its nodes. It has the
-/// same name and secrets, so only the cluster id keeps the two apart.
+/// The nemesis `otherLife`: a node of a restored copy of the cluster runs at the addresses of one
+/// of the cluster's nodes. The copy has the same name and secrets, so only the cluster id keeps the
+/// two apart.
 final class OtherLives: RunPart {
     static let nemeses = [
         Nemesis(
@@ -58,7 +59,8 @@ final class OtherLives: RunPart {
         return true
     }
 
-    /// Takes turns for the step's time, and then until the two clusters have met.
+    /// Runs the copy's node for the step's `seconds`, and then until one of the two clusters has
+    /// noticed the other.
     private func runCopy(of node: NodeID, _ fault: Fault) throws(ChaosFailure) {
         let disk = try system { () throws(SystemCallFailure) in try NodeDisk("\(node)", in: folder)
         }
@@ -70,7 +72,7 @@ final class OtherLives: RunPart {
         var answer: StatusReport?
         fault.tookEffect = try run.turns.holds(within: .seconds(run.plan.healSeconds)) {
             () throws(ChaosFailure) in
-            // A node with seeds ends when all of them prove another id.
+            // A node with seeds exits when all of them turn out to have another cluster id.
             if let end = try copy.result() {
                 return end.status == .exited(code: 78)
                     && end.errors.split(separator: " ").contains("restore:")
@@ -84,7 +86,8 @@ final class OtherLives: RunPart {
         if !fault.tookEffect {
             fault.detail = "no node reported the copy, which was \(end.summary)"
         }
-        // One node of a copy with several has no majority of its own.
+        // If the copy has several nodes, a single one lacks a majority. It can become ready only by
+        // joining the wrong cluster.
         if answer?.node.state == .ready, run.members.count > 2 {
             run.report(Violation("LivesStayApart", "\(node) of a restored copy became ready"))
         }

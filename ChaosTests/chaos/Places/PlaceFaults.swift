@@ -34,7 +34,8 @@ final class PlaceFaults: RunPart {
     }
 
     private func loseDomain(_ fault: Fault) throws(ChaosFailure) -> Bool {
-        // Otherwise long losses would overlap, and no run would see the cluster serve during one.
+        // Begin a random loss only when all nodes are ready. Otherwise long losses would overlap,
+        // and no run would see the cluster serve during one.
         guard fault.record.isPlanned || run.watch.isReady() else {
             return fault.refuse("another node is away")
         }
@@ -53,7 +54,8 @@ final class PlaceFaults: RunPart {
         return true
     }
 
-    /// All nodes restart, because an address in the file of a running node wins over the roster's.
+    /// Gives the nodes other peer ports. All nodes restart, because a running node prefers the
+    /// addresses in its file to those in the cluster's node list.
     private func move(_ fault: Fault) throws(ChaosFailure) -> Bool {
         guard !run.schedule.active.contains(where: { $0.kind == .otherLife }) else {
             return fault.refuse("a node of another cluster has one of the ports")

@@ -37,7 +37,7 @@ final class SurvivalTrial: RunPart {
             writes + reads.enumerated().map { NodeRequest($1, to: left[$0 % left.count]) }
         let call = run.history.begin(
             GreenSurvives.call(domain, chatsCount: ownChats.count + reads.count, at: run.now))
-        // The faults are over, so this one only holds the nodes down, and is not in the schedule.
+        // The faults are over, so this one is not in the schedule. It only holds the nodes down.
         let hold = Fault(
             FaultLog.Fault(
                 PlanStep(.loseDomain, atMilliseconds: 0), isPlanned: false, began: run.now),
@@ -51,7 +51,7 @@ final class SurvivalTrial: RunPart {
             failure == nil ? .ok : .fail, failure.map(JSONValue.text) ?? .null, at: now)
         for node in victims { try run[node].release(from: hold) }
         guard !run.schedule.steps.isEmpty else { return }
-        // A step that ends the run needs a whole cluster.
+        // A restore or a recovery follows, and needs all nodes back.
         try run.turns.wait(for: "all nodes are ready") { run.watch.isReady(since: now) }
         _ = try run.clusterctl(["status", "--wait", "\(run.plan.healSeconds)"])
     }
@@ -76,7 +76,8 @@ final class SurvivalTrial: RunPart {
         return reads
     }
 
-    /// Nil if the status is not 0, names all domains, or comes from a program that names none.
+    /// The largest node, host or zone that `clusterctl status` says the cluster can lose. Nil if
+    /// the command fails, lists all domains under `must_not_fail`, or does not print that key.
     private func dispensableDomain() throws(ChaosFailure) -> FailureDomain? {
         let result = try run.clusterctl(["status", "--wait", "15", "--json"])
         guard result.isSuccess else { return nil }
@@ -101,7 +102,8 @@ final class SurvivalTrial: RunPart {
         return nil
     }
 
-    /// Takes turns until all requests have an answer, at most for `healSeconds`.
+    /// Describes the first request that is refused, or gets no answer within `healSeconds`. Nil if
+    /// all succeed.
     private func failure(of requests: [NodeRequest]) throws(ChaosFailure) -> String? {
         do throws(ChaosFailure) {
             let answers = try run.turns.ask(

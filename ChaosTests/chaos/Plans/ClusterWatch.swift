@@ -13,7 +13,7 @@ final class ClusterWatch {
 
     private unowned let run: PlanRun
     private var questions: [NodeID: Question] = [:]
-    /// The last answer of each node that still answers, and when it was asked.
+    /// The last answer of each node that still answers, and when the node was asked.
     private(set) var reports = SortedMap<NodeID, (status: StatusReport, at: WorldTime)>()
     private var nextRound = WorldTime.start
 

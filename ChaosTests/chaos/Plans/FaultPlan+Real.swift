@@ -9,7 +9,7 @@ extension FaultPlan {
     /// Whether the nodes have several addresses or zones. Otherwise all are on 127.0.0.1.
     var hasPlaces: Bool { hasZones || hosts > 0 || shape?.hostsCount ?? 1 > 1 }
 
-    /// The kinds from which random faults are drawn.
+    /// The nemeses from which random faults are drawn.
     var randomKinds: [NemesisKind] {
         let known = RunParts.nemeses.map(\.kind)
         return nemeses ?? (steps.isEmpty ? NemesisKind.ordinary.filter(known.contains) : [])
@@ -33,7 +33,8 @@ extension FaultPlan {
         return found + RunParts.all.flatMap { $0.problems(of: self, options) }
     }
 
-    /// What a run has unless its plan says otherwise: cheap log-ins, and small files for the log.
+    /// The settings of a run unless its plan says otherwise: cheap log-ins, and small files for the
+    /// write-ahead log.
     static let usualSettings: [String: Int64] = [
         "accounts.passwordHashCost": 1, "gateway.messagesPerSecond": 0,
         "gateway.heartbeatMilliseconds": 5_000, "log.segmentBytes": 1 << 20,
@@ -46,13 +47,15 @@ extension FaultPlan {
         if replicaGraceSeconds > 0 {
             values["controller.replicaGraceMilliseconds"] = replicaGraceSeconds * 1_000
         }
-        // A restore ends with a search for edited texts, which an earlier purge would have removed.
+        // Purge early, except in a run with a restore. That ends with a search for edited texts,
+        // which an earlier purge would have removed.
         if amendPercent > 0, !has(.restore), !goesBack { values["history.purgeDelaySeconds"] = 10 }
         if hasCorrespondents { values["history.purgeDelaySeconds"] = 2 }
         return values
     }
 
-    /// The plan with all settings of a run: those that other keys imply, and those of the seed.
+    /// The plan with all settings of a run: those that other keys imply, and those that the seed
+    /// draws.
     func drawn(from chance: Chance) -> FaultPlan {
         var values = Self.usualSettings.merging(impliedSettings) { $1 }
         var random = chance.stream(.settings)
@@ -65,7 +68,8 @@ extension FaultPlan {
         }
         var plan = withSplitsAsSteps(chance)
         plan.smallLimitsProbability = 0
-        // The plan's own settings of the log replace both of ours, which depend on each other.
+        // If the plan has any `log` setting, leave out both `log` values of `usualSettings`,
+        // because they depend on each other.
         let setsLog = settings.contains { $0.key.section == "log" }
         plan.settings =
             SettingTable.keys.filter { !setsLog || $0.section != "log" }.compactMap { key in

@@ -4,17 +4,17 @@ import FaultTesting
 /// Begins and ends the faults of a run: the plan's steps at their times, and random ones beside
 /// them.
 final class FaultSchedule {
-    /// The kinds of this run's random faults.
+    /// The nemeses of this run's random faults.
     let kinds: [NemesisKind]
-    /// All that have begun, in that order.
+    /// All faults that have begun, in that order.
     private(set) var faults: [Fault] = []
     private unowned let run: PlanRun
     private var random: SeededRandom
-    /// Steps that have not begun. A part may add some in `init`.
+    /// Steps that have not begun. A `RunPart` may add some in its `init`.
     var steps: [PlanStep]
-    /// The kinds that are still to come before any comes again.
+    /// The nemeses that are still to come before any comes again, like a shuffled deck of cards.
     private var deck: [NemesisKind] = []
-    /// A random step that waits for the operator.
+    /// A randomly drawn operator's step that has not begun yet.
     private var drawnForOperator: PlanStep?
     private var isOperatorBusy = false
     private var began: WorldTime?
@@ -24,7 +24,7 @@ final class FaultSchedule {
     private var refusals: [NemesisKind: String] = [:]
     private var missedSteps: [PlanStep] = []
 
-    /// How long a step waits for its moment, such as for its group to have a leader.
+    /// How long a step waits until it becomes possible, for example until its group has a leader.
     private static let stepDelayMaximum = 30 * Nanoseconds.second
     /// How long a random fault waits for the clients to be served after the one before.
     private static let recoveryMaximum = 5 * Nanoseconds.second
@@ -55,7 +55,8 @@ final class FaultSchedule {
         return missingKinds.isEmpty || passed >= 2 * planned + Self.stepDelayMaximum
     }
 
-    /// What the plan says and the run has not done.
+    /// The reasons why the run proves nothing: each step or nemesis of the plan that never took
+    /// effect.
     var doubts: [String] {
         guard isEnded else { return [] }
         func doubt(_ what: String, _ why: String?) -> String {
@@ -67,7 +68,8 @@ final class FaultSchedule {
             } + missingKinds.map { doubt("the nemesis \($0)", refusals[$0]) }
     }
 
-    /// Without a swarm, each kind that the plan names must work once. With it, any must.
+    /// The nemeses that must still take effect. With `swarm: false`, each one that the plan names
+    /// must. Otherwise any one is enough.
     private var missingKinds: [NemesisKind] {
         let worked = faults.filter { $0.tookEffect && !$0.isInner }.map(\.kind)
         let missing = Set(kinds).subtracting(worked).sorted { $0.rawValue < $1.rawValue }
@@ -98,7 +100,7 @@ final class FaultSchedule {
         nextRandom = run.now.advanced(by: random.delay(around: mean * Nanoseconds.millisecond))
     }
 
-    /// Does the operator's next step, if one is due. It takes turns.
+    /// Does the operator's next step, if one is due. It waits, and runs the event loop meanwhile.
     func performOperatorsStep() throws(ChaosFailure) {
         isOperatorBusy = true
         defer { isOperatorBusy = false }
@@ -137,7 +139,7 @@ final class FaultSchedule {
         for fault in active { try end(fault) }
     }
 
-    /// Does the last step if it loses data. It takes turns.
+    /// Does the last step if it loses data. It waits, and runs the event loop meanwhile.
     func performEnding() throws(ChaosFailure) {
         guard let step = steps.popLast() else { return }
         if try !begin(step, isPlanned: true) { missedSteps.append(step) }
@@ -169,7 +171,8 @@ final class FaultSchedule {
         step.atMilliseconds = min(
             passed / Nanoseconds.millisecond, isEnded ? planned.atMilliseconds : .max)
         var own = random.stream(random.next())
-        // Two slow faults together could exceed the limits that each of them keeps.
+        // Two slow faults together could exceed the manual's limits, although each alone is within
+        // them.
         let addsUp = step.isSlowing && active.contains { $0.step.isSlowing }
         if run.plan.hasWideRanges, !isPlanned {
             guard !addsUp else { return false }
@@ -179,7 +182,7 @@ final class FaultSchedule {
             step.milliseconds = own.within(usual) * run.plan.faultLengthPercent / 100
         }
         let fault = Fault(FaultLog.Fault(step, isPlanned: isPlanned, began: run.now), random: own)
-        // An operator's step takes turns, and is among the active faults meanwhile.
+        // An operator's step blocks in `part.begin`, and must be among the active faults meanwhile.
         faults.append(fault)
         guard run.aim(fault, nemesis), try part.begin(fault) else {
             faults.removeAll { $0 === fault }
@@ -187,8 +190,8 @@ final class FaultSchedule {
             refusals[step.kind] = fault.detail
             return false
         }
-        // Several slow nodes must still serve. A single one is harmed, so the others must not need
-        // it.
+        // Several nodes that are slow within the manual's limits must still serve. A single slow
+        // node counts as harmed, so that the others must serve without it.
         if run.plan.hasWideRanges, fault.step.isTolerated, !addsUp, fault.nodes.count > 1 {
             fault.harmed = []
         }

@@ -19,9 +19,9 @@ final class Machine {
     }
 
     let files: ClusterFiles.Node
-    /// The folder with its `chatnode`.
+    /// The folder with the node's `chatnode`.
     var programs: Folder
-    /// Whether it should run at all. False before it joins, and after it has left.
+    /// Whether the node should run at all. False before it joins, and after it has left.
     var isWanted = true
     private(set) var startedAt = WorldTime.start
     private unowned let run: PlanRun
@@ -39,7 +39,7 @@ final class Machine {
 
     var id: NodeID { files.id }
     var processID: Int32? { child?.id }
-    /// Whether it has a process, which may be paused or stopping.
+    /// Whether the node has a process, which may be paused or stopping.
     var isUp: Bool { processID != nil }
     var isPaused: Bool { !pausers.isEmpty }
     var isStopping: Bool { request == .stop }

@@ -4,15 +4,16 @@ import FaultTesting
 /// How `chaos` carries out one kind of fault.
 struct Nemesis {
     enum Manner {
-        /// It begins at once, beside other faults, and lasts about so many milliseconds.
+        /// The fault begins at once, and may overlap others. Unless its step has `seconds`, its
+        /// length in milliseconds is drawn from this range.
         case lasting(ClosedRange<Int64>)
-        /// An operator does it to its end, and does one thing at a time.
+        /// The fault is an operator's step. It runs to its end before the next such step begins.
         case operators
-        /// It loses data, so it comes after the clients have read everything, as the last step.
+        /// The fault loses data, so it is the last step, after the clients have read everything.
         case ending
     }
 
-    /// The nodes of a step without `on`.
+    /// Which nodes a step affects if it has no `on`.
     enum Victim { case anyNode, leader, several, all, nobody }
 
     typealias Key = PlanStep.Key
@@ -37,18 +38,19 @@ struct Nemesis {
     }
 }
 
-/// A fault from its beginning to its end. A class, because its part and the run both update it.
+/// A fault from its beginning to its end. A class, because its `RunPart` and the run both update
+/// it.
 @dynamicMemberLookup
 final class Fault {
     var record: FaultLog.Fault
     /// The nodes that `on` and `to` name.
     var nodes: [NodeID] = []
     var others: [NodeID] = []
-    /// When a lasting fault ends. Its part may move that time.
+    /// When a lasting fault ends. Its `RunPart` may move that time.
     var endsAt: WorldTime
-    /// For all that the part draws.
+    /// The source of all random choices for this fault.
     var random: SeededRandom
-    /// Whether it is a stretch of an operator's step, such as the restart of one node.
+    /// Whether this fault records a phase of an operator's step, such as the restart of one node.
     var isInner = false
     /// Whether no other fault may begin until this one has ended.
     var isExclusive = false

@@ -4,7 +4,8 @@ import FaultTesting
 
 /// Finds the nodes that a step means.
 extension PlanRun {
-    /// Sets the fault's nodes, and names them in its step. A step that names a group keeps it.
+    /// Sets the fault's nodes, and writes them into its step. A target such as `leader of g100`
+    /// stays in the step as it is.
     ///
     /// - Returns: false if there are no such nodes now.
     func aim(_ fault: Fault, _ nemesis: Nemesis) -> Bool {

@@ -9,9 +9,9 @@ extension PlanRun {
     /// The time under load before the first fault.
     private static let calm = Duration.seconds(3)
 
-    /// Runs to the end. A failure of the run becomes a doubt in its record.
+    /// Runs the plan to its end. If the run has to stop, its record says that it proves nothing.
     ///
-    /// - Returns: false if a signal has interrupted it.
+    /// - Returns: false if a signal has interrupted the run.
     func run() -> Bool {
         var isWhole = true
         do throws(ChaosFailure) {
@@ -74,7 +74,8 @@ extension PlanRun {
         say("each client writes once more, and reads all its chats")
         clients.workload.finishOperations()
         try complete("complete all operations")
-        // Before anybody writes again: a later message would make up for a missing push.
+        // Check the pushes before anybody writes again, because a later message would hide a
+        // missing push.
         try complete("show all messages") {
             clients.workload.unshownMessage ?? clients.workload.wrongPresence
         }

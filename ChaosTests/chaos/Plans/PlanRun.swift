@@ -4,11 +4,13 @@ import Base
 import FaultTesting
 import SystemIO
 
-/// One run of a plan on real processes: what all its parts share. `PlanRun+Phases` has its course.
+/// One run of a plan on real processes. It holds the state that all `RunPart`s share.
+/// `PlanRun+Phases` has the course of a run.
 ///
-/// A class, because many parts take turns. Its processes end when it is released.
+/// A class, because all `RunPart`s refer to it. Its processes end when it is released.
 final class PlanRun: TurnTaker {
-    /// With the settings and steps that the run has drawn or derived from other keys.
+    /// The plan, including the settings and steps that the run has drawn or derived from other
+    /// keys.
     let plan: FaultPlan
     let options: RunOptions
     let chance: Chance
@@ -18,7 +20,7 @@ final class PlanRun: TurnTaker {
     var members: [NodeID]
     /// The folder with the operator's `clusterctl`.
     var operatorsPrograms: Folder
-    /// `record` adds the faults.
+    /// The fault log without its faults, which `record` adds from the schedule.
     var log = FaultLog()
     private(set) var machines: [Machine] = []
     private(set) var parts: [any RunPart] = []
@@ -58,7 +60,7 @@ final class PlanRun: TurnTaker {
 
     subscript(node: NodeID) -> Machine { machines[files[node].index] }
 
-    /// The part of this type.
+    /// The run's `RunPart` of this type.
     func part<Part: RunPart>(_ type: Part.Type) -> Part {
         guard let part = parts.lazy.compactMap({ $0 as? Part }).first else {
             unreachable("\(type) is not among the parts")
@@ -91,7 +93,7 @@ final class PlanRun: TurnTaker {
             String(repeating: " ", count: max(0, 6 - time.count)) + "\(time)  \(text)\n")
     }
 
-    // MARK: Turns
+    // MARK: The event loop
 
     var nextDeadline: Instant {
         let own = instant(min(nextSupervision, clients.nextWake ?? nextSupervision))
@@ -149,7 +151,7 @@ final class PlanRun: TurnTaker {
             operatorsPrograms.path(of: "clusterctl"), arguments + ["--config", files.configuration])
     }
 
-    /// Takes turns until `clusterctl` has ended.
+    /// Runs the event loop until `clusterctl` has ended.
     func clusterctl(_ arguments: [String], within timeout: Duration = .seconds(60))
         throws(ChaosFailure) -> Command.Result
     {

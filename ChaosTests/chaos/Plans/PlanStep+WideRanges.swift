@@ -3,7 +3,8 @@ import FaultTesting
 
 /// What the key `wideRanges` means for real processes.
 extension PlanStep {
-    /// The quantity that `value` sets, and how many of its units are one of `value`.
+    /// For each nemesis, the quantity that its `value` sets, and the factor that converts `value`
+    /// into that quantity.
     private static let scales: [NemesisKind: (quantity: WideRange, factor: Int64)] = [
         .slowDisk: (.syncMilliseconds, 1), .slowLinks: (.roundTripMilliseconds, 2),
         .narrowLinks: (.bytesPerSecond, 1), .noise: (.lostPacketsPerThousand, 10),

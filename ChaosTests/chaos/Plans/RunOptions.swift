@@ -5,7 +5,7 @@ struct RunOptions {
     var seed: UInt64
     /// The folder with the `chatnode` and `clusterctl` under test.
     var programs: Folder
-    /// Those with which the nodes begin in a plan with `upgrade`.
+    /// The folder with the programs with which the nodes begin, in a plan with `upgrade`.
     var earlierPrograms: Folder?
     var ports = FreePorts.usual
     /// The user's own cluster, on a copy of which the plans run.
@@ -13,6 +13,6 @@ struct RunOptions {
     /// The name of a fault to plant, which the run must find.
     var planted: String?
 
-    /// For all programs of the run, as `NAME=value`.
+    /// Environment variables for all programs of the run, as `NAME=value`.
     var variables: [String] { planted.map { ["ROOKERY_PLANT=\($0)"] } ?? [] }
 }

@@ -2,12 +2,15 @@ import Base
 import FaultTesting
 import SystemIO
 
-/// A part of a run beside the workload: a means to do harm, further clients, or an observer.
+/// A component of a run. It injects faults, adds clients beside the workload, or observes the
+/// cluster.
 ///
-/// Only `begin` of a nemesis that is not `lasting`, `start` and `finish` may take turns.
+/// Most methods are called from within the event loop (`Turns`), and must not wait. Only `start`,
+/// `finish`, and `begin` of a nemesis that is not `lasting` may wait, by running the loop
+/// themselves.
 protocol RunPart: AnyObject {
     static var nemeses: [Nemesis] { get }
-    /// Names what the plan asks of this part and it cannot do.
+    /// Lists what the plan asks of this component that it cannot do.
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem]
 
     /// Called before any node starts. Keep `run` unowned.
@@ -29,11 +32,12 @@ protocol RunPart: AnyObject {
     /// Ends a lasting fault. Then the run starts the nodes that the fault has held down.
     func end(_ fault: Fault) throws(ChaosFailure)
 
-    /// When `advance` is due. It is called at least every 20 ms.
+    /// When `advance` is due. Even without a deadline, `advance` is called every 20 ms.
     var nextDeadline: Instant? { get }
     func advance() throws(ChaosFailure)
 
-    /// Whether the workload must go on although the cluster has healed. It must end by itself.
+    /// Whether the workload must go on although the cluster has healed. It must eventually become
+    /// false, because the run waits for that without a limit.
     var needsLoad: Bool { get }
 
     /// Called when the clients have read everything, before a nemesis that ends the run.

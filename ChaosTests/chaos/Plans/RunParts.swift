@@ -1,4 +1,4 @@
-/// All parts of a run, in the order in which they are called.
+/// All `RunPart`s, in the order in which they are called.
 enum RunParts {
     static var all: [any RunPart.Type] {
         let faults = signals + networks + disks + operators + losses

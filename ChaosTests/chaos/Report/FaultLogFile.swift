@@ -13,7 +13,7 @@ final class FaultLogFile: RunPart {
         guard run.now >= nextWrite else { return }
         let began = run.now
         try close()
-        // The file grows, and writing it holds up the clients: at most for 1% of the time.
+        // Writing the growing file holds up the clients, so spend at most 1 % of the time on it.
         let spent = run.now.nanoseconds - began.nanoseconds
         nextWrite = run.now.advanced(by: max(3 * Nanoseconds.second, 100 * spent))
     }

@@ -8,8 +8,8 @@ extension PlanRun {
     /// How long a problem may still be listed when the cluster has recovered.
     private static let problemDelayMaximum = 20 * Nanoseconds.second
 
-    /// Takes turns under load until the cluster has recovered, at most for `healSeconds`. Then
-    /// waits until the problems of the faults are no longer listed.
+    /// Runs the event loop under load until the cluster has recovered, at most for `healSeconds`.
+    /// Then waits until the problems of the faults are no longer listed.
     func heal() throws(ChaosFailure) {
         let since = log.faultsEnded ?? now
         _ = try writeConfiguration(for: nil)
@@ -36,7 +36,8 @@ extension PlanRun {
             at: asked, complaints: result.isSuccess ? [] : complaints(in: result))
     }
 
-    /// Why the status is not 0, without what the plan causes all the time.
+    /// Why `clusterctl status` has failed, without the problems that the plan causes for the whole
+    /// run.
     private func complaints(in result: Command.Result) -> [String] {
         do {
             let status = try JSONValue.parse(result.output)

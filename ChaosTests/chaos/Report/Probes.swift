@@ -9,7 +9,7 @@ import SystemIO
 /// Sends a `Probe` through each node to each message group, again and again. The probes have a
 /// user and chats of their own.
 final class Probes: RunPart {
-    /// One node and one group. It has one probe at a time.
+    /// The probes of one node for one group. Only one of them is open at a time.
     private struct Lane {
         let node: NodeID
         let group: ReplicaGroupID
@@ -19,7 +19,7 @@ final class Probes: RunPart {
     }
 
     private static let account = (name: "probe", password: Bytes("a password of the probes"))
-    /// Between two probes of one node, while it answers.
+    /// The time between two probes of one node, while it answers.
     private static let interval = 250 * Nanoseconds.millisecond
     /// Chats get their groups by a hash, so it takes some tries to have one in each group.
     private static let chatsMaximum = 2_000
@@ -27,9 +27,10 @@ final class Probes: RunPart {
     private unowned let run: PlanRun
     private var random: SeededRandom
     private var lanes: [Lane] = []
-    /// Nil after a node has rejected it, such as after a change of the secrets.
+    /// The token of the probes' user. Nil after a node has rejected it, such as after a rotation of
+    /// the secrets.
     private var token: Bytes?
-    /// How far the cluster's time is ahead, as its last refusal of an id has told.
+    /// How far the cluster's time is ahead, as the last refusal of a message id has reported.
     private var clockOffsetMilliseconds: Int64 = 0
 
     init(_ run: PlanRun) {
@@ -44,7 +45,7 @@ final class Probes: RunPart {
     func start() throws(ChaosFailure) {
         let address = run.files[run.members[0]].clients
         let user = UserRequest(name: Self.account.name, password: Self.account.password)
-        // The log-in tells whether this has worked.
+        // Ignore the answer. If the registration has failed, the log-in fails too.
         _ = try run.turns.ask([NodeRequest(.createUser(user), to: address)], "register the probes")
         let token = try run.turns.ask(
             [NodeRequest(logIn, to: address)], "log the probes in", as: SessionAnswer.self)[0].token
@@ -59,7 +60,7 @@ final class Probes: RunPart {
         }
     }
 
-    /// Creates a chat in each message group. It takes turns.
+    /// Creates a chat in each message group. It waits, and runs the event loop meanwhile.
     func createChats(at address: SocketAddress, _ token: Bytes) throws(ChaosFailure)
         -> SortedMap<ReplicaGroupID, ChatID>
     {

@@ -5,7 +5,7 @@ import FaultTesting
 /// Runs `clusterctl problems` every few seconds under load, and records what it lists.
 final class ProblemLists: RunPart {
     private static let interval = 3 * Nanoseconds.second
-    /// The program waits 5 s for each node that hangs.
+    /// The time limit of `clusterctl problems`, which waits 5 s for each node that hangs.
     private static let timeout = 60 * Nanoseconds.second
     private static let problemsMaximum = 50
 
@@ -41,7 +41,8 @@ final class ProblemLists: RunPart {
         }
     }
 
-    /// If no node can answer, then that tells the operator about all of them.
+    /// The entry for a call that printed no list. If no node is reachable, it counts as naming all
+    /// nodes, because the operator then knows that all are down.
     private func noAnswer(_ text: String) -> FaultLog.Problem {
         let nodes = run.watch.reports.isEmpty ? run.members : []
         return FaultLog.Problem(FaultLog.Problem.noAnswer, nodes: nodes, text: text)
@@ -49,9 +50,11 @@ final class ProblemLists: RunPart {
 }
 
 extension FaultLog.Problem {
-    /// A problem of a link or a group has its nodes only in its sentence.
+    /// Finds the nodes that the problem names. A problem of a link or a group has them only in its
+    /// sentence.
     init(_ problem: Problem) {
-        // The details in brackets name other nodes, too, such as that of a detour.
+        // Ignore the details in brackets. They name other nodes too, such as one that relays for a
+        // broken link.
         let subject = problem.what.prefix { $0 != "(" }
         let named = subject.split { !$0.isLetter && !$0.isNumber }.compactMap { word in
             word.hasPrefix("n")

@@ -28,7 +28,8 @@ struct RunFigures {
             $0.invoked...max($0.invoked, $0.completed ?? $0.invoked)
         }
         loadEnded = record.history.calls.last { $0.op == Probe.op }?.invoked
-        // Afterwards each client queues a last message for each chat, all at once.
+        // Leave out later messages. After the load, each client queues a last message for each chat
+        // at once, so these wait in its own queue.
         let last = loadEnded ?? FaultLog.never
         latencies = Spans(
             acknowledged.filter { $0.lowerBound <= last }.map { ($0, $0.nanoseconds) })

@@ -38,7 +38,7 @@ private struct RunPicture {
     private var canvas: TimeCanvas
     /// Where the next panel begins.
     private var y = 62
-    /// The nanoseconds that one point of a curve sums up.
+    /// The time that one point of a curve covers, in nanoseconds.
     private let bin: Int64
 
     init(_ report: RunReport, cell: Int) {
@@ -47,7 +47,7 @@ private struct RunPicture {
         self.record = record
         let log = record.log
         let began = log.loadBegan ?? .start
-        // An ending, such as a restore, comes after the load.
+        // Include the faults, because a final step such as a restore comes after the load.
         let ends =
             log.faults.map { $0.ended ?? $0.began }
             + (report.figures.loadEnded.map { [$0] }

@@ -3,7 +3,8 @@ import FaultTesting
 import SystemIO
 
 extension RunReport {
-    /// For the terminal: the faults, the checks, and last the verdict, which so stays in view.
+    /// The report for the terminal: the faults, the checks, and then the verdict, which comes last
+    /// so that it stays in view.
     public var text: String {
         let facts = facts.map {
             "\($0.name)\(String(repeating: " ", count: 9 - $0.name.count))\($0.text)\n"

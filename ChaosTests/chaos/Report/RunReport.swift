@@ -2,7 +2,7 @@ import Base
 public import FaultTesting
 public import SystemIO
 
-/// The result of a run for people and programs: what it says. Its extensions give it its forms.
+/// The content of a run's report. Its extensions format it as text, HTML, SVG and JSON.
 public struct RunReport {
     /// A violation, with all that helps to understand it. All texts are printable.
     struct Evidence {
@@ -76,7 +76,7 @@ public struct RunReport {
     var doubts: [String] { Self.bounded(verdict.doubts, to: 20) }
     var command: String { record.log.command.printable(limit: 5_000) }
 
-    /// The first ones, and the number of the others.
+    /// The first `limit` texts, and a line that counts the others.
     static func bounded(_ texts: [String], to limit: Int) -> [String] {
         texts.prefix(limit).map { $0.printable() }
             + (texts.count > limit ? ["and \((texts.count - limit).groupedDigits) more"] : [])
@@ -92,7 +92,8 @@ public struct RunReport {
         }
     }
 
-    /// The checkers take turns, so that one with many violations hides no other.
+    /// Chooses the violations to show. It takes one from each checker in rotation, so that a
+    /// checker with many violations hides no other.
     func evidence(limit: Int, linesMaximum: Int) -> [Evidence] {
         let groups = violationsByChecker
         let chosen = (0..<limit).flatMap { round in groups.compactMap { $0.dropFirst(round).first }

@@ -4,7 +4,7 @@ import FaultTesting
 
 /// Records the changes of nodes and groups that `ClusterWatch` sees, and the run's own stalls.
 final class Sightings: RunPart {
-    /// A part's turn comes every 20 ms. After a gap of this length the run was held up.
+    /// `advance` is called every 20 ms. A gap of this length means that `chaos` itself was held up.
     private static let stallMinimum = 200 * Nanoseconds.millisecond
     private static let interval = 50 * Nanoseconds.millisecond
 

@@ -18,7 +18,7 @@ struct TimeCanvas {
         self.cell = cell
     }
 
-    /// The next number that begins with 1, 2 or 5 and goes on with zeros.
+    /// Rounds up to a number such as 1, 2, 5, 10, 20 or 50.
     static func round(_ value: Int64) -> Int64 {
         var power: Int64 = 1
         while 5 * power < value { power *= 10 }
@@ -37,10 +37,10 @@ struct TimeCanvas {
         elements.append("<text class=\"\(style)\" x=\"\(x)\" y=\"\(y)\">\(text.markup)</text>")
     }
 
-    /// Left of the axis.
+    /// Draws a name to the left of the axis.
     mutating func name(_ name: String, y: Int) { text(name, x: Self.left - 8, y: y, "soft end") }
 
-    /// Inside a bar, if it fits there.
+    /// Draws a label inside a bar, if it fits there.
     mutating func label(_ label: String, within span: ClosedRange<WorldTime>, y: Int) {
         let (from, to) = (x(span.lowerBound), x(span.upperBound))
         guard !label.isEmpty, to - from >= (6 * label.count + 4) * cell else { return }
@@ -142,7 +142,7 @@ struct TimeCanvas {
         """
     }
 
-    /// States differ in brightness too, for readers who do not tell red from green.
+    /// States differ in brightness too, for readers who cannot tell red from green.
     private static let style = """
 
         #run text{font-family:system-ui,sans-serif;font-size:12px;fill:#1f2328}#run path{fill:none}

@@ -27,7 +27,6 @@ struct ChurnRun {
         cluster = try ClusterRun(load, files, chatnode: chatnode)
     }
 
-    /// Runs the suite.
     mutating func run() throws(ChaosFailure) -> ChurnReport {
         try cluster.startNodes()
         let nodes = cluster.nodes
@@ -39,7 +38,8 @@ struct ChurnRun {
         cluster.beginSending()
         try cluster.turns.pause(plan.calm)
 
-        // A generator of its own: how much the cluster's clients draw depends on timing.
+        // A separate random generator, because the number of draws from the cluster's one depends
+        // on timing.
         var random = SeededRandom(seed: plan.seed)
         let node = nodes[random.below(nodes.count)]
         try leave(node)

@@ -37,7 +37,8 @@ extension ClusterRun {
         log("all replicas of \(members.count) chats agree")
     }
 
-    /// Records a violation if they are, and their digests differ.
+    /// Whether all replicas of the chat have the same head. If they have, and their digests differ,
+    /// it records a violation.
     private func areAtOneHead(_ found: ChatReplicas) -> Bool {
         let (chat, replicas) = (found.chat, found.replicas)
         guard found.isComplete, replicas.count >= files.replicasCount else { return false }

@@ -10,7 +10,7 @@ extension ClusterRun {
     private static let groupsCount = 8
     private static let groupMembersCount = 6
 
-    /// The nodes take turns in answering the harness's requests.
+    /// Spreads the requests of the setup over the nodes.
     private func node(_ index: Int) -> SocketAddress { nodes[index % nodes.count].files.clients }
 
     /// - Parameter later: nodes that the devices also know, although they do not run yet.

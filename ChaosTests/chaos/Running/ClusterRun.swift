@@ -9,7 +9,7 @@ final class ClusterRun: TurnTaker, SocketOwner {
     let load: LoadPlan
     let files: ClusterFiles
     let turns: Turns
-    /// Those that should run.
+    /// The nodes that should run.
     var nodes: [NodeProcess]
     var random: SeededRandom
 
@@ -22,7 +22,7 @@ final class ClusterRun: TurnTaker, SocketOwner {
     /// The members of each chat, as indices of devices.
     var members: SortedMap<ChatID, [Int]> = SortedMap()
     private(set) var isSending = false
-    /// By number.
+    /// All messages, in the order in which they were sent.
     var messages: [SentMessage] = []
     var answeredCount = 0
     var lastAnsweredAt = Instant(nanoseconds: 0)
@@ -43,7 +43,8 @@ final class ClusterRun: TurnTaker, SocketOwner {
         turns.taker = self
     }
 
-    /// Only the clients, for a plan's run. That run starts the nodes, and calls `advance`.
+    /// Creates only the clients, for the `steadyClients` of a plan. The plan's run starts the
+    /// nodes, and calls `advance`.
     init(_ load: LoadPlan, _ files: ClusterFiles, chatnode: String, sharing turns: Turns) {
         self.load = load
         self.files = files
@@ -62,7 +63,7 @@ final class ClusterRun: TurnTaker, SocketOwner {
         log("\(nodes.count) nodes are up; every group has a leader")
     }
 
-    // MARK: Turns
+    // MARK: The event loop
 
     var nextDeadline: Instant {
         min(nextCheckAt, deadlines.earliestNanoseconds.map(Instant.init) ?? nextCheckAt)

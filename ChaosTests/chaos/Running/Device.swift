@@ -9,7 +9,7 @@ struct Device {
     /// The user's chats; the last one is the largest.
     var chats: [ChatID] = []
     var client: ChatClientInstance
-    /// The current connection: the client's id for it, and the key in the socket turns.sockets.
+    /// The current connection: the client's id for it, and its key in `Sockets`.
     var socket: (id: ConnectionID, key: UInt64)?
     /// The node of the current or last connection; nil before the first one.
     var node: NodeID?
@@ -19,7 +19,7 @@ struct Device {
     var disconnectedSince: Instant?
     /// When to send the next message.
     var sendAt = Instant(nanoseconds: 0)
-    /// The number of the message without an answer.
+    /// The index of the unanswered message in `ClusterRun.messages`.
     var inFlight: Int?
     var disconnectionsCount = 0
 

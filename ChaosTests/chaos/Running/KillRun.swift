@@ -27,7 +27,6 @@ struct KillRun {
         cluster = try ClusterRun(load, files, chatnode: chatnode)
     }
 
-    /// Runs the suite.
     mutating func run() throws(ChaosFailure) -> KillReport {
         try cluster.startNodes()
         try cluster.createUsers()

@@ -3,10 +3,11 @@ import Base
 import HTTPWire
 import SystemIO
 
-/// One run of `chaos rolling`: what operators do over the months, in a minute and under load.
+/// One run of `chaos rolling`: under load, it restarts all nodes one by one, changes a limit, adds
+/// a node and removes another.
 struct RollingRun {
     private let cluster: ClusterRun
-    /// Joins while the others serve.
+    /// The node that joins while the others serve.
     private let newcomer: NodeProcess
     private var steps: [(step: String, duration: Duration)] = []
 
@@ -24,7 +25,6 @@ struct RollingRun {
         try files.configure(cluster.nodes.map(\.id))
     }
 
-    /// Runs the suite.
     mutating func run() throws(ChaosFailure) -> (LoadReport, text: String) {
         try cluster.startNodes()
         try cluster.createUsers()
@@ -85,7 +85,7 @@ struct RollingRun {
         try wait(for: "other nodes take over the votes of \(node.id)") {
             $0.node != node.id || $0.standing == .learner
         }
-        // Every node of the roster stays a learner of the coordination group.
+        // Every node in the node list is a learner of the coordination group, until it is removed.
         try order(AdminRoutes.changeNode(node.id, NodeChange(.remove)), "remove \(node.id)")
         try wait(for: "no group names \(node.id)") { $0.node != node.id }
         try cluster.files.configure(cluster.nodes.map(\.id))

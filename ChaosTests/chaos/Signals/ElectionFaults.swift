@@ -16,7 +16,7 @@ final class ElectionFaults: RunPart {
             "cuts all links of the next node that becomes a leader within `seconds`"),
     ]
 
-    /// An election takes a few milliseconds.
+    /// How often the logs are read. An election takes only a few milliseconds.
     private static let interval = Duration.milliseconds(1)
 
     private unowned let run: PlanRun
@@ -50,7 +50,7 @@ final class ElectionFaults: RunPart {
             length = 500...5_000
         }
         (waiting, nextDeadline) = (nil, nil)
-        // The node was sound while the fault waited.
+        // The fault counts only from now, because the node was unharmed while the fault waited.
         fault.began = run.now
         fault.detail = "it struck \(machine.id)"
         fault.endsAt = run.now.advanced(by: fault.random.within(length) * Nanoseconds.millisecond)

@@ -25,7 +25,7 @@ final class SignalFaults: RunPart {
         Nemesis(
             .gracefulRestart, .lasting(0...1_500),
             "stops a node with SIGTERM, and starts it again after `seconds`"),
-        // Most for longer than an election, so that a leader wakes up deposed.
+        // Most pauses are longer than an election, so that a leader wakes up deposed.
         Nemesis(
             .pause, .lasting(700...3_000), on: .leader,
             "freezes a node with SIGSTOP for `seconds`"),

@@ -11,7 +11,8 @@ final class Suspensions: RunPart {
     ]
 
     private unowned let run: PlanRun
-    /// A rule outlasts its fault, since the node meets it only when it reads its clock again.
+    /// The rules in force. A rule outlasts its fault, because it takes effect only when the node
+    /// reads its clock again.
     private var orders: [(fault: Fault, node: NodeID, slot: NodeDisk.Slot)] = []
 
     init(_ run: PlanRun) { self.run = run }
@@ -24,7 +25,8 @@ final class Suspensions: RunPart {
         guard fault.nodes.allSatisfy({ run.disk(of: $0).hasRoom }) else {
             return fault.refuse("the node has too many faults at once")
         }
-        // The signal takes a moment, so the gap may be shorter than the fault.
+        // Use half the length: the signal takes a moment, so the node's gap may be shorter than the
+        // fault.
         let rule: DiskRule = DiskRule(.stand, value: (fault.step.milliseconds ?? 0) / 2)
         for machine in machines {
             try machine.pause(for: fault)

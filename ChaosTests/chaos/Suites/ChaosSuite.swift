@@ -1,6 +1,6 @@
 import SystemIO
 
-/// The suites that run against real processes.
+/// Runs `chaos kills`, `ring` and `rolling`, which are fixed runs without a plan.
 public enum ChaosSuite {
     private static let violationsShown = 20
 

@@ -8,7 +8,7 @@ public struct ChurnPlan: Hashable, Sendable {
     public var sendsPerSecond = 400
     /// The pause before a node leaves, before it joins, and after that.
     public var calm = Duration.seconds(2)
-    /// How many clients a node may relocate in a second, from the configuration.
+    /// How many clients a node may send to other nodes in a second, from the configuration.
     public var departuresPerSecond: Int
     /// How many clients a node admits in a second, from the configuration.
     public var admissionsPerSecond: Int

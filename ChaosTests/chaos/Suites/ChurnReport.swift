@@ -19,7 +19,7 @@ public struct ChurnReport: Sendable {
         public var sentHome: Int
         public var sentAway: Int
         public var lost: Int
-        /// How long devices were without a connection, each time.
+        /// The length of each period in which a device had no connection.
         public var absences: [Duration]
         /// The longest time without any acknowledgement.
         public var gap: Duration

@@ -5,7 +5,7 @@ import ChatWire
 public struct LoadReport: Sendable {
     public var acknowledged = 0
     public var unknown = 0
-    /// Acknowledged as duplicates of messages that were committed before.
+    /// Messages whose acknowledgement had `duplicate`, because an earlier attempt was committed.
     public var repeated = 0
     public var delivered = 0
     /// Connections that ended.

@@ -1,8 +1,8 @@
 import Base
 import SystemIO
 
-/// A program that a run has started, with its output in files. It goes on while the run takes
-/// turns, and is killed with its children when it is released.
+/// A program that a run has started, with its output in files. It runs in the background, and is
+/// killed with its children when this object is released.
 final class Command {
     struct Result {
         let status: ChildProcess.ExitStatus
@@ -23,7 +23,8 @@ final class Command {
     private let name: String
     private var finished: Result?
 
-    /// - Parameter name: of its two files in `folder`, which are removed when it has ended.
+    /// - Parameter name: the base name of the two output files in `folder`. They are removed when
+    ///   the program has ended.
     init(
         _ program: String, _ arguments: [String], variables: [String], name: String,
         in folder: Folder
@@ -40,7 +41,7 @@ final class Command {
         }
     }
 
-    /// Nil while it runs.
+    /// Nil while the program runs.
     func result() throws(ChaosFailure) -> Result? {
         try system { () throws(SystemCallFailure) in
             guard finished == nil, let status = try child.exitStatus() else { return }
@@ -52,7 +53,7 @@ final class Command {
         return finished
     }
 
-    /// Takes turns until it has ended. Kills it after `timeout`.
+    /// Runs the event loop until the program has ended. Kills it after `timeout`.
     func wait(within timeout: Duration, _ turns: Turns) throws(ChaosFailure) -> Result {
         while true {
             if let result = try result() { return result }

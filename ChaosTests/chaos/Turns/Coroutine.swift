@@ -2,12 +2,13 @@ import Base
 import Glibc
 import SystemIO
 
-/// A function that takes turns while another one does, such as a client beside an operator's step.
+/// Lets a second function block on the event loop (`Turns`) while another one does. For example,
+/// scripted users wait for an answer while an operator's step waits for `clusterctl`.
 ///
-/// Each function that waits needs a stack of its own, so this one has a thread. But that thread and
-/// the main one never run at the same time: each wakes the other, and sleeps until it is woken. So
-/// the function may use the whole run without a lock. It must start no process, because a node ends
-/// with the thread that has started it.
+/// Each function that blocks needs a stack of its own, so this one has a thread. But that thread
+/// and the main one never run at the same time: each wakes the other, and sleeps until it is woken.
+/// So the function may use the whole run without a lock. It must start no process, because a node
+/// ends with the thread that has started it.
 final class Coroutine: ThreadBody, @unchecked Sendable {
     /// A class, because a semaphore must not move.
     private final class Semaphore {

@@ -2,8 +2,8 @@ import Base
 import HTTPWire
 import SystemIO
 
-/// One HTTP request on a connection of its own. It goes on while the run takes turns, and ends when
-/// it is released.
+/// One HTTP request on a connection of its own. The event loop drives it in the background, and its
+/// connection closes when this object is released.
 final class Exchange: SocketOwner {
     private let sockets: Sockets
     private var key: UInt64 = 0
@@ -22,7 +22,7 @@ final class Exchange: SocketOwner {
 
     deinit { sockets.close(key) }
 
-    /// Whether it makes no sense to wait longer.
+    /// Whether the request has ended, or has timed out.
     var isOver: Bool { hasEnded || SystemClock.instant() >= deadline }
 
     func handle(_ key: UInt64, _ event: SocketLoop.Event) {

@@ -4,7 +4,7 @@ import ClientCore
 import HTTPWire
 import SystemIO
 
-/// An HTTP request of the harness to a node.
+/// An HTTP request of `chaos` to a node.
 struct NodeRequest {
     let address: SocketAddress
     let bytes: Bytes

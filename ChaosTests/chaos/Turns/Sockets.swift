@@ -13,14 +13,16 @@ final class Sockets {
     private struct Connection {
         weak var owner: (any SocketOwner)?
         var session: TLSSession?
-        /// Where a failure of TLS is a fault of the node; nil in a trial.
+        /// The address to report if TLS fails. Nil for a connection from `trying`, whose failure is
+        /// expected.
         var checked: SocketAddress?
     }
 
     let loop: SocketLoop
-    /// Set in a run with TLS. Open connections keep the one that they began with.
+    /// The certificates to trust, in a run with TLS. Open connections keep those that they began
+    /// with.
     var trust: TLSTrust?
-    /// Why TLS with nodes has failed. The reader removes them.
+    /// Why TLS with nodes has failed. `RunCertificates` reports and removes these texts.
     var tlsFailures: [String] = []
     private var trialTrust: TLSTrust?
     private var connections: [UInt64: Connection] = [:]
@@ -46,7 +48,8 @@ final class Sockets {
         return key
     }
 
-    /// The connections that `body` opens trust only `trust`, and just close if it does not fit.
+    /// The connections that `body` opens trust only `trust`. If the node's certificate does not
+    /// fit, they close without reporting a failure.
     func trying<Result>(_ trust: TLSTrust, _ body: () -> Result) -> Result {
         trialTrust = trust
         defer { trialTrust = nil }

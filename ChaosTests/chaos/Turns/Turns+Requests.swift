@@ -28,7 +28,7 @@ extension Turns {
         return exchanges.map(\.response)
     }
 
-    /// Repeats each request until its answer is not one that says to try again.
+    /// Retries each request until it gets an answer other than 429, 503 or 504.
     func ask(
         _ requests: [NodeRequest], _ what: String, within timeout: Duration = .seconds(60)
     ) throws(ChaosFailure) -> [HTTPResponse] {

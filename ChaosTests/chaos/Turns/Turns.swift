@@ -1,20 +1,26 @@
 import Base
 import SystemIO
 
-/// Acts when its time has come.
+/// The owner of the timers of an event loop (`Turns`).
 protocol TurnTaker: AnyObject {
     var nextDeadline: Instant { get }
-    /// Called after each wait. It must not take turns itself.
+    /// Called in each iteration of the event loop, after the sockets' events. It must not wait.
     func advance() throws(ChaosFailure)
 }
 
-/// The one thread of a run. A function that waits for a condition takes turns until it holds, so
-/// that clients and faults go on meanwhile. A class, because many parts of a run take turns.
+/// The event loop of a run. One iteration is called a turn.
+///
+/// Clients, relays and faults all share one thread, so a function that slept would stop them. A
+/// function that has to wait runs the loop instead, until its condition holds. For example,
+/// `wait(for: "all nodes are ready")` keeps the clients chatting while it waits.
+///
+/// A class, because all components of a run refer to it.
 final class Turns {
     let sockets: Sockets
     private let signals: ProcessSignals
     weak var taker: (any TurnTaker)?
-    /// Resumed after each turn. If it calls `turn`, it sleeps until the main thread has taken one.
+    /// Resumed after each iteration. If it calls `turn`, it sleeps until the main thread has run
+    /// the next iteration.
     var coroutine: Coroutine?
     private var isInTurn = false
 
@@ -28,7 +34,7 @@ final class Turns {
         }
     }
 
-    /// Waits for the next events, at most until `until`, and handles them.
+    /// Runs one iteration: waits for the next events, at most until `until`, and handles them.
     func turn(until: Instant) throws(ChaosFailure) {
         if let coroutine, coroutine.isRunning { return try coroutine.suspend(until: until) }
         invariant(!isInTurn, "a part of the run waits within a turn")
@@ -41,7 +47,7 @@ final class Turns {
         coroutine?.resume()
     }
 
-    /// Takes turns until `condition` holds. Returns false if `timeout` passes first.
+    /// Runs the event loop until `condition` holds. Returns false if `timeout` passes first.
     func holds(within timeout: Duration, _ condition: () throws(ChaosFailure) -> Bool)
         throws(ChaosFailure) -> Bool
     {
@@ -53,7 +59,7 @@ final class Turns {
         return true
     }
 
-    /// Takes turns until `condition` holds.
+    /// Runs the event loop until `condition` holds.
     func wait(
         for what: String, within timeout: Duration = .seconds(60), until condition: () -> Bool
     ) throws(ChaosFailure) {
@@ -62,7 +68,7 @@ final class Turns {
         }
     }
 
-    /// Takes turns for `duration`.
+    /// Runs the event loop for `duration`.
     func pause(_ duration: Duration) throws(ChaosFailure) {
         let end = SystemClock.instant() + duration
         while SystemClock.instant() < end { try turn(until: end) }
