@@ -11,12 +11,15 @@ extension NemesisKind {
         .crashTwice: "a node is killed while it saves a snapshot, and loses power as it recovers",
         .secondProcess: "a second machine runs with the id of a node, mostly on a copy of its disk",
         .backUp: "a node's data directory is copied, and put back at the end of the run",
-        .readsHang: "for 40 s, a leader's reads of old messages and attachments do not return",
+        .readsHang: "for 40 s, a leader's reads of history files and attachments do not return",
         .filesHang: "for 40 s, a leader's writes of history, attachments and snapshots hang",
         .logHangs: "for 40 s, a leader's writes to its write-ahead log hang",
         .filesRefused: "for 40 s, a disk reports free space but refuses history and attachments",
         .fallBehind: "a node is down for 10 s, and must then catch up over slow links",
-        .slowReader: "a ZooKeeper client sends many large reads, and takes the answers slowly",
+        .slowReader: """
+        a ZooKeeper client sends 256 reads of 8 KiB at once, and takes 5 to 10 s to read the \
+        answers, as in the plan `slow_readers`. It needs `coordinationClients`
+        """,
     ]
 
     /// The nemeses that `chaos` has.

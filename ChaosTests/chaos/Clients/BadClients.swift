@@ -11,7 +11,10 @@ final class BadClients: RunPart, SocketOwner {
     static let nemeses = [
         Nemesis(
             .badClients, .lasting(2_000...12_000), on: .all, keys: [.on, .value],
-            "`value` connections send malformed or half requests, or nothing, or never read")
+            """
+            `value` connections (1 to 256, by default 24) send noise, changed bytes, half \
+            requests, huge lengths or nothing, or never read. It harms no node
+            """)
     ]
     private static let usualConnections: Int64 = 24
     /// All clients of a run have one address, and a node takes 60 ZooKeeper connections from it.

@@ -9,7 +9,10 @@ final class Overload: RunPart {
     static let nemeses = [
         Nemesis(
             .overload, .lasting(3_000...8_000), on: .nobody, keys: [.on, .value],
-            "`value` connections keep 1,500 sends unacknowledged each")
+            """
+            `value` connections (1 to 256, by default 24) to the nodes `on`, by default all, keep \
+            1,500 sends unacknowledged each. One at a time, and not with `live`
+            """)
     ]
     private static let usualConnections: Int64 = 24
 

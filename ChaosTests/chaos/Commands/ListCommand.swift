@@ -2,12 +2,14 @@ import FaultTesting
 import SystemIO
 
 /// `chaos --list`: what a plan can say, and the plans that there are.
+///
+/// `Tests/Nodes/test_tables.py` copies the keys and nemeses into the manual's `chaos-nemeses.md`.
 enum ListCommand {
     /// - Returns: the exit status.
     static func run() -> Int32 {
         do {
             let sections = [
-                ("keys of a plan, with their defaults", keys),
+                ("keys of a plan, with their defaults; at most one may add scripted users", keys),
                 (
                     "nemeses, with the suite that has each, and the keys that their steps take"
                         + " beside `at` and `do`", nemeses
@@ -28,13 +30,13 @@ enum ListCommand {
         let usual = FaultPlan(name: "")
         let others: [TextTable.Row] = [
             ("story", "what the plan is about, for the report"),
-            ("steps", "faults at fixed times, such as { at: 5, do: \"pause\", on: 2, seconds: 3 }"),
-            ("nemeses", "faults at random times; the ordinary ones in a plan without steps"),
-            ("settings", "sections of a configuration file, with numbers"),
+            ("steps", "faults at fixed times, such as `{ at: 5, do: \"pause\", on: 2 }`"),
+            ("nemeses", "faults at random times; a default set in a plan without steps"),
+            ("settings", "sections of a configuration file, with the keys that take numbers"),
             ("expects", "what a simulated run must count to prove anything; chaos ignores it"),
             (
                 "smallLimitsProbability: 0.5",
-                "the share of seeds with small history files, logs and queues"
+                "the share of seeds with small history files, logs and queues, to reach rare code"
             ),
         ]
         let simple = PlanKey.all.map { ("\($0.name): \($0.text(in: usual))", $0.meaning) }
@@ -49,8 +51,15 @@ enum ListCommand {
             }
             let programs = NemesisKind.simulated.contains(kind) ? "both    " : "chaos   "
             let keys = nemesis.keys.map(\.rawValue).joined(separator: " ")
-            return ("  \(kind)", "\(programs)  \(nemesis.summary)\(reservation(kind)) [\(keys)]")
+            let text: String = nemesis.summary + valueRange(kind) + reservation(kind)
+            return ("  \(kind)", "\(programs)  \(text) [\(keys)]")
         }
+    }
+
+    /// Empty if `value` only chooses among 0, 1 and 2, which the summary explains.
+    private static func valueRange(_ kind: NemesisKind) -> String {
+        guard let range = kind.values, range.upperBound > 2 else { return "" }
+        return " (`value`: \(range.lowerBound) to \(range.upperBound))"
     }
 
     /// What the simulator does not take in a step of a nemesis that both suites have.

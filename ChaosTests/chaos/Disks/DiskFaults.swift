@@ -9,47 +9,65 @@ final class DiskFaults: RunPart {
     static let nemeses = [
         Nemesis(
             .powerOffOne, .lasting(0...1_500), keys: [.on, .value],
-            "a node loses power, and `value` percent of its unsynced data"),
+            "a node loses power for `seconds`, and `value` % of its unsynced data"),
         Nemesis(
             .powerOffAll, .lasting(0...1_500), on: .all, keys: [.on, .value],
-            "all nodes lose power, and `value` percent of their unsynced data"),
+            "all nodes lose power for `seconds`, and `value` % of their unsynced data"),
         Nemesis(
             .killMidWrite, .lasting(3_000...4_000), keys: [.on, .files, .value],
-            "kills a node before its `value`-th change to the disk"),
+            """
+            kills a node before its `value`-th write, sync or change of a file name, if that comes \
+            within `seconds`. Without `value`, the steps count from 1 to 24
+            """),
         Nemesis(
             .failSync, .lasting(3_000...4_000), keys: [.on, .files, .value],
-            "a node's `value`-th disk sync fails with EIO"),
+            "a node's `value`-th disk sync fails with EIO, if it comes within `seconds`"),
         Nemesis(
             .slowDisk, .lasting(500...8_000), keys: [.on, .files, .value],
             "each disk sync of a node takes `value` ms longer"),
         Nemesis(
             .slowDiskReads, .lasting(30_000...40_000), keys: [.on, .files, .value],
-            "each read from a node's disk takes `value` ms longer"),
+            """
+            each read from a node's disk takes `value` ms longer, by default 1 to 2 s for 30 to 40 \
+            s
+            """),
         Nemesis(
             .diskStall, .lasting(100...3_000), keys: [.on, .files],
             "a node's disk hangs: no sync returns"),
         Nemesis(.logStall, .lasting(100...2_000), "a node's syncs of its write-ahead log hang"),
         Nemesis(
             .readStall, .lasting(1_000...6_000), keys: [.on, .files],
-            "a node's reads from its disk hang"),
+            "a node's reads from its disk hang; a scrub makes it read"),
         Nemesis(
             .readError, .lasting(1_000...4_000), keys: [.on, .files],
-            "a node's reads of old messages or attachments fail with EIO"),
+            """
+            a node's reads of history files or attachment parts fail with EIO; a scrub makes it \
+            read
+            """),
         Nemesis(
             .diskFull, .lasting(1_500...5_000), keys: [.on, .files, .value],
-            "no file can grow; `value` 0: the disk is full, 1: a quota is used up"),
+            """
+            files grow only into space that the node frees; `value` 0: the disk is full (ENOSPC), \
+            1: a quota is used up (EDQUOT) while the disk reports space
+            """),
         Nemesis(
             .smallDisk, .lasting(3_000...10_000), keys: [.on, .value],
-            "the disk has only `value` MiB left, which is too little for new replicas"),
+            """
+            the disk has only `value` MiB left, so the node takes no new replicas. Its own files \
+            may fill the rest
+            """),
         Nemesis(
             .wallJump, .lasting(500...5_000), keys: [.on, .value],
             "the wall clock is `value` seconds ahead, or behind if negative"),
         Nemesis(
             .clocksAhead, .lasting(1_000...4_000), on: .several, keys: [.on, .value],
-            "wall clocks are `value` days ahead"),
+            "several wall clocks are `value` days ahead"),
         Nemesis(
             .oneClockAhead, .lasting(500...8_000), on: .leader, keys: [.value],
-            "a wall clock is `value` seconds ahead; it is the same one throughout a run"),
+            """
+            one wall clock is `value` seconds ahead, by default 4 s to three days. It is a \
+            leader's clock at first, and the same one throughout a run
+            """),
         Nemesis(
             .clockDrift, .lasting(1_000...10_000), keys: [.on, .value],
             "the monotonic clock runs fast by `value` parts per million"),

@@ -17,14 +17,22 @@ final class FileHarm: RunPart {
             "the node starts again with a copy of its data that is `seconds` old"),
         Nemesis(
             .damage, .operators, keys: [.on, .value],
-            "damages a node's write-ahead log; `value` 0: a bit flips, 1: zeros, 2: cut off"),
+            """
+            kills a node and damages its synced write-ahead log; `value` 0: a bit flips, 1: a \
+            sector is zeroed, 2: the file is cut off
+            """),
         Nemesis(
             .harmRun, .operators, keys: [.on, .files, .value],
-            "damages a file of old messages or attachments;"
-                + " `value` 0: a bit flips, 1: zeros, 2: cut off"),
+            """
+            damages a history file or an attachment part of a running node; `value` 0: a bit \
+            flips, 1: a sector is zeroed, 2: the file is cut off
+            """),
         Nemesis(
             .lyingSync, .operators, keys: [.on, .seconds, .value],
-            "syncs do nothing for `seconds`; then a power cut loses `value` percent"),
+            """
+            a node's syncs store nothing for `seconds`; then it loses power, and `value` % of its \
+            unsynced data
+            """),
     ]
 
     /// How often a node is asked for a scrub. One request is not enough, because a restart ends the

@@ -13,7 +13,10 @@ final class GroupWipes: RunPart {
     static let nemeses = [
         Nemesis(
             .wipeGroup, .operators, on: .leader,
-            "the voters of the group of `on` get empty disks, and later their old ones")
+            """
+            the voters of the group of `on` get empty disks, and later their old ones. It needs \
+            five nodes, and a voter of `g0` outside the group
+            """)
     ]
 
     private static let option = "--keep-log"

@@ -9,7 +9,10 @@ final class LogPipes: RunPart {
     static let nemeses = [
         Nemesis(
             .blockedLog, .lasting(2_000...8_000),
-            "the pipe that takes a node's log lines is full, and is not read")
+            """
+            the pipe that takes a node's log lines is full, and is not read. The node must go on \
+            serving
+            """)
     ]
 
     /// A class, because it owns a descriptor.

@@ -7,7 +7,7 @@ final class Backups: RunPart {
     static let nemeses = [
         Nemesis(
             .backup, .operators, on: .nobody, keys: [],
-            "`clusterctl backup` into the run's folder, then `restore --check`")
+            "`clusterctl backup` into the run's folder `backup`, then `restore --check`")
     ]
 
     /// The time limit of `clusterctl backup`. It is long, because the command waits for a minute

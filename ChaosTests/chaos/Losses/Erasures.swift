@@ -9,7 +9,11 @@ final class Erasures: RunPart {
     static let nemeses = [
         Nemesis(
             .erase, .operators, on: .nobody, keys: [.on],
-            "an operator erases an account and its texts; the nodes `on` are down meanwhile")
+            """
+            a new account writes texts, edits and files, some of which are flushed into a history \
+            file; another one deletes single messages. Then `user erase` and `storage purge` run. \
+            The nodes `on` are down until the others have purged
+            """)
     ]
 
     private unowned let run: PlanRun

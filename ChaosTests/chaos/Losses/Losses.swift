@@ -8,10 +8,18 @@ final class Losses: RunPart {
     static let nemeses = [
         Nemesis(
             .restore, .ending, on: .nobody, keys: [],
-            "all data directories are lost; `clusterctl restore` of the last backup"),
+            """
+            all data directories are lost, and the operator restores the last backup. It must be \
+            the last step, after a step `backup`
+            """),
         Nemesis(
             .recover, .ending, on: .nobody, keys: [.on, .value],
-            "a group keeps only the replica `on`, which lags; `value` 1: old disks return later"),
+            """
+            one replica of a group falls behind, the nodes of the others are lost, and the \
+            operator recovers the group. `on` is that replica: the leader or a follower of `g1` or \
+            of a message group. The lost nodes return with empty disks (`value` 0) or their old \
+            ones (1). It must be the last step
+            """),
     ]
 
     private unowned let run: PlanRun

@@ -19,7 +19,11 @@ final class HeldLinks: RunPart {
     static let nemeses: [Nemesis] = [
         Nemesis(
             .holdLink, .lasting(1_500...3_500), on: .leader, keys: [.on, .value],
-            "a link from (`value` 0) or to (1) a leader holds its bytes across two elections")
+            """
+            the link from (`value` 0) or to (1) the leader `on` holds its bytes while the \
+            leadership moves to a third voter and back, so that messages of an old term arrive in \
+            a new one. Keep `seconds` below 5, or the nodes give the link up
+            """)
     ]
 
     /// The wait before the first transfer, in which the link collects some heartbeats of the old

@@ -14,35 +14,56 @@ extension LinkFaults {
         Nemesis(.isolateLeader, cut, on: .leader, "cuts all links of a group's leader"),
         Nemesis(
             .refusingPartition, cut, on: .leader,
-            "a leader's connections end, and new ones are refused"),
-        Nemesis(.oneWay, cut, keys: all, "a node cannot send (`value` 0) or receive (1)"),
-        Nemesis(.partialPartition, cut, keys: [.on, .to], "cuts the links between `on` and `to`"),
+            """
+            ends a running leader's connections, and refuses new ones. Its followers take it for \
+            dead, and elect another leader at once
+            """),
+        Nemesis(
+            .oneWay, cut, keys: all,
+            "cuts one direction: a node cannot send (`value` 0) or cannot receive (1)"),
+        Nemesis(
+            .partialPartition, cut, keys: [.on, .to],
+            "cuts the links between `on` and `to`; several steps make bridges and rings"),
         Nemesis(
             .flap, .lasting(4_000...10_000), keys: all,
-            "links are cut and whole in turns of `value` ms"),
-        Nemesis(.slowLinks, cut, keys: all, "links delay bytes by about `value` ms"),
+            "cuts and restores links again and again; each phase lasts `value` ms"),
+        Nemesis(.slowLinks, cut, keys: all, "links delay bytes by `value` ms on average"),
         Nemesis(
             .laggingLink, .lasting(LinkLag.lengthMilliseconds), on: .leader, keys: all,
-            "one link falls up to `value` ms behind, and is never silent"),
+            """
+            one link falls up to `value` ms behind, in one direction or both, and is never silent. \
+            The delay grows by 2 s each second, and is gone when the fault ends, by default after \
+            50 to 60 s
+            """),
         Nemesis(
             .narrowLinks, .lasting(2_000...8_000), keys: all,
-            "each connection carries `value` bytes a second"),
-        Nemesis(.noise, cut, on: .all, keys: all, "`value` % of packets are lost and sent again"),
+            "each connection carries `value` bytes a second in each direction"),
+        Nemesis(
+            .noise, cut, on: .all, keys: all,
+            """
+            delays bytes as TCP does when `value` % of packets are lost, and others are reordered
+            """),
         Nemesis(
             .largeFramesLost, .lasting(8_000...20_000), keys: all,
-            "more than `value` bytes at once do not pass"),
+            """
+            a connection stands still once more than `value` bytes come at once, as with a wrong \
+            MTU
+            """),
         Nemesis(
             .breakConnections, .lasting(1_100...1_500), keys: all,
             "`value` % of a node's connections end, mostly within a frame"),
         Nemesis(
             .flippedByte, .lasting(1_100...1_500), keys: all,
-            "a bit flips in `value` % of a node's connections"),
+            "one bit flips in `value` % of a node's connections"),
         Nemesis(
             .stallConnections, .lasting(200...2_000), keys: all,
-            "`value` % of a node's connections pass nothing, and stay open"),
+            "`value` % of a node's connections pass nothing for `seconds`, and stay open"),
         Nemesis(
             .loseReplies, .lasting(1_500...3_000),
-            "a node sends but receives nothing; then its connections are reset"),
+            """
+            a node sends but receives nothing; then its connections are reset, so that it may \
+            retry its requests. Use it with the key `opposites`
+            """),
         Nemesis(
             .linksStick, .lasting(8_000...12_000), keys: [.on, .to],
             "a node's open connections never pass anything again; new ones work"),

@@ -9,7 +9,10 @@ final class RunCertificates: RunPart {
     static let nemeses = [
         Nemesis(
             .renewCertificate, .operators, on: .nobody, keys: [.value],
-            "running nodes get new certificates; with `value` 1, from a new authority")
+            """
+            all running nodes get a new key and certificate; with `value` 1, from a new authority. \
+            It needs `tls`
+            """)
     ]
 
     private unowned let run: PlanRun

@@ -8,10 +8,16 @@ final class GroupSteps: RunPart {
     static let nemeses = [
         Nemesis(
             .transferLeader, .operators, on: .leader, keys: [.on, .to],
-            "an operator makes `to` the leader of the group of `on`"),
+            """
+            `clusterctl group transfer` makes `to` the leader of the group of `on`. If `to` leads \
+            already, it gives the group away and gets it back
+            """),
         Nemesis(
             .changeMembers, .operators, on: .leader, keys: [.on, .to, .value],
-            "`to` leaves the group of `on` (value 0), or becomes its learner (1) or voter (2)"),
+            """
+            `to` leaves the group of `on` (`value` 0), or becomes its learner (1) or voter (2). If \
+            too few voters are left, it then becomes a voter again
+            """),
     ]
 
     /// How long one change may take. The schedule tries a plan's step again.

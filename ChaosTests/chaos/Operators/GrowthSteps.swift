@@ -12,16 +12,28 @@ final class GrowthSteps: RunPart {
     static let nemeses = [
         Nemesis(
             .joinNodes, .operators, on: .nobody, keys: [.on, .to],
-            "late nodes start from seeds, and get their share; `to` is killed meanwhile"),
+            """
+            the late nodes `on` start with files that name only themselves and seeds. The step \
+            ends when the replicas are spread evenly; `to` is killed once meanwhile
+            """),
         Nemesis(
             .splitGroups, .operators, on: .nobody, keys: [.to, .value],
-            "splits until there are `value` message groups; `to` is killed meanwhile"),
+            """
+            splits the message group with the most partitions until there are `value` of them, at \
+            most 64; `to` is killed once meanwhile. Later steps may name the new groups
+            """),
         Nemesis(
             .splitAccounts, .operators, on: .nobody, keys: [.to, .value],
-            "splits until there are `value` membership groups; `to` is killed meanwhile"),
+            """
+            splits the membership group with the most partitions until there are `value` of them, \
+            2 to 64; `to` is killed once meanwhile
+            """),
         Nemesis(
             .dismissNodes, .operators, on: .nobody, keys: [.on, .to],
-            "an operator removes the nodes `on` from the cluster; `to` is killed meanwhile"),
+            """
+            `clusterctl node remove` for the nodes `on`, which must then exit by themselves; `to` \
+            is killed once meanwhile. Three nodes must be left
+            """),
     ]
 
     /// One row of `clusterctl node list`.

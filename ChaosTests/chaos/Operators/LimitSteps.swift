@@ -8,8 +8,10 @@ final class LimitSteps: RunPart {
     static let nemeses = [
         Nemesis(
             .setLimit, .operators, on: .nobody, keys: [.value],
-            "an operator limits the length of messages to `value` characters"),
-        Nemesis(.otherLimits, .operators, "a node restarts with another limit in its file"),
+            "`clusterctl set chats.textScalarsMaximum` limits a text to `value` Unicode scalars"),
+        Nemesis(
+            .otherLimits, .operators,
+            "a node restarts with another limit in its file, which the cluster must ignore"),
     ]
 
     private static let key = "chats.textScalarsMaximum"

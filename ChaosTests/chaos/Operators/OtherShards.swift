@@ -9,7 +9,10 @@ final class OtherShards: RunPart {
     static let nemeses = [
         Nemesis(
             .otherShards, .lasting(15_000...15_000),
-            "a node restarts with another number of shards, and is ready within `seconds`")
+            """
+            a node restarts with another number of shards in its file, must ignore it, and must be \
+            ready within `seconds`
+            """)
     ]
 
     private unowned let run: PlanRun

@@ -9,11 +9,16 @@ final class PlacementSteps: RunPart {
     static let nemeses = [
         Nemesis(
             .setReplicas, .operators, on: .nobody, keys: [.value],
-            "an operator sets the number of replicas to `value`"
-        ),
+            """
+            `clusterctl set replicas` to `value`, by default 3 to 5, and at least 3 beside nemeses \
+            that lose data. The step does not wait for the controller
+            """),
         Nemesis(
             .cancelMove, .operators, on: .leader,
-            "a replica of the group of `on` begins to move; then `clusterctl group cancel`"),
+            """
+            begins to move a replica of the group of `on` to a node whose syncs take 400 ms, then \
+            runs `clusterctl group cancel`. It needs a node that is not a voter
+            """),
     ]
 
     /// The delay of each sync on a move's target. Without it, a small group would have moved before

@@ -7,7 +7,10 @@ final class PlanCommands: RunPart {
     static let nemeses = [
         Nemesis(
             .command, .lasting(0...0), on: .nobody, keys: [.on, .run],
-            "runs your own program `run`; the nodes `on` need not serve for `seconds`")
+            """
+            runs your own program `run`; the nodes `on` need not serve for `seconds`. An exit \
+            status other than 0 means no effect. It is killed 60 s after `seconds`
+            """)
     ]
 
     private struct Running {

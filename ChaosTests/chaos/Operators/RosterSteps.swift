@@ -10,10 +10,16 @@ final class RosterSteps: RunPart {
     static let nemeses = [
         Nemesis(
             .addNode, .operators, on: .nobody,
-            "all nodes restart with a file that names late ones, which then start"),
+            """
+            all nodes restart one by one with a file that names the late nodes `on`, by default \
+            all, which then start
+            """),
         Nemesis(
             .removeNode, .operators,
-            "a node's groups move, it stops for good, and the others restart without it"),
+            """
+            moves the groups of the one node `on`, stops it for good, takes it out of the node \
+            list, and restarts the others without it. Three nodes must be left
+            """),
     ]
 
     private unowned let run: PlanRun

@@ -15,7 +15,10 @@ final class SecretRotation: RunPart {
     static let nemeses = [
         Nemesis(
             .rotateSecrets, .operators, on: .nobody, keys: [],
-            "the three steps of clusterctl secrets rotate, each with a restart of all nodes")
+            """
+            the three steps of `clusterctl secrets rotate`, each with a restart of all nodes. \
+            Before the last one, the old key is dated back by 30 days
+            """)
     ]
 
     private typealias Token = (key: RotationLogsNobodyOut.Key, bytes: Bytes)

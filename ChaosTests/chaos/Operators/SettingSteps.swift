@@ -5,8 +5,19 @@ import FaultTesting
 final class SettingSteps: RunPart {
     static let nemeses: [Nemesis] = [
         Nemesis(
-            .otherTimeouts, .operators, "a node restarts with long Raft timeouts, or usual ones"),
-        Nemesis(.otherSettings, .operators, "a node restarts with random timeouts and bounds"),
+            .otherTimeouts, .operators,
+            """
+            a node restarts with eight times its election and quorum timeouts, and the next time \
+            with the usual ones. With `at: 0`, the nodes that `on` lists, or `"all"`, have them \
+            from their first start
+            """),
+        Nemesis(
+            .otherSettings, .operators,
+            """
+            a node restarts with new random timeouts for `raft`, `peering`, `routing` and \
+            `delivery`, and with a new tick and bounds for ZooKeeper sessions, below or above the \
+            6 s of its own session. `at: 0` works as for `otherTimeouts`
+            """),
     ]
 
     private unowned let run: PlanRun

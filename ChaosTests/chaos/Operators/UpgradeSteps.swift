@@ -11,14 +11,19 @@ final class UpgradeSteps: RunPart {
     static let nemeses = [
         Nemesis(
             .upgrade, .operators, on: .all,
-            "nodes begin with the programs of --earlier,"
-                + " and restart in turn with those of --programs"),
+            """
+            the nodes begin with the programs of `--earlier`. The nodes `on`, by default all, \
+            restart one by one with those of `--programs`, and must report that version
+            """),
         Nemesis(
             .downgrade, .operators, on: .all,
-            "upgraded nodes restart in turn with the programs of --earlier"),
+            """
+            the upgraded nodes `on`, by default all, restart one by one with the programs of \
+            `--earlier`, and must report that version
+            """),
         Nemesis(
             .finishUpgrade, .operators, on: .nobody, keys: [],
-            "ends an upgrade with `clusterctl upgrade finish`"),
+            "`clusterctl upgrade finish`, after all nodes are upgraded"),
     ]
 
     private unowned let run: PlanRun

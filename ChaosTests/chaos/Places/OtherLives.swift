@@ -10,7 +10,10 @@ final class OtherLives: RunPart {
     static let nemeses = [
         Nemesis(
             .otherLife, .operators, keys: [.on, .seconds],
-            "a node of a restored copy takes the place of `on` for `seconds`")
+            """
+            restores a backup as a second cluster, and runs its node at the addresses of the one \
+            node `on`, which is down for `seconds`. Not with `upgrade`
+            """)
     ]
 
     /// The subfolder with the copy's data directories and its backup.

@@ -7,10 +7,16 @@ final class PlaceFaults: RunPart {
     static let nemeses = [
         Nemesis(
             .loseDomain, .lasting(2_000...15_000), keys: [.on, .value],
-            "SIGKILL to all nodes of the host (`value` 0) or zone (1) of `on`"),
+            """
+            kills all nodes of the host (`value` 0) or zone (1) of `on`, by default for 2 to 15 s. \
+            It needs `hosts` or `zones`
+            """),
         Nemesis(
             .addresses, .lasting(0...1_500), on: .all, keys: [.value],
-            "all nodes restart with new peer ports (`value` 0), or with each other's (1)"),
+            """
+            kills all nodes; after `seconds` they start with new peer ports in their files and \
+            seeds (`value` 0), or with each other's (1)
+            """),
     ]
 
     private unowned let run: PlanRun

@@ -23,7 +23,8 @@ struct Nemesis {
     let victim: Victim
     /// The keys that a step may have. `seconds` is among them for all lasting faults.
     let keys: [Key]
-    /// What it does, and what `value` means, in one short line.
+    /// What the nemesis does, what `value` means, and what the plan needs for it. `chaos --list`
+    /// and the manual show this text, and add the range of `value` from `NemesisKind.values`.
     let summary: String
 
     init(

@@ -10,10 +10,16 @@ final class ElectionFaults: RunPart {
     static let nemeses = [
         Nemesis(
             .killVoter, .lasting(3_000...8_000), on: .nobody, keys: [],
-            "kills the next node that takes part in an election within `seconds`"),
+            """
+            kills the next node that takes part in an election within `seconds`, for up to 1.5 s; \
+            in chaos, only a candidate. Another fault must cause the election
+            """),
         Nemesis(
             .isolateNextLeader, .lasting(3_000...8_000), on: .nobody, keys: [],
-            "cuts all links of the next node that becomes a leader within `seconds`"),
+            """
+            cuts all links of the next node that becomes a leader within `seconds`, for up to 5 s. \
+            Another fault must cause the election
+            """),
     ]
 
     /// How often the logs are read. An election takes only a few milliseconds.

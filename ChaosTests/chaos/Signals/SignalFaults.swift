@@ -9,7 +9,7 @@ final class SignalFaults: RunPart {
             "kills a node with SIGKILL; it stays down for `seconds`"),
         Nemesis(
             .killLeader, .lasting(0...1_500), on: .leader,
-            "kills a group's leader; it stays down for `seconds`"),
+            "kills a group's leader with SIGKILL; it stays down for `seconds`"),
         Nemesis(
             .killSeveral, .lasting(0...1_500), on: .several,
             "kills two or more nodes at once; they stay down for `seconds`"),
@@ -21,14 +21,17 @@ final class SignalFaults: RunPart {
             "kills a node, and keeps it down for 10 to 25 s, or for `seconds`"),
         Nemesis(
             .killInRecovery, .lasting(1_000...2_500),
-            "kills a node, and for `seconds` again during each of its starts"),
+            "kills a node, and for `seconds` kills it again within about 100 ms of each start"),
         Nemesis(
             .gracefulRestart, .lasting(0...1_500),
-            "stops a node with SIGTERM, and starts it again after `seconds`"),
+            """
+            stops a node with SIGTERM without asking `--may-stop`, and starts it again `seconds` \
+            after its exit
+            """),
         // Most pauses are longer than an election, so that a leader wakes up deposed.
         Nemesis(
             .pause, .lasting(700...3_000), on: .leader,
-            "freezes a node with SIGSTOP for `seconds`"),
+            "freezes a node, by default a leader, with SIGSTOP for `seconds`"),
     ]
 
     private unowned let run: PlanRun

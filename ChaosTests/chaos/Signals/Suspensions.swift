@@ -7,7 +7,10 @@ final class Suspensions: RunPart {
     static let nemeses: [Nemesis] = [
         Nemesis(
             .suspend, .lasting(700...3_000), on: .leader,
-            "freezes a node and its monotonic clock, as in a suspended machine")
+            """
+            freezes a node, by default a leader, and stops its monotonic clock, as when a \
+            hypervisor pauses a machine
+            """)
     ]
 
     private unowned let run: PlanRun
