@@ -3,52 +3,71 @@ import Base
 import FaultTesting
 import SystemIO
 
-/// Faults by rules of the preloaded library: power cuts, bad disks and wrong clocks.
+/// Power cuts, bad disks and wrong clocks. Each fault is a `DiskRule` that the preloaded library
+/// applies inside the node's process.
 final class DiskFaults: RunPart {
     static let nemeses = [
         Nemesis(
             .powerOffOne, .lasting(0...1_500), keys: [.on, .value],
-            "a node loses power, and `value` percent of its unsynced data"),
+            "a node loses power for `seconds`, and `value` % of its unsynced data"),
         Nemesis(
             .powerOffAll, .lasting(0...1_500), on: .all, keys: [.on, .value],
-            "all nodes lose power, and `value` percent of their unsynced data"),
+            "all nodes lose power for `seconds`, and `value` % of their unsynced data"),
         Nemesis(
             .killMidWrite, .lasting(3_000...4_000), keys: [.on, .files, .value],
-            "kills a node before its `value`-th change to the disk"),
+            """
+            kills a node before its `value`-th write, sync or change of a file name, if that comes \
+            within `seconds`. Without `value`, the steps count from 1 to 24
+            """),
         Nemesis(
             .failSync, .lasting(3_000...4_000), keys: [.on, .files, .value],
-            "a node's `value`-th disk sync fails with EIO"),
+            "a node's `value`-th disk sync fails with EIO, if it comes within `seconds`"),
         Nemesis(
             .slowDisk, .lasting(500...8_000), keys: [.on, .files, .value],
             "each disk sync of a node takes `value` ms longer"),
         Nemesis(
             .slowDiskReads, .lasting(30_000...40_000), keys: [.on, .files, .value],
-            "each read from a node's disk takes `value` ms longer"),
+            """
+            each read from a node's disk takes `value` ms longer, by default 1 to 2 s for 30 to 40 \
+            s
+            """),
         Nemesis(
             .diskStall, .lasting(100...3_000), keys: [.on, .files],
             "a node's disk hangs: no sync returns"),
         Nemesis(.logStall, .lasting(100...2_000), "a node's syncs of its write-ahead log hang"),
         Nemesis(
             .readStall, .lasting(1_000...6_000), keys: [.on, .files],
-            "a node's reads from its disk hang"),
+            "a node's reads from its disk hang; a scrub makes it read"),
         Nemesis(
             .readError, .lasting(1_000...4_000), keys: [.on, .files],
-            "a node's reads of old messages or attachments fail with EIO"),
+            """
+            a node's reads of history files or attachment parts fail with EIO; a scrub makes it \
+            read
+            """),
         Nemesis(
             .diskFull, .lasting(1_500...5_000), keys: [.on, .files, .value],
-            "no file can grow; `value` 0: the disk is full, 1: a quota is used up"),
+            """
+            files grow only into space that the node frees; `value` 0: the disk is full (ENOSPC), \
+            1: a quota is used up (EDQUOT) while the disk reports space
+            """),
         Nemesis(
             .smallDisk, .lasting(3_000...10_000), keys: [.on, .value],
-            "the disk has only `value` MiB left, which is too little for new replicas"),
+            """
+            the disk has only `value` MiB left, so the node takes no new replicas. Its own files \
+            may fill the rest
+            """),
         Nemesis(
             .wallJump, .lasting(500...5_000), keys: [.on, .value],
             "the wall clock is `value` seconds ahead, or behind if negative"),
         Nemesis(
             .clocksAhead, .lasting(1_000...4_000), on: .several, keys: [.on, .value],
-            "wall clocks are `value` days ahead"),
+            "several wall clocks are `value` days ahead"),
         Nemesis(
             .oneClockAhead, .lasting(500...8_000), on: .leader, keys: [.value],
-            "a wall clock is `value` seconds ahead; it is the same one throughout a run"),
+            """
+            one wall clock is `value` seconds ahead, by default 4 s to three days. It is a \
+            leader's clock at first, and the same one throughout a run
+            """),
         Nemesis(
             .clockDrift, .lasting(1_000...10_000), keys: [.on, .value],
             "the monotonic clock runs fast by `value` parts per million"),
@@ -58,7 +77,8 @@ final class DiskFaults: RunPart {
     private static let powerFading = 80 * Nanoseconds.millisecond
     /// How long a fault waits for the end of a process whose sync has failed.
     private static let haltMaximum = 15 * Nanoseconds.second
-    /// Steps without `value` go through these numbers of calls, one after the other.
+    /// Steps of `killMidWrite` without a `value` kill at the 1st call, then at the 2nd, and so on
+    /// up to this number.
     private static let crashPointsCount: Int64 = 24
 
     /// A rule in force on one node.
@@ -67,23 +87,24 @@ final class DiskFaults: RunPart {
         let node: NodeID
         let rule: DiskRule
         let slot: NodeDisk.Slot
-        /// Makes the node read its files.
+        /// For a fault of reads: the request for a scrub, which makes the node read its files.
         let scrub: Exchange?
 
-        /// Whether its process should end when the rule has met `rule.value` calls.
+        /// Whether the node's process should end when the rule has matched `rule.value` calls.
         var isFatal: Bool { rule.action == .die || rule.action == .failOnce }
     }
 
     private unowned let run: PlanRun
     private var orders: [Order] = []
     private var crashesCount: Int64 = 0
-    /// The node of `oneClockAhead`. Nodes remember a peer's clock for some seconds, so a second
-    /// node would make two wrong clocks.
+    /// The node that each `oneClockAhead` of the run affects. Nodes remember a peer's clock for
+    /// some seconds, so with a second node they would see two wrong clocks at once.
     private var wrongClockNode: NodeID?
 
     static func problems(of plan: FaultPlan, _ options: RunOptions) -> [PlanFailure.Problem] {
         plan.steps.filter { step in nemeses.contains { $0.kind == step.kind } }.flatMap { step in
-            // An unreadable log loses data, which only `damage` may do.
+            // `readError` must spare the write-ahead log. An unreadable log loses data, which only
+            // `damage` may do.
             step.diskProblems(onlyHistory: step.kind == .readError)
         }
     }
@@ -192,7 +213,7 @@ final class DiskFaults: RunPart {
             total += count
             guard count >= (order.isFatal ? order.rule.value : 1) else { continue }
             fault.tookEffect = true
-            // The process must not end later, when no fault explains it.
+            // Kill the process now. If it ended later by itself, no fault would explain that.
             if order.isFatal { try run[order.node].kill(for: fault) }
         }
         if total > 0 || !fault.tookEffect {
@@ -218,7 +239,7 @@ final class DiskFaults: RunPart {
         }
     }
 
-    /// - Returns: how many calls the rule has met.
+    /// - Returns: how many calls the rule has matched.
     private func withdraw(_ order: Order) throws(ChaosFailure) -> Int64 {
         orders.removeAll { $0.node == order.node && $0.slot == order.slot }
         return try system { () throws(SystemCallFailure) in

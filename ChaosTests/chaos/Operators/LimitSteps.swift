@@ -8,15 +8,18 @@ final class LimitSteps: RunPart {
     static let nemeses = [
         Nemesis(
             .setLimit, .operators, on: .nobody, keys: [.value],
-            "an operator limits the length of messages to `value` characters"),
-        Nemesis(.otherLimits, .operators, "a node restarts with another limit in its file"),
+            "`clusterctl set chats.textScalarsMaximum` limits a text to `value` Unicode scalars"),
+        Nemesis(
+            .otherLimits, .operators,
+            "a node restarts with another limit in its file, which the cluster must ignore"),
     ]
 
     private static let key = "chats.textScalarsMaximum"
     private static let usualValues: [Int64] = [
         500, 2_000, 20_000, Int64(Limits.textScalarsMaximum),
     ]
-    /// No `setLimit` has it, so a cluster that follows it has taken it from a file.
+    /// The limit that `otherLimits` writes into a file. `setLimit` cannot set this value, so a
+    /// cluster that has it must have taken it from a file.
     private static let valueInFiles: Int64 = 499
 
     private unowned let run: PlanRun

@@ -3,17 +3,20 @@ import AdminWire
 import Base
 import FaultTesting
 
-/// A node is killed, and starts with a wrong number of message groups in its file. It must serve by
-/// the cluster's tables. Its next start has the right file.
+/// A node is killed, and starts with a wrong number of message groups in its file. It must ignore
+/// that number, and follow the cluster's own list of groups. Its next start has the right file.
 final class OtherShards: RunPart {
     static let nemeses = [
         Nemesis(
             .otherShards, .lasting(15_000...15_000),
-            "a node restarts with another number of shards, and is ready within `seconds`")
+            """
+            a node restarts with another number of shards in its file, must ignore it, and must be \
+            ready within `seconds`
+            """)
     ]
 
     private unowned let run: PlanRun
-    /// The nodes that have the wrong file, and were not ready with it yet.
+    /// The nodes that have the wrong file, and have not become ready with it yet.
     private var misled: [(node: NodeID, fault: Fault)] = []
 
     init(_ run: PlanRun) { self.run = run }

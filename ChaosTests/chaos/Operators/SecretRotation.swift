@@ -7,7 +7,7 @@ import HTTPWire
 import Settings
 import SystemIO
 
-/// An operator replaces the key that signs tokens. After each restart, a user of this part shows
+/// An operator replaces the key that signs tokens. After each restart, a user of its own presents
 /// tokens of both keys to all nodes, for `RotationLogsNobodyOut`.
 ///
 /// Source: security.md, "Secrets".
@@ -15,7 +15,10 @@ final class SecretRotation: RunPart {
     static let nemeses = [
         Nemesis(
             .rotateSecrets, .operators, on: .nobody, keys: [],
-            "the three steps of clusterctl secrets rotate, each with a restart of all nodes")
+            """
+            the three steps of `clusterctl secrets rotate`, each with a restart of all nodes. \
+            Before the last one, the old key is dated back by 30 days
+            """)
     ]
 
     private typealias Token = (key: RotationLogsNobodyOut.Key, bytes: Bytes)
@@ -73,8 +76,9 @@ final class SecretRotation: RunPart {
         return true
     }
 
-    /// The last step waits until no token of the old key is valid, by the age of that key's file.
-    /// The workload's clients still have such tokens, and log in again as after those weeks.
+    /// Dates the old key's file back. The rotation's last step waits until all tokens of the old
+    /// key have expired, and judges that by the file's age. The workload's clients still have such
+    /// tokens, and must log in again.
     private func letTokensOfOldKeyExpire() throws(ChaosFailure) {
         let path = run.files.secrets.path(of: "tokens-previous")
         let lifetime = GatewaySettings().refreshLifetime.nanoseconds / Nanoseconds.second

@@ -7,10 +7,16 @@ final class PlaceFaults: RunPart {
     static let nemeses = [
         Nemesis(
             .loseDomain, .lasting(2_000...15_000), keys: [.on, .value],
-            "SIGKILL to all nodes of the host (`value` 0) or zone (1) of `on`"),
+            """
+            kills all nodes of the host (`value` 0) or zone (1) of `on`, by default for 2 to 15 s. \
+            It needs `hosts` or `zones`
+            """),
         Nemesis(
             .addresses, .lasting(0...1_500), on: .all, keys: [.value],
-            "all nodes restart with new peer ports (`value` 0), or with each other's (1)"),
+            """
+            kills all nodes; after `seconds` they start with new peer ports in their files and \
+            seeds (`value` 0), or with each other's (1)
+            """),
     ]
 
     private unowned let run: PlanRun
@@ -34,7 +40,8 @@ final class PlaceFaults: RunPart {
     }
 
     private func loseDomain(_ fault: Fault) throws(ChaosFailure) -> Bool {
-        // Otherwise long losses would overlap, and no run would see the cluster serve during one.
+        // Begin a random loss only when all nodes are ready. Otherwise long losses would overlap,
+        // and no run would see the cluster serve during one.
         guard fault.record.isPlanned || run.watch.isReady() else {
             return fault.refuse("another node is away")
         }
@@ -53,7 +60,8 @@ final class PlaceFaults: RunPart {
         return true
     }
 
-    /// All nodes restart, because an address in the file of a running node wins over the roster's.
+    /// Gives the nodes other peer ports. All nodes restart, because a running node prefers the
+    /// addresses in its file to those in the cluster's node list.
     private func move(_ fault: Fault) throws(ChaosFailure) -> Bool {
         guard !run.schedule.active.contains(where: { $0.kind == .otherLife }) else {
             return fault.refuse("a node of another cluster has one of the ports")

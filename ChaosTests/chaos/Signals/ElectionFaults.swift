@@ -10,13 +10,19 @@ final class ElectionFaults: RunPart {
     static let nemeses = [
         Nemesis(
             .killVoter, .lasting(3_000...8_000), on: .nobody, keys: [],
-            "kills the next node that takes part in an election within `seconds`"),
+            """
+            kills the next node that takes part in an election within `seconds`, for up to 1.5 s; \
+            in chaos, only a candidate. Another fault must cause the election
+            """),
         Nemesis(
             .isolateNextLeader, .lasting(3_000...8_000), on: .nobody, keys: [],
-            "cuts all links of the next node that becomes a leader within `seconds`"),
+            """
+            cuts all links of the next node that becomes a leader within `seconds`, for up to 5 s. \
+            Another fault must cause the election
+            """),
     ]
 
-    /// An election takes a few milliseconds.
+    /// How often the logs are read. An election takes only a few milliseconds.
     private static let interval = Duration.milliseconds(1)
 
     private unowned let run: PlanRun
@@ -50,7 +56,7 @@ final class ElectionFaults: RunPart {
             length = 500...5_000
         }
         (waiting, nextDeadline) = (nil, nil)
-        // The node was sound while the fault waited.
+        // The fault counts only from now, because the node was unharmed while the fault waited.
         fault.began = run.now
         fault.detail = "it struck \(machine.id)"
         fault.endsAt = run.now.advanced(by: fault.random.within(length) * Nanoseconds.millisecond)

@@ -7,11 +7,15 @@ final class Suspensions: RunPart {
     static let nemeses: [Nemesis] = [
         Nemesis(
             .suspend, .lasting(700...3_000), on: .leader,
-            "freezes a node and its monotonic clock, as in a suspended machine")
+            """
+            freezes a node, by default a leader, and stops its monotonic clock, as when a \
+            hypervisor pauses a machine
+            """)
     ]
 
     private unowned let run: PlanRun
-    /// A rule outlasts its fault, since the node meets it only when it reads its clock again.
+    /// The rules in force. A rule outlasts its fault, because it takes effect only when the node
+    /// reads its clock again.
     private var orders: [(fault: Fault, node: NodeID, slot: NodeDisk.Slot)] = []
 
     init(_ run: PlanRun) { self.run = run }
@@ -24,7 +28,8 @@ final class Suspensions: RunPart {
         guard fault.nodes.allSatisfy({ run.disk(of: $0).hasRoom }) else {
             return fault.refuse("the node has too many faults at once")
         }
-        // The signal takes a moment, so the gap may be shorter than the fault.
+        // Use half the length: the signal takes a moment, so the node's gap may be shorter than the
+        // fault.
         let rule: DiskRule = DiskRule(.stand, value: (fault.step.milliseconds ?? 0) / 2)
         for machine in machines {
             try machine.pause(for: fault)
