@@ -1,9 +1,9 @@
 import ClientCore
 
 // Access to the account: log-ins, the address for reset codes, the second factor and identities at
-// other providers. These calls take a `Proof`, usually the password, so that a stolen token cannot
-// take the account over. An empty `Proof` is enough for a log-in that is under ten minutes old and
-// was never refreshed.
+// other providers. The sensitive calls take a `Proof`, usually the password, so that a stolen token
+// cannot take the account over. An empty `Proof` is enough for a log-in that is under ten minutes
+// old and was never refreshed.
 extension RookeryClient {
     /// The log-ins of the most recently used device come first.
     public func logIns() async throws(ChatClientFailure) -> [SessionsAnswer.LogIn] {

@@ -29,8 +29,8 @@ struct ChatFollower: Sendable {
         var isBehind: Bool { known > seq || search != nil }
         var isFetching: Bool { fetch != nil }
 
-        /// Also resets `known`, which a restore may have lost too. The search's pages tell the
-        /// head.
+        /// Also resets `known`, because a restore may have lost that entry too. The search's pages
+        /// set it again.
         mutating func beginSearch() {
             (search, known, isInDoubt) = (checkpoint.map(RestoreSearch.init), .zero, false)
         }

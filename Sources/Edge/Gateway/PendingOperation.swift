@@ -32,7 +32,8 @@ enum PendingOperation: Sendable {
     /// Nobody waits for the answer.
     case unanswered
 
-    // Sessions. `join` checks whether the cursor of a `hello` is behind.
+    // Sessions.
+    /// The query for whether the cursor of a `hello` is behind.
     case join(ConnectionID)
     /// The query for what a user may have missed of a replica group's stream.
     case updates(UserID, ReplicaGroupID)

@@ -4,9 +4,9 @@ import MembershipWire
 import MessageWire
 import Settings
 
-/// Corrects the badge on a user's devices after the user has muted, archived or cleared a chat, or
-/// blocked somebody. It sends a silent event: a push that shows nothing and has the new unread
-/// total.
+/// Corrects the badge on a user's devices after the user has muted, archived or cleared a chat, has
+/// blocked somebody, or has undone one of these. It sends a silent event: a push that shows nothing
+/// and has the new unread total.
 ///
 ///     settings ───────────────────────▶ row ──1 s──▶ devices ──▶ total ──▶ sent
 ///     block ──▶ new total?  ──▶ a chat ──┘

@@ -29,7 +29,8 @@ struct FriendRequestReader: HookReader {
     /// retry.
     private static let jobsMaximum = 4_096
     private static let activeMaximum = 64
-    /// An older request is given up. A push service keeps a notification no longer either.
+    /// An older request is given up, because a push service also keeps a notification only this
+    /// long.
     private static let lifetimeMilliseconds: Int64 = 86_400_000
 
     private let target: NotificationTarget

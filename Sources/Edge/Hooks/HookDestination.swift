@@ -201,8 +201,8 @@ public struct HookDestination: Sendable {
 
     var hookState: HookState? {
         guard let hook else { return nil }
-        // Also require `failingSince`, which is cleared when the node loses a leadership. Without
-        // events to send, no success could ever end the failure.
+        // Also require `failingSince`, which is cleared when the node loses a leadership. The node
+        // may then have no events left, and no success would ever end the failure.
         let isFailing =
             lastFailure?.isFollowedBySuccess == false && queues[0].retries.failingSince != nil
         return HookState(

@@ -19,7 +19,7 @@ public struct PushNotice: Hashable, Sendable {
         /// Nil if the operator leaves texts out. It may be longer than a service allows.
         public var text: String?
         public var attachmentsCount = 0
-        /// Of a reply: the first message of its thread.
+        /// For a reply in a thread, the thread's first message.
         public var thread: SequenceNumber?
         public var expires: WallTime?
         /// Whether the chat is a chat request that the recipient has not accepted.

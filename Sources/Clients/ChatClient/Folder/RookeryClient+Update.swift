@@ -62,7 +62,7 @@ extension RookeryClient {
             try await fetchList()
             for chat in Set(cache.opened).union(cache.histories.keys) {
                 try await fetchHistory(of: chat)
-                // Fetch again if the entries that just came have edited older messages.
+                // Fetch again if the entries that just came have changed older messages.
                 try await fetchHistory(of: chat)
             }
         } catch {

@@ -87,7 +87,7 @@ struct UnsentQueue {
         return cancelled
     }
 
-    /// Ends the message's part in its batch. Returns its index among the chat's messages.
+    /// Takes the message out of its batch. Returns its index among the chat's messages.
     private mutating func release(_ message: UnsentMessage) -> Int? {
         guard let messages = chats[message.chat]?.messages,
             let index = messages.firstIndex(where: { $0.id == message.id })

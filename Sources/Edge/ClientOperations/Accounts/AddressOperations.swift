@@ -12,8 +12,8 @@ extension OperationTable {
     ]
 }
 
-/// Sends another code that confirms the e-mail address. It does not ask for the password: any need
-/// for that was checked when the address was entered.
+/// Sends another code that confirms the e-mail address. It needs no password, because the user has
+/// already given proof when entering the address.
 struct RequestConfirmation: Operation {
     static let endpoint = Endpoint(
         "POST /v1/users/me/email", .user, onBehalf: .needs(.users), audit: .forKeys)

@@ -76,8 +76,8 @@ struct PostWithAttachments: RunningOperation {
         self.post = post
         let sender = ChatReader(user: post.sender, isKey: post.extras?.keyReadsAllChats == true)
         claims = AttachmentClaims(post.body.attachments, for: .messages(of: post.chat), by: sender)
-        // An MLS commit is never deleted and never expires, so the chat would keep its files in
-        // use. They must therefore be the sender's own.
+        // An MLS commit is never deleted and never expires. It must not keep another user's file in
+        // use for ever, so its files must be the sender's own.
         claims.needsOwner = post.isHandshake
     }
 

@@ -23,8 +23,8 @@ struct EditGroup: Operation {
     private let command: GroupCommand
     private let expireSeconds: UInt32?
     private var claims: AttachmentClaims
-    /// True until it is known whether the chat is a direct one. A user can change only the expiry
-    /// of a direct chat, and the audit log does not record that as moderation.
+    /// Whether the chat's kind must still be looked up, because a user changes only its expiry. In
+    /// a direct chat that is no moderation, and stays out of the audit log.
     private var mayBeDirect: Bool
     private(set) var isOwnAffair = false
 

@@ -7,9 +7,10 @@ import MembershipWire
 /// Logs in the user whom a verified assertion names, and creates the account if it is new. An
 /// assertion is a JSON Web Token from the app's server or from an identity provider (an issuer).
 ///
-/// The account is found by an external id that is derived from the claim `sub`. If the operator
-/// later sets the issuer's `subjectClaim`, the same user gets another id. So if no account has the
-/// new id, the operation looks for the earlier one, and links the new id to that account.
+/// The account of an issuer's user is found by an external id that is derived from the claim `sub`.
+/// If the operator later sets the issuer's `subjectClaim`, the same user gets another id. So if no
+/// account has the new id, the operation looks for the earlier one, and links the new id to that
+/// account.
 struct AssertedLogIn: RunningOperation {
     struct Use: AssertionUse {
         fileprivate let body: AssertionRequest

@@ -130,8 +130,9 @@ extension OperationRequest {
         switch command {
         case .createGroup(let group):
             chat = AppChat(.group(group), external: app.external, time: app.time)
-            // Normally a new group takes the id over from one without members. An import keeps the
-            // old group, and so does a key that manages chats, since it can add members there.
+            // If the external id belongs to a group chat without members, a new group chat normally
+            // takes the id over. An import keeps the old chat, and so does a key that manages
+            // chats, since it can add members there.
             chat.replacesEmptyGroup = app.external != nil && app.time == nil && !group.isByKey
         case .createDirect(let actor, let other):
             chat = AppChat(

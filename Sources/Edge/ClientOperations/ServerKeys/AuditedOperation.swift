@@ -6,8 +6,8 @@ import ClusterRequests
 import Credentials
 import MembershipWire
 
-/// Wraps an operation, and adds its outcome to the audit log unless the call was refused or has
-/// created nothing new.
+/// Wraps an operation, and adds its outcome to the audit log unless the call was refused, or was to
+/// create a user or a chat that already existed.
 struct AuditedOperation: RunningOperation {
     private var operation: any RunningOperation
     private let action: String

@@ -5,8 +5,8 @@ import Base
 /// Parts and messages share the Raft logs and the links between nodes, so a message waits for each
 /// part ahead of it. The **cost** of a part is how much longer it takes to commit than the fastest
 /// recent message. That excludes the network's latency, and grows when parts queue up. The pause
-/// between parts follows their cost: if a part of 448 KiB costs 2 ms, the next one waits about 32
-/// ms. Without a message in the last second, there is no pause.
+/// between parts follows their cost: while parts of 448 KiB cost 2 ms each, one is sent about every
+/// 32 ms. Without a message in the last second, there is no pause.
 package struct UploadPace<Part: Sendable>: Sendable {
     /// Smaller parts cost little more than a message, so they are sent at once.
     package static var bytesMinimum: Int { 64 << 10 }

@@ -39,8 +39,8 @@ struct HTTPSession: Sendable {
         let user: UserID
         /// When the token expires.
         let expires: WallTime
-        /// How many revocations the node knew when it checked the token. A further one voids the
-        /// call.
+        /// How many revocations the node knew when it checked the token. After a further
+        /// revocation, the call is not reused.
         let revocations: UInt64
     }
 

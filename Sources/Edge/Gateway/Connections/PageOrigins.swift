@@ -69,7 +69,7 @@ struct PageOrigins {
 
     // MARK: - Where pages may connect
 
-    /// Such a URL cannot be listed in a content security policy (CSP Level 3 §2.3.1). Only a
+    /// Source: CSP Level 3 §2.3.1 — a content security policy cannot list an IPv6 address. Only a
     /// wildcard would match it, and that would let injected code send data to any host.
     static func hasIPv6Address(_ url: String) -> Bool {
         url.hasPrefix("http://[") || url.hasPrefix("https://[")

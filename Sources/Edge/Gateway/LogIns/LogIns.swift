@@ -60,8 +60,8 @@ struct LogIns: Sendable {
     // MARK: - Hashing
 
     /// Queues a job. If there are then more than `maximum`, it drops one and returns its request.
-    /// If that is the new job, the caller refuses it at once. Any other also comes from
-    /// `takeDroppedJob`.
+    /// If that is the new job, the caller refuses it at once. Any other dropped job is refused
+    /// later, when `takeDroppedJob` returns it.
     mutating func queue(_ job: PasswordQueue.Job, maximum: Int) -> RequestID? {
         passwords.add(job)
         guard passwords.count > maximum, let last = passwords.dropLast() else { return nil }

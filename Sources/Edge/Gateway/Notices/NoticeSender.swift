@@ -22,7 +22,7 @@ struct NoticeSender: Sendable {
     private(set) var hookFailures = SortedMap<String, HookFailure>()
     /// Whether reset codes reach users, by a hook or by mail.
     private(set) var sendsResetCodes = false
-    /// The same for codes that confirm an address.
+    /// Like `sendsResetCodes`, for codes that confirm an e-mail address.
     private(set) var sendsConfirmationCodes = false
 
     /// - Parameter seed: a secret for the hashes of `NoticeRates`.

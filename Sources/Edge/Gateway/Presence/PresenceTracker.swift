@@ -7,8 +7,8 @@ import MembershipWire
 ///
 /// A user's devices and their watchers can be on any nodes, and a phone often loses its connection
 /// for a few seconds. Every node already knows which users have a socket on which node
-/// (`ConnectedUsers`), so it informs its own sessions without asking others. A user is online with
-/// a socket on any node, and for about 10 s after the last one has closed.
+/// (`ConnectedUsers`), so it informs its own sessions without asking other nodes. A user is online
+/// with a socket on any node, and for about 10 s after the last one has closed.
 ///
 /// For example, Ben on n1 watches Anna, whose phone is connected to n2. Her socket closes, and n2
 /// announces that to n1. If she connects to n3 after 4 s, Ben is told nothing. Otherwise n1 tells

@@ -5,9 +5,9 @@ import MessageWire
 
 /// The delivery and read receipts that wait for the sessions of this node, by chat.
 ///
-/// A receipt must not reach a blocked user, or one who has turned read receipts off, and only the
-/// membership groups know who that is. So receipts are sent in batches, each after one query. A few
-/// batches can be under way, but each `Key` is in only one of them, so a later position never
+/// A block or an open chat request withholds a receipt, and users can turn read receipts off. Only
+/// the membership groups know these facts. So receipts are sent in batches, each after one query. A
+/// few batches can be under way, but each `Key` is in only one of them, so a later position never
 /// overtakes an earlier one.
 ///
 /// Chats take turns. A chat with more receipts than a batch holds goes back to the end of the

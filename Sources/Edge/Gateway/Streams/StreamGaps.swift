@@ -31,7 +31,7 @@ struct StreamGaps: Sendable {
     private struct UncertainUser: Sendable {
         let user: UserID
         let change: UInt64
-        /// How far the streams had come at `welcome`. Only the streams that may leave the user out.
+        /// For each stream that may leave the user out, how far it had come at `welcome`.
         let positions: [(key: ReplicaGroupID, value: LogIndex)]
     }
 

@@ -2,7 +2,8 @@ import Foundation
 import Synchronization
 import Testing
 
-/// Stands between clients and one node on loopback. It notes the calls, and does harm when told to.
+/// Stands between clients and one node on loopback. It records the calls, and injects faults when
+/// told to.
 final class Proxy: Sendable {
     /// The codes in the events that a node posts to `/hook` at this proxy.
     let hookCodes = AsyncStream<String>.makeStream()

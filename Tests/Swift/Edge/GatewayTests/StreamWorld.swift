@@ -5,8 +5,8 @@ import Gateway
 import MessageWire
 import Testing
 
-/// Three gateways and one message group, whose leader streams to all nodes what concerns the users
-/// that it knows to be there. The client is connected to node 1.
+/// Three gateways and one message group, whose leader streams to all nodes what is relevant to the
+/// users that it knows to be there. The client is connected to node 1.
 ///
 /// All that a node tells another arrives in order or is lost with the link, as over the bulk
 /// connection.
