@@ -21,7 +21,7 @@ struct PostMessage: Operation {
         "postMessage",
         headers: [
             "Idempotency-Key?": .idempotencyKey.noting(
-                "In place of `client_id`. Without either, a repeat adds a second message.")
+                "In place of `client_id`. Without either, a retry adds a second message.")
         ],
         body: .messageDraft, answers: [200: .sendReceipt, 201: .sendReceipt],
         errors: [
