@@ -67,7 +67,8 @@ extension Thefts {
         let recovery = logIn.showing(.recoveryCode(code), code, in: "otp")
         try race([recovery, recovery, recovery])
         try submit(recovery)
-        // A fresh log-in is proof without a code, so the call below would not use one up.
+        // Refreshes the tokens first. A fresh log-in is proof without a code, so the call below
+        // would otherwise not use one up.
         guard try refresh(&owner.logIn) else { return }
         let proof = Order.endOthers(by: owner.logIn).proven(by: owner)
         try race([logIn, proof].map { $0.showing(step: step + 2, of: secret) })

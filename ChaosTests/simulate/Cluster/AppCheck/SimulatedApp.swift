@@ -23,7 +23,8 @@ struct SimulatedApp: Sendable {
     private static let timeout = 400 * Nanoseconds.millisecond
 
     private var random: SeededRandom
-    /// The answers so far, by the text that the app was asked about. Never iterate over it.
+    /// The answers so far, by the text that the app was asked about. Never iterate over this
+    /// dictionary, because its order differs between runs.
     private(set) var answers: [String: [Answer]] = [:]
 
     init(_ chance: Chance) { random = chance.stream(.receivers, member: 1) }

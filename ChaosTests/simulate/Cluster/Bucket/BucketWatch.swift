@@ -13,7 +13,8 @@ import Settings
 /// What the checkers of the bucket remember of one cluster. The order of its sets differs between
 /// runs, so no result may depend on it.
 struct BucketWatch: Sendable {
-    /// Which cluster this is. The checkers use it instead of the cluster id, which they test.
+    /// Which cluster this is. The checkers do not rely on the product's cluster id, because they
+    /// test how nodes use it.
     enum ClusterIdentity: Sendable { case original, restored, stranger }
 
     var identity = ClusterIdentity.original

@@ -25,8 +25,8 @@ extension ColdFiles {
         let sent = try [sendFile(by: 0), sendFile(by: 1)]
         pass(seconds: 5)
         for file in sent.map({ files[$0] }) {
-            // A rule that answers do not announce is certain to be noticed only by a group that has
-            // lost an object to it.
+            // If the bucket does not announce its rule, only a group that has lost an object to the
+            // rule is certain to notice it.
             let group = cluster.growth.messageGroup(of: file.id.route)
             let hit = before.parts.map { cluster.growth.messageGroup(of: $0.attachment.route) }
             guard rule == .announcesExpiry || hit.contains(group) else { continue }

@@ -30,7 +30,7 @@ struct Acquaintances: Caller {
     /// The users whose accounts are deleted.
     var gone: [UserID] = []
     var groups: [(chat: ChatID, owner: UserID)] = []
-    /// Never iterate over these four collections, because their order differs between runs.
+    // Never iterate over these four collections, because their order differs between runs.
     var cursors: [UserID: Bytes] = [:]
     var directs: [Subject: ChatID] = [:]
     /// How many calls have tried to change each subject.

@@ -8,8 +8,9 @@ import HTTPWire
 /// the log-outs of `Acquaintances`, and from `Revokers`.
 ///
 /// A node reads the revocations of each membership group separately, and serves as soon as it has
-/// the first group's list. A node that accepted the tokens of another group would do so only
-/// briefly, so the tokens are tried right after the turn in which it begins to serve.
+/// the first group's list. A faulty node would accept a revoked token only until the list of that
+/// token's group arrives. So the tokens are tried right after the turn in which the node begins to
+/// serve.
 struct RevokedTokens: Sendable {
     private static let tokensMaximum = 6
 

@@ -21,7 +21,8 @@ struct SessionsEndInTime: Sendable {
         let since: WorldTime
         /// The last checked index of its log.
         var checkedThrough: LogIndex
-        /// When the leader has certainly learned of each session's last contact at other nodes.
+        /// For each session, the last time at which the leader has certainly read another node's
+        /// report of a contact.
         var received: [CoordinationSessionID: WorldTime] = [:]
         /// The sessions whose contacts other nodes have reported since the leader's last turn.
         var arrived: [CoordinationSessionID] = []

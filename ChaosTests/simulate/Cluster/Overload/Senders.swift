@@ -12,7 +12,8 @@ struct Senders: Caller {
     /// bounds the backlog, so that a sound cluster can work it off in the time that
     /// `GoodputReturns` allows.
     private static let backlogMaximum: Int = 200
-    /// The seed adds one of these to each sync. More could cause an election without any load.
+    /// The seed chooses one of these delays, and each sync then takes that much longer. More could
+    /// cause an election without any load.
     private static let syncMilliseconds: [Int64] = [0, 0, 30, 80]
 
     var world: Simulation

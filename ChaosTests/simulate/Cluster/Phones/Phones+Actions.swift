@@ -234,6 +234,7 @@ extension Phones {
             joins ? Request("PUT", target, ["role": "member"]) : Request("DELETE", target),
             by: joins || random.chance(0.3) ? Self.owner : user)
         // The retry of a removal may be refused, because the first attempt has removed the user.
+        // The chat may not have the entry of that removal yet.
         if joins || !isUncertain { _ = try decode(response) { $0 } }
         let seq = chats[chat].head.next
         (chats[chat].head, chats[chat].activeAt) = (seq, world.now)

@@ -4,8 +4,8 @@ import ChatWire
 import FaultTesting
 import HTTPWire
 
-/// Compares notifications, badges and read receipts with the model. A message "rings" if it causes
-/// a notification.
+/// Compares notifications, badges, and delivery and read receipts with the model. A message "rings"
+/// if it causes a notification.
 extension Phones {
     /// Pushes that arrive within this time may have overtaken each other, or a message.
     private static let overtakingTime = 200 * Nanoseconds.millisecond
@@ -211,8 +211,8 @@ extension Phones {
 
     // MARK: Receipts
 
-    /// Checks that each read receipt is the position of the member's own last mark. Without a mark,
-    /// it must cover no message.
+    /// Checks that each delivery and read receipt is the position of the member's own last mark.
+    /// Without a mark, a receipt must cover no message.
     private mutating func checkReceipts(of index: Int) throws(Violation) {
         let chat = chats[index]
         let viewer = chat.users[0]

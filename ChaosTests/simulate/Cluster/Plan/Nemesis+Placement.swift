@@ -38,8 +38,8 @@ extension Nemesis {
     mutating func setReplicas(_ node: Int, _ cluster: inout SimulatedCluster) {
         let count: Int = step?.value.map(Int.init) ?? random.choice(of: [1, 2, 3, 3, 3, 4, 5])
         if count < 3 {
-            // The controller may not know of a lost disk yet, and could keep only that disk's
-            // voter.
+            // The controller may not know of a lost disk yet, and could keep only the voter whose
+            // disk is lost.
             guard step != nil || cluster.noChangesBefore <= cluster.now else { return }
             cluster.growth.hasOrderedFewReplicas = true
         }

@@ -105,7 +105,8 @@ extension Nemesis {
             cluster.nodes[node].awayUntil = cluster.now.advanced(by: stepLength ?? 0)
         }
         guard step.value == 1 else { return changeAddresses(of: movers[0], with: movers, &cluster) }
-        // The nodes take each other's addresses, so the seeds' host name keeps the same ones.
+        // The nodes take each other's addresses, so the addresses of the seeds' host name do not
+        // change.
         let seeds: [String] = cluster.addresses.seeds
         let old: [String] = movers.map { cluster.plans[$0].own.peerAddress }
         for (node, address) in zip(movers, old.suffix(1) + old.dropLast()) {

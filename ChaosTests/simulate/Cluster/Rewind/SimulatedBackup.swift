@@ -38,7 +38,7 @@ struct SimulatedBackup {
     }
 
     /// What `clusterctl restore` would write for one node. With an `address`, as with `--files`, it
-    /// also returns the cold parts that belong into that bucket.
+    /// also returns the cold parts that belong in that bucket.
     func restore(_ node: NodePlan, into address: String?) throws(Violation) -> (
         disk: VirtualDisk, coldParts: [AttachmentPart]
     ) {

@@ -9,8 +9,8 @@ struct Keepsake {
 }
 
 extension Caller where World == Simulation {
-    /// Registers a user, and writes into four new chats. In most runs these reach both message
-    /// groups.
+    /// Registers a user, and writes into four new chats. In most runs each of the two message
+    /// groups gets some of these chats.
     mutating func writeKeepsake() throws(Violation) -> Keepsake {
         var keepsake = Keepsake(person: try register("keeper-\(cluster.operatorsCount)"))
         for _ in 0..<4 {

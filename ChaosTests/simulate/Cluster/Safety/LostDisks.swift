@@ -39,7 +39,7 @@ struct LostDisks: Caller {
 
     /// The losses that this cluster allows. With three nodes, wiping all of a group's disks would
     /// just give a new cluster. With more, every other node is a witness, and the operator cannot
-    /// give them all up.
+    /// give them all up with `--keep-log`.
     private var kinds: [Kind] {
         let (plan, isSmall) = (cluster.plan, cluster.members.count <= 3)
         return (isSmall ? [] : [.wipeGroup, .wipeGroup])
@@ -84,8 +84,8 @@ struct LostDisks: Caller {
         try expect(keepsake)
     }
 
-    /// Chooses the group to lose. It prefers one whose voters are a minority of the coordination
-    /// group, because they then learn from the cluster's tables what they have lost.
+    /// Chooses the group to lose. It prefers a group without whose voters the coordination group
+    /// keeps its majority. These voters then learn from the cluster's tables what they have lost.
     private mutating func chooseGroup() throws(Violation) -> (ReplicaGroupID, [Int]) {
         let tree = cluster.voters(of: GroupNumbers.coordination) ?? []
         let groups = random.shuffled(cluster.growth.servingGroups).compactMap { group in

@@ -254,7 +254,8 @@ struct SlowService: Caller {
         let (lostAt, ledTree) = (cluster.now, cluster.leads(node, GroupNumbers.coordination))
         let (term, elections) = (coordinationTerm, cluster.raft.elections.electionsCount)
         stop([node])
-        // Only with three nodes. With more voters, two rivals can each get a majority of pre-votes.
+        // A single election is demanded only of three nodes. With more voters, two rivals can each
+        // get a majority of pre-votes.
         if let term, ledTree, isEvident, cluster.nodes.count == 3, spell?.nodes.count == 3 {
             try expectOneElection(after: term)
         }

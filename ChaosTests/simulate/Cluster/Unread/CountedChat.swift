@@ -50,8 +50,8 @@ struct CountedChat {
 
     struct Position {
         var read = SequenceNumber.zero
-        /// Whether the position lies among messages that may have left the recent list, so that the
-        /// count after it is not exact.
+        /// Whether the position was set among messages that may already have left the recent list.
+        /// The count after such a position is not exact.
         var isRough = false
     }
 

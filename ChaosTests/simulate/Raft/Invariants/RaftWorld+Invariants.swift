@@ -128,7 +128,7 @@ extension RaftWorld {
     }
 
     /// A follower commits only entries that the current message has shown to match the leader's
-    /// log.
+    /// log. This is number 6 in Raft's `Pitfalls.md`.
     mutating func checkVerified(_ message: RaftMessage, _ host: Int, before: LogIndex) {
         let bound: LogIndex
         if case .append(let request) = message {
