@@ -34,8 +34,8 @@ public struct ControllerChange: Hashable, Sendable {
         /// A change of the voters cannot finish and is cancelled, so the group keeps its present
         /// voters.
         case wayBack(ReplicaGroupID, because: NodeID, Obstacle)
-        /// An operator's choice of voters has expired, or the time for which the target of a failed
-        /// move is avoided.
+        /// An operator's choice of voters has expired, or the group no longer avoids the target of
+        /// a failed move.
         case orderExpired(ReplicaGroupID)
         /// The successors of a split message group have had leaders, and get their partitions in
         /// the map.

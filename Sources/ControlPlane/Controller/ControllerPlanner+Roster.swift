@@ -48,7 +48,7 @@ extension ControllerPlanner {
     }
 
     /// Marks a leaving node as `gone` once it owns no arcs, and is neither an assigned nor an
-    /// actual voter of any group.
+    /// actual voter of any group. `mayHaveLastCopy` and `mayStillVote` can delay that.
     func removal(_ picture: DecodedTables) -> ControllerChange? {
         for (id, var record) in picture.roster where record.state == .leaving {
             let voters = picture.groups.values.map(\.voters) + picture.facts.votersInForce.values

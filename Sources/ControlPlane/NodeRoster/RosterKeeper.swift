@@ -433,9 +433,10 @@ package struct RosterKeeper: Sendable {
             }
     }
 
-    /// Stops this node if all seeds belong to another cluster and none of them is one of its peers.
-    /// If the seeds are peers that have lost their disks, this node may have the last replicas. It
-    /// then keeps running, so that its calls make them stand aside.
+    /// Stops this node if all seeds have another cluster id, and either no peer has that id or the
+    /// seeds' cluster was restored from a backup. Otherwise the seeds may be peers that have lost
+    /// their disks, and this node may have the last replicas. It then keeps running, so that its
+    /// calls make them stand aside.
     private mutating func endIfSeedsAreStrangers() {
         guard idOfSeeds != nil, let refusal = seeds.otherClusterID else { return }
         if peersOfSeeds.values.contains(.hasIDOfSeeds) {

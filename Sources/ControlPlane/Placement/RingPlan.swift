@@ -128,8 +128,8 @@ private struct RingMoves {
         invariant(left.isEmpty, "\(left.count) arcs of \(giver.id) without a receiver")
     }
 
-    /// Returns the last arcs of a node's share, in descending order, so that shares stay in few
-    /// runs.
+    /// Returns the last arcs of a node's share, in descending order, so that each share stays in
+    /// few ranges of adjacent arcs.
     private func lastArcs(_ count: Int, of id: NodeID) -> [Int] {
         var arcs: [Int] = []
         arcs.reserveCapacity(count)

@@ -5,10 +5,9 @@ import Placement
 import Replication
 import Settings
 
-/// Checks that a new backup continues the history of an older backup, which it may only then
-/// replace. Otherwise a cluster that has lost its data could overwrite its last good backup. A
-/// split does not break a history, because a successor continues the log indexes, flushes and
-/// timelines of its ancestors.
+/// A new backup may replace an older backup only if it continues that backup's history. Otherwise a
+/// cluster that has lost its data could overwrite its last good backup. A split does not break a
+/// history, because a successor continues the log indexes, flushes and timelines of its ancestors.
 extension BackupManifest {
     /// Refuses a group whose history has restarted or gone back. This is an early check, before the
     /// group's state is downloaded. An unknown successor passes, because only its state names its

@@ -164,7 +164,8 @@ struct PopulationBuilder: ~Copyable {
         }
     }
 
-    /// Creates a direct chat with a new user for each sender whose index is in `senders`.
+    /// Creates a chat for each sender whose index is in `senders`: a group chat in a fan-out run,
+    /// and otherwise a direct chat with a new user.
     private mutating func makeChats(
         _ senders: [Int], _ population: inout Population
     ) throws(BenchFailure) -> [Population.Conversation] {

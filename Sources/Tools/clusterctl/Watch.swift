@@ -1,4 +1,4 @@
-/// `--watch`: runs a command that only reads again and again.
+/// `--watch`: runs a read-only command again and again.
 enum Watch {
     private static let interval = Duration.seconds(2)
 

@@ -13,8 +13,8 @@ public struct CoordinationVitals: Sendable {
     public var mode = Mode.standalone
     /// Since the start of the process.
     public var uptime: Duration = .zero
-    /// Only on the leader: the number of all other replicas (ZooKeeper's "learners"), and the
-    /// numbers of the voters and observers among them that are in sync.
+    /// Only on the leader: the number of other replicas to which it is connected (ZooKeeper's
+    /// "learners"), and the numbers of the voters and observers among them that are in sync.
     public var learnersCount = 0
     public var syncedFollowersCount = 0
     public var syncedObserversCount = 0

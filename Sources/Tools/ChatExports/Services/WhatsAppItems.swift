@@ -68,8 +68,9 @@ struct WhatsAppItems {
         guard let item else { return true }
         let seconds = form.localSeconds(of: stamp)
         var name: String? { Self.nameAndText(in: stamp.rest)?.name }
-        // A line with another kind of dash begins a message only if it looks like one otherwise.
-        // Text editors replace some dashes, but people also type lines such as timetables.
+        // Another kind of dash may come from a text editor, or from a person who has typed a
+        // timetable into a message. So such a line begins an item only if its time does not go
+        // back, and it has an author's name or is a notice about members.
         guard stamp.form == form.stamp,
             stamp.dash == form.dash
                 || seconds >= item.localSeconds

@@ -50,8 +50,8 @@ public enum WhatsAppMarks {
     static func isOwnDeletion(_ text: String) -> Bool { ownDeletions.contains(phrase(text)) }
 
     /// Whether the text begins with the invisible mark that an iPhone puts before its own notices.
-    /// Locations and polls have the mark too but are messages, so links and several lines exclude
-    /// it.
+    /// Locations and polls have the mark too, but are messages. So a text with a link or with
+    /// several lines does not count.
     static func isMarked(_ text: String) -> Bool {
         text.unicodeScalars.first == "\u{200E}" && !text.has("://") && !text.trimmed.has("\n")
     }

@@ -52,7 +52,7 @@ struct JoinRun {
         return try prepare(shape, chatsCount: 64)
     }
 
-    /// Sends long texts until the history has `bytes` bytes in all.
+    /// Sends long texts until all texts of `filling` together have `bytes` bytes.
     func fill(_ filling: inout LoadRun, through bytes: Int) throws(BenchFailure) {
         let (first, last) = (filling.ledger.count, bytes / Self.textBytes)
         for tenth in 1...10 {

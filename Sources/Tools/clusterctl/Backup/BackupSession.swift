@@ -9,8 +9,9 @@ import SystemIO
 /// The requests of one backup to the nodes that take part in it.
 ///
 /// Each leader captures its group, which means that it keeps a reference to the group's state.
-/// Meanwhile a hold, a short pause of the work between groups, keeps the captures consistent. A
-/// node that does not answer, or has restarted, takes no part until the next capture.
+/// Meanwhile the nodes briefly pause the work that crosses groups, so that the captures fit
+/// together. That pause is called the hold. A node that does not answer, or has restarted, takes no
+/// part until the next capture.
 struct BackupSession {
     /// A group's state, and the node that has it.
     struct Source {

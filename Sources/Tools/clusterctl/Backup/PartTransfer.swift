@@ -9,8 +9,8 @@ import LogStorage
 struct PartTransfer {
     /// Each part in the bucket costs a node a round trip, so this many are requested at once.
     private static let batchCount = 16
-    /// The copy gives up after this many missing parts, because a bucket can lose millions of
-    /// objects at once, and all nodes are asked for each.
+    /// With a bucket and without `--accept-loss`, the copy gives up after this many missing parts.
+    /// A bucket can lose millions of objects at once, and all nodes are asked for each.
     private static let missingMaximum = 100
 
     private let target: any BackupTarget

@@ -34,7 +34,8 @@ struct BackupListCommand: Command {
         let missingCount: Int
         let archivedCount: Int
         let lossesCount: Int
-        /// When the cluster that writes this series was restored; nil if it never was.
+        /// When the cluster that writes this series was restored; nil if it never was, or if no
+        /// state could be read.
         var restoreTime: WallTime?
 
         var flaws: String {

@@ -133,8 +133,8 @@ struct NodeAddCommand: Command {
             let isNew = newcomer.added.outcome != .unchanged
             return isNew ? "\(summary): start it with this file and --node \(id.digits)" : summary
         }
-        // A node's record has roles only after its first start. Do not write a file for such a
-        // node, because its own may have been edited since.
+        // A node's record has roles only after its first start. Write no file for a node that has
+        // started, because its present file may have been edited since.
         let hasStarted = endpoints.roster?[id]?.roles.isEmpty == false
         guard !hasStarted, endpoints.configuration.node(id) == nil else { return summary }
         do throws(ConfigurationFailure) {

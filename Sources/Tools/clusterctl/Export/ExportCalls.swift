@@ -23,8 +23,8 @@ struct ExportCalls {
     /// The shorter limit for further files, once something has stayed unreadable for
     /// `retryMaximum`.
     private static let retryAfterLoss = Duration.seconds(2)
-    /// The longest step of the search for the end of an unreadable range. The search can skip over
-    /// fewer readable entries than this.
+    /// The longest step of the search for the end of an unreadable range. So the range that it
+    /// finds may include readable entries, but fewer than this in a row.
     private static let strideMaximum: UInt64 = 256
     private static let lostEntriesMaximum: UInt64 = 1 << 27
 

@@ -142,8 +142,8 @@ struct UserExport {
             throw .bad("a node has sent an entry without chat or seq")
         }
         if chats.insert(chat).inserted {
-            // The user has left this chat. Its title and members may have changed since, so they
-            // are not exported.
+            // The chat list lacks this chat, so the user has probably left it. Its title and
+            // members may have changed since, so they are not exported.
             var row: JSONObject = ["chat": .text(chat.digits)]
             if hasAllChats { row.set("left", to: .bool(true)) }
             console.write(Self.line("chat", JSONValue.object(row).encoded()))

@@ -105,8 +105,8 @@ struct MessageMatch {
         zip(stored, isTaken).contains { $1 && $0.textHash == nil && !known.contains($0.from) }
     }
 
-    /// For how many of the two sides, the export and the stored chat, most messages are shared in
-    /// the period that both cover.
+    /// The export and the stored chat are the two sides. A side agrees if most of its messages in
+    /// the period that both cover are on the other side too.
     var agreeingSidesCount: Int {
         let start = max(messages.first?.time ?? 0, stored.first?.time ?? 0)
         let end = min(messages.last?.time ?? 0, stored.last?.time ?? 0)

@@ -6,7 +6,8 @@ struct StoredThreads {
     private let isOfDiscord: Bool
     private let isOfTelegram: Bool
     private let deletedStarts: [String: String]
-    /// The `OldEntry.source` of the topic to which each new message belongs, by `OldEntry.key`.
+    /// For each new message in a topic of Telegram, by its `OldEntry.key`: the made-up source of
+    /// the topic's title (see `inheritTopic`).
     private var topics: [UInt64: String] = [:]
 
     init(_ chat: OldChat) {
@@ -15,7 +16,8 @@ struct StoredThreads {
     }
 
     /// Puts an entry into its stored thread. Call this for the new entries in order. Returns false
-    /// for a substitute with a thread's name if the chat has the real first message.
+    /// if the entry must be left out, because it is only a thread's name that stands in for a first
+    /// message which the chat has.
     mutating func place(_ entry: inout OldEntry, in chat: inout StoredChat) -> Bool {
         guard entry.kind == .message else { return true }
         if let start = entry.thread.flatMap({ deletedStarts[$0] }),

@@ -281,7 +281,7 @@ struct Ensemble {
     @discardableResult
     mutating func settle(_ index: Int) -> Bool {
         guard !stopped.contains(index) else { return false }
-        // The barrier for the touches of one turn is requested in the next.
+        // The barrier for the touches of one iteration of the event loop is requested in the next.
         for _ in 0..<2 { endTurn(on: index) }
         let isServed = leader != nil && nodes[index].knownLeader == leader
         let isHeard = leader.map { !stopped.contains($0) } ?? true

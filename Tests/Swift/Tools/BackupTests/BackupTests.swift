@@ -272,7 +272,7 @@ struct ContinuationTests {
         #expect(throws: BackupFailure.self) { try backUp(at: 900, again, over: wednesday) }
     }
 
-    /// Both groups at one log index, after seals with these stamps.
+    /// Both groups at one log index, after flushes with these stamps.
     private func backUp(stamps: [UInt64], over previous: BackupManifest? = nil) throws
         -> BackupManifest
     {

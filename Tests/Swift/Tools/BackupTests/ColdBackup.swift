@@ -5,7 +5,8 @@ import Messages
 import Replication
 import Testing
 
-/// The backup of a message group with two cold parts, a local one, and a doomed one.
+/// The backup of a message group with two cold attachment parts, a local part, and a part that is
+/// pending deletion.
 struct ColdBackup {
     static let address = "s3://files/chat"
     static let share = GroupShare(ReplicaGroupID(100), partitions: .allPartitions)

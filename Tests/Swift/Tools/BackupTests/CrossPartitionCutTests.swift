@@ -7,7 +7,7 @@ import Placement
 import Replication
 import Testing
 
-/// Two membership groups. A block has queued a note, which the test moves.
+/// Two membership groups. A block has queued a cross-partition command, which the test delivers.
 private struct Halves {
     private static let now = WallTime(milliseconds: 1_800_000_000_000)
     private static let rules = MachineRules(version: 2, revision: 3, shardsCount: 1)
@@ -33,7 +33,7 @@ private struct Halves {
         }
         let whole = machines[0]
         machines = Self.shares.map(whole.successor)
-        // A block sends a note to the smaller user of the pair.
+        // A block sends a cross-partition command to the partition of the smaller user of the pair.
         if sender.holds(users[0]) { from = 1 }
         let blocker = try #require(users.first { sender.holds($0) })
         try record(.account(AccountCommand(blocker, .block(users[0]))))

@@ -4,15 +4,15 @@ import HistoryStorage
 import LogStorage
 import Testing
 
-/// What a cluster gives one backup: `g1`, and `g100` with its runs.
+/// What a cluster gives one backup: `g1`, and `g100` with its history files.
 struct Capture {
     let manifest: BackupManifest
     /// By the names of the files.
     private(set) var contents: [String: Bytes] = [:]
 
     /// - Parameters:
-    ///   - ends: the last seal of each run.
-    ///   - purge: the generation of all runs, and a number that stands for what it has removed.
+    ///   - ends: the last flush of each history file.
+    ///   - purge: the generation of all files, and a number that stands for what it has removed.
     init(
         at time: WallTime, runs ends: [UInt64], purge: (UInt64, removed: UInt8) = (0, 0),
         cluster: String = "harbor"

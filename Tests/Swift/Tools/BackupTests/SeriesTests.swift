@@ -269,7 +269,8 @@ struct SeriesTests {
 
 /// `MemoryBucket` checks after each change that every listed backup is whole.
 struct InterruptedSeriesTests {
-    /// Each replica merges at its own time, so a later backup may need a run of an earlier one.
+    /// Each replica merges at its own time, so a later backup may need a history file of an earlier
+    /// backup.
     private static func runs(through last: UInt64, _ random: inout SeededRandom) -> [UInt64] {
         (1...last).filter { $0 == last || Bool.random(using: &random) }
     }

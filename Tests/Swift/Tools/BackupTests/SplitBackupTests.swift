@@ -13,7 +13,7 @@ import Settings
 import Testing
 import ZooKeeperWire
 
-/// A cluster of `g1` and one message group with one seal. Each may be split at index 60.
+/// A cluster of `g1` and one message group with one flush. Each may be split at index 60.
 private struct Split {
     static let now = WallTime(milliseconds: 1_800_000_000_000)
     static let parent = GroupShare(ReplicaGroupID(100), partitions: .allPartitions)
@@ -48,7 +48,7 @@ private struct Split {
         return Run(name, bytes: 99)
     }
 
-    /// - Parameter runs: one for each share; the parent's run by default.
+    /// - Parameter runs: a history file for each share; the parent's file by default.
     mutating func backUp(
         _ shares: [GroupShare], accounts: [GroupShare] = [firstAccounts], at index: UInt64,
         runs: [Run]? = nil,

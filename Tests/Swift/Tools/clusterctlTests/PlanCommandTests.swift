@@ -136,7 +136,7 @@ struct PlanCommandTests {
 
     @Test("the history decides how long a new disk takes, and how fast backups must be")
     func copies() throws {
-        // The runs grow by a million bytes a second, for 365 days.
+        // The history files grow by a million bytes a second, for 365 days.
         let answer = try plan("--users 864k --messages 1k --disk 1M", costs: [:])
         #expect(answer["backup_bytes_per_second"] == 12_166_667)
         // Two sources send 64 MiB a second each.
