@@ -152,7 +152,7 @@ struct BucketCheckCommand: Command {
         ],
         details: """
             Tries each node's key, and compares the names and sizes of the objects with what the
-            groups expect. It reads the objects that failed, and \(BucketCheck.sampleCount) random others.
+            groups expect. It reads what nodes have failed to read, and \(BucketCheck.sampleCount) random objects.
             To check a backup, use "clusterctl restore --check".
             It may be interrupted and repeated, and names up to \(BucketFindings.namesMaximum) objects of each kind. Exits with 1
             if a node cannot use the bucket, if a rule expires objects, or if missing, damaged,
