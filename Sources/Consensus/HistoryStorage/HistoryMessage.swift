@@ -18,8 +18,8 @@ public struct HistoryMessage: Hashable, Sendable {
         case gone
         /// Users search the group, so its history files need indexes. It has no answer.
         case searched
-        /// The replica has asked all others in vain for these flushes, or for the part of this
-        /// flush.
+        /// The replica has asked all others in vain for these flushes. In an answer about an
+        /// attachment part, the range has only that part's flush.
         case lost(ClosedRange<UInt64>)
         /// A copy of this history file has arrived damaged, so the receivers verify theirs. It has
         /// no answer.

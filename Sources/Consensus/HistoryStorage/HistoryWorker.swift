@@ -8,7 +8,8 @@ public struct HistoryWork: Sendable {
     public enum Urgency: Sendable {
         /// A client or another replica.
         case reading
-        /// A flush, which frees memory, a fetched file, or searches that lack an index.
+        /// A flush that will free memory, a replica that fetches a file, or searches that lack an
+        /// index.
         case flushing
         /// Nobody.
         case maintenance

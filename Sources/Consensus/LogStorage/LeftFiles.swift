@@ -82,7 +82,7 @@ extension StoredFiles {
     /// instead. This value changes at once, and the directives do the same on the disk.
     ///
     /// A marker file records that the present log has been renamed. Without it, a second attempt
-    /// after a crash would take the files that are back already for the present log.
+    /// after a crash would mistake the files that are already back for the present log.
     ///
     /// - Parameter present: the number under which the present log is kept.
     /// - Returns: no directives if there is no abandoned log with this `number`.

@@ -89,7 +89,7 @@ public struct RollbackVerdict: Hashable, Sendable, ByteCodable {
 ///
 /// The first 20 bytes are a `FileHeader`, of format 1: programs of that time ignore the file. The
 /// peers are a count of four bytes, then for each one its node (2), its log's number (4) and frame
-/// (8), and its incarnation (8). A file of format 3 ends with the roster, after its length. In
+/// (8), and its incarnation (8). A file of format 3 ends with the node list, after its length. In
 /// format 4, the cluster's id and the optional verdict follow.
 public struct LogMarks: Equatable, Sendable {
     static let magic: UInt64 = 0x0A4B_524D_4B4F_4F52  // "ROOKMRK\n"

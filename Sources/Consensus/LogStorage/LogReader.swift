@@ -69,9 +69,10 @@ struct LogReader {
 
     /// The log's identity with an incarnation that no earlier process of this node had.
     ///
-    /// If the clock is behind, the proposed incarnation is not above the greatest one in the log.
-    /// That one is then raised by a step taken from the low bits of the proposal. A step of 1 would
-    /// repeat a number after a rollback of the disk, and peers tell processes apart by this number.
+    /// The proposed incarnation comes from the clock. If the clock is behind, the proposal is not
+    /// above the greatest incarnation in the log. The result is then that greatest one plus a step,
+    /// taken from the low bits of the proposal. A step of 1 would repeat a number after a rollback
+    /// of the disk, and peers tell processes apart by this number.
     var nextIdentity: LogIdentity {
         let greatest =
             scans.compactMap { scan in

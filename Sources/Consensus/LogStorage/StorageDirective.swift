@@ -1,8 +1,8 @@
 public import Base
 
-/// An operation on a file of the data directory. The node has two queues for them, called lanes:
-/// the log lane for the write-ahead log, and the bulk lane for large files. Each lane carries out
-/// its directives strictly in order.
+/// An operation on a file of the data directory. The node has two queues for such operations,
+/// called lanes: the log lane for the write-ahead log, and the bulk lane for large files. Each lane
+/// carries out its directives strictly in order.
 ///
 /// If a directive fails, it must not be retried, and no later one may run. After a failed sync the
 /// kernel marks the pages as clean, so nobody knows what is on the disk until the next start reads

@@ -27,8 +27,8 @@ extension WriteAheadLog {
     /// Reads the log from the files of a data directory, and returns the state of each group.
     ///
     /// Damage does not stop the node. It is reported, with the groups that may have lost a vote or
-    /// an acknowledged entry. Each of these gets a new replica id, so it rejoins its group as a
-    /// learner, with what could be saved of its log. The damaged segments are set aside.
+    /// an acknowledged entry. The node rejoins each of these groups as a learner, with a new
+    /// replica id and what could be saved of its log. The damaged segments are set aside.
     ///
     /// - Parameters:
     ///   - stored: must have the bytes of all segments. Of snapshots only the names count:

@@ -297,7 +297,7 @@ public struct PeerClocks: Sendable {
 
     /// Chooses between the offsets of exactly two clocks. If they are far apart, the later one wins
     /// if the last known time is within half their gap of it. If they are close, the earlier one
-    /// always wins. Otherwise each node would follow its own clock as the two drift apart.
+    /// always wins, or each node would follow its own clock as the two drift apart.
     private func choose(earlier: Int64, later: Int64, at moment: Moment) -> Int64 {
         guard let lastKnown, later - earlier > Self.offMaximumMilliseconds else { return earlier }
         let error = later &+ moment.jumpMilliseconds(since: lastKnown)

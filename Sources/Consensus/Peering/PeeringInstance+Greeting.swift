@@ -14,9 +14,9 @@ import Base
 ///
 /// The challenge and the proof have the sender's cluster id.
 ///
-/// The ping and the pong keep a link closed that loses large packets. So a node with a wrong MTU
-/// has no links, and stops serving like any node that is cut off. If only one link has that fault,
-/// it is relayed through a third node.
+/// The ping and the pong are large, so a link that loses large packets never opens. A node with a
+/// wrong MTU therefore has no links, and stops serving like any node that is cut off. If only one
+/// link has that fault, it is relayed through a third node.
 extension PeeringInstance {
     /// Far more than a hello and a proof take.
     private static let greetingBytesMaximum = 4 << 10

@@ -4,8 +4,8 @@ public import Base
 
 /// What a replica wants done, in array order.
 ///
-/// A turn is one iteration of the node's event loop, and a worker is another thread. Large cases
-/// and those with existentials are indirect, so that the frequent ones move cheaply.
+/// A worker is a thread beside that of the node's event loop. Large cases and those with
+/// existentials are indirect, so that the frequent ones move cheaply.
 public enum ReplicaDirective: Sendable {
     /// For the node's write-ahead log.
     case record(WriteAheadLogRecord)
@@ -27,7 +27,7 @@ public enum ReplicaDirective: Sendable {
     indirect case lookUp(RequestID, any HistoryReading)
     /// Write the history file of a flush; report with `historyFlushWritten`.
     indirect case flushHistory(any PendingFlush)
-    /// The durable snapshot includes this flush, so the history files up to it must be kept.
+    /// The durable snapshot includes this flush, so the history files up to it may now be merged.
     case keepRuns(through: HistoryFlush)
     /// A received snapshot needs the history files up to this flush; report with `runsArrived` or
     /// `runsOutdated`. Nil means that no snapshot waits any more.

@@ -5,9 +5,10 @@ import Raft
 /// history file. `apply` cannot wait for the disk. So the leader first has a worker read what the
 /// command needs (a lookup), and proposes the command together with the result.
 ///
-/// Meanwhile the command is held, and so are later commands of its chat, which keeps their order.
-/// The leader proposes nothing while a flush is uncommitted. So no flush can come between a lookup
-/// and its command, and make the result outdated.
+/// Meanwhile the command is held, and so are later commands of its chat, which keeps their order. A
+/// flush makes the result outdated, so the leader repeats the lookup if it has applied one since.
+/// It also proposes nothing while a flush is uncommitted. So a command is applied after exactly the
+/// flushes that its lookup saw.
 extension ReplicaInstance {
     /// Further commands are rejected while this many are held.
     private static var heldCommandsMaximum: Int { 8_192 }

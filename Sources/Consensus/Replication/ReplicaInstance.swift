@@ -360,8 +360,8 @@ public struct ReplicaPulse: Sendable {
     public let leader: NodeID?
     /// So many history flushes wait for the disk that the replica should get no more commands.
     public let isBackedUp: Bool
-    /// Whether requests wait for the end of the turn. `propose` and `ask` alone do not make the
-    /// node read this again.
+    /// Whether requests wait for the end of the turn. The node does not renew its copy of the pulse
+    /// after `propose` or `ask`.
     public let hasQueued: Bool
     /// The index at which the group has ended in a split; nil while it serves.
     public let endIndex: LogIndex?

@@ -139,8 +139,8 @@ extension HistoryStore {
         jobs[job] = .indexing(indexing)
     }
 
-    /// Builds an index anew that a search could not read. Does nothing if the index was removed
-    /// with its history file meanwhile.
+    /// Rebuilds an index that a search could not read. Does nothing if the index was removed with
+    /// its history file meanwhile.
     mutating func replaceIndex(after damage: RunDamage) {
         guard indexBytes[damage.run] != nil else { return }
         directives.append(.observe(.indexDropped(damage.run.indexFile, what: damage.what)))

@@ -4,7 +4,8 @@ import LogStorage
 /// The layout of the search index of one history file (run). It is an inverted index: it maps the
 /// key of each word, which is a number, to the spans that contain the word. A span is one chunk of
 /// a chat's entries, or one edited message. The index consists of segments, each for a few MiB of
-/// the history file.
+/// the history file. That bounds the writer's memory, and lets a search skip the segments without
+/// its chats.
 ///
 ///     keys     pages of keys, ascending, each with the spans that have it    ┐
 ///     spans    pages of `spansInPage` spans, in the history file's order     │ for each segment

@@ -5,8 +5,8 @@ import Base
 ///
 /// A quiet chat has entries in few of the files, so trying them all would be slow. Instead, the
 /// chat's state names the last flush with its entries, and its first block in each file names the
-/// flush before. The reader follows that chain, newest first, and reads one block. A missing or
-/// damaged file breaks the chain, and the reader then tries each older file.
+/// previous such flush. The reader follows that chain, newest first, and reads one block. A missing
+/// or damaged file breaks the chain, and the reader then tries each older file.
 struct RunReader: Sendable {
     enum Failure: Error, Sendable {
         /// No history file covers the flush.

@@ -3,7 +3,7 @@ import LogStorage
 import Settings
 
 /// Fetches missing or damaged history files (runs) from other replicas, the oldest first. The
-/// replicas may have merged differently, so this one first asks which file covers a missing flush.
+/// replicas may have merged differently, so the store first asks which file covers a missing flush.
 ///
 ///     which one? ──▶ pieces ──▶ assembled ──▶ written ──▶ checked ──▶ named
 ///          ▲          ▲ │                        │
@@ -208,8 +208,8 @@ extension HistoryStore {
         guard run.bytes - (fetching.download?.output.bytes ?? 0) < space.freeBytes else {
             directives.append(.observe(.outOfSpace(run.name)))
             setAside(&fetching)
-            // The second round cannot show that damaged copies add up to a whole file. So count
-            // this as a failure, which gets the loss reported.
+            // Without space, the store cannot find out whether damaged copies add up to a whole
+            // file. So in the second round this counts as a failure, and the loss is reported.
             if fetching.acceptsDamage { return fail(job, fetching, at: now) }
             return retry(job, fetching, at: now)
         }

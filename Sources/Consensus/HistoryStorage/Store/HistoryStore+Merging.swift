@@ -80,8 +80,8 @@ extension HistoryStore {
     }
 
     /// Whether the group has no purge left to do. While a snapshot is awaited the answer is no,
-    /// because it may bring another purge. A node that catches up then replaces its log once,
-    /// instead of once for each group.
+    /// because it may bring another purge. So a node that catches up replaces its log once, instead
+    /// of once for each group.
     private func isPurged(_ group: ReplicaGroupID) -> Bool {
         guard let state = groups[group] else { return true }
         return state.purgeGeneration <= state.runs.keptCount && state.runs.awaited == nil

@@ -76,15 +76,15 @@ extension HistoryStore {
         }
     }
 
-    /// Two replicas must not fetch one history file at the same time, because they would write one
-    /// file.
+    /// Two groups of this node must not fetch the same history file at the same time, because both
+    /// would write to the same temporary file.
     func isFetched(_ name: RunName, byOtherThan group: ReplicaGroupID) -> Bool {
         groups.contains { $0.key != group && $0.value.fetching.flatMap(output)?.name == name }
     }
 
-    /// Lists a fetched file that two successors share under their ancestor too, as a start would.
-    /// It may become the last copy of the other successor's chats, so no trim begins before that
-    /// successor has released it.
+    /// If two successors share a fetched file, lists it under their ancestor too, as a start would.
+    /// The file may become the last copy of the other successor's chats, so no trim begins before
+    /// that successor has released it.
     mutating func listUnderAncestor(_ run: Run, fetchedBy group: ReplicaGroupID) {
         let ancestor = run.name.group
         guard scope(of: group).shares(run.name), groups[ancestor]?.isOpen != true else { return }

@@ -88,7 +88,8 @@ public struct HistoryStore: Sendable {
         /// The groups from which this one was split. Nil if there are none, and for a new replica
         /// until it receives a snapshot with a flush.
         var descent: Descent? { didSet { mayHaveWork = true } }
-        /// What the received snapshot needs for which the replica is fetching files.
+        /// What the awaited snapshot needs. A received snapshot is awaited while the replica
+        /// fetches its files.
         var awaited = FlushedContents()
         /// Whether the node has a replica.
         var isOpen = false

@@ -21,8 +21,8 @@ struct RunOutput: Sendable {
         file = FileName(made: "\(finalFile).\(job.digits)\(RunName.unfinishedSuffix)")
     }
 
-    /// A fetched history file has the same file in each job and process, so that a later one
-    /// continues it.
+    /// A fetched history file has the same temporary name in each job and process, so that a later
+    /// fetch can continue it.
     init(fetching name: RunName) {
         self.name = name
         finalFile = name.file

@@ -191,8 +191,8 @@ struct RunSet: Sendable {
         dropUnconfirmed(name)
         guard let index = intact.firstIndex(where: { $0.name == name }) else { return }
         damaged.append(intact.remove(at: index))
-        // Use the smaller files again that it was to replace. They may be the only intact copies
-        // now.
+        // Go back to the smaller files that the damaged one has replaced. They may be the only
+        // intact copies now.
         for (run, _) in displaced where name.contains(run.name) {
             add(run, isConfirmed: true)
         }

@@ -51,8 +51,8 @@ extension RaftInstance {
     ) {
         guard heartbeat.term == term else {
             // Confirm no round, because rounds are numbered anew in each term. The sender may lead
-            // the present term when the response arrives. It would then take the old number for the
-            // confirmation of a new round that this replica never received.
+            // the present term when the response arrives. It would then mistake the old number for
+            // the confirmation of a new round that this replica never received.
             let response = RaftMessage.HeartbeatResponse(term: term, round: 0)
             sendWhenDurable(.heartbeatResponse(response), to: sender, into: &directives)
             return

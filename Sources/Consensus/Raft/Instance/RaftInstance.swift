@@ -18,9 +18,9 @@ public import Settings
 /// - When n1 has that acknowledgement and its own write is durable, two of three voters have entry
 ///   42. So n1 returns `apply`, without waiting for n3.
 ///
-/// The thesis adds pre-vote, check-quorum, ReadIndex, joint consensus, learners and leadership
-/// transfer. Each topic has an extension, such as `RaftInstance+Election.swift`.
-/// `RaftInstance+Invariants.swift` lists the rules that always hold.
+/// From Ongaro's thesis, the instance also has pre-vote, check-quorum, ReadIndex, joint consensus,
+/// learners and leadership transfer. Each topic has an extension, such as
+/// `RaftInstance+Election.swift`. `RaftInstance+Invariants.swift` lists the rules that always hold.
 public struct RaftInstance: Sendable {
     public let identity: RaftIdentity
     public let settings: RaftSettings

@@ -3,8 +3,8 @@ import Base
 // For arrays that hold requests in ascending order, and lose most of them at the front.
 
 extension Array {
-    /// Removes the used elements before `head` once they are half of the array. Removing each at
-    /// once would move all the others every time.
+    /// Removes the used elements before `head` once they are half of the array. Removing them one
+    /// by one would move all the others every time.
     @inline(__always) mutating func removeUsed(before head: inout Int) {
         guard head == count || head >= 64 && head * 2 >= count else { return }
         removeFirst(head)

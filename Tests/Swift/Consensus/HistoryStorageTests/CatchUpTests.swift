@@ -112,7 +112,7 @@ struct CatchUpTests {
         #expect(source.files.count == 1)
     }
 
-    /// With runs of its own, the rest is assembled.
+    /// A replica with history files of its own assembles the rest from them.
     @Test(arguments: [0, 6] as [UInt64])
     func `continues a half-fetched run after a restart`(own: UInt64) {
         var store = replica(own, entryBytes: 40_000)

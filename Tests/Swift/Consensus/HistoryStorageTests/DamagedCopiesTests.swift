@@ -31,7 +31,7 @@ struct DamagedCopiesTests {
     private static let entryBytes = 1_000
     private static let merged = TestStore.name(1...8)
 
-    /// Each entry has a block of its own, and a merged run is written in several steps.
+    /// Each entry has a block of its own, and a merged history file is written in several steps.
     private func replica(flushes: UInt64 = 8, merging isMerged: Bool = true) -> TestStore {
         var transfer = ReplicaSettings()
         transfer.snapshotPartBytes = 50
@@ -58,7 +58,7 @@ struct DamagedCopiesTests {
     }
 
     /// The replica finds its damage, and has some seconds to repair it. Returns whether it has
-    /// reported the run as lost meanwhile.
+    /// reported the file as lost meanwhile.
     @discardableResult
     private func scrub(_ store: inout TestStore, beside peers: [TestStore] = []) -> Bool {
         store.peer = peers
@@ -71,7 +71,7 @@ struct DamagedCopiesTests {
         return wasLost
     }
 
-    /// A replica that has found its damage, and has asked for the run in vain.
+    /// A replica that has found its damage, and has asked for the file in vain.
     private func peer(damagedAt spots: Spot...) throws -> TestStore {
         var peer = try replica(damagedAt: spots)
         scrub(&peer)
@@ -83,7 +83,7 @@ struct DamagedCopiesTests {
         var store = try replica(damagedAt: [own])
         let wasLost = scrub(&store, beside: [try peer(damagedAt: other)])
         let isFooter = { (spot: Spot) in spot == .tableOffset || spot == .tableChecksum }
-        // A header follows from the run's name.
+        // A header follows from the file's name.
         let isLost = own == other && own != .header || isFooter(own) && isFooter(other)
         #expect(wasLost == isLost)
         if !isLost { #expect(store.files == replica().files && store.shortfall == nil) }
@@ -125,7 +125,7 @@ struct DamagedCopiesTests {
         let bytes = try #require(store.files[third.file]).array
         let entry = try #require(bytes.firstRange(of: Array("1:3".utf8)))
         try flip(entry.lowerBound, of: third, in: &store)
-        // The merged copy has the bad block's entry, and lacks the next one of the same run.
+        // The merged copy has the bad block's entry, and lacks the next one of the same file.
         var other = replica()
         let whole = try #require(other.files[Self.merged.file]).array
         let next = try #require(whole.firstRange(of: Array("3:1".utf8)))

@@ -1,8 +1,9 @@
 import Base
 import HistoryStorage
 
-/// What a group and its ancestors have sealed. Each seal has one entry of each chat, and one of
-/// each chat's index of amendments. It adds a part, and the even parts go five seals later.
+/// What a group and its ancestors have flushed. Each flush has one entry of each chat, and one of
+/// each chat's index of edits and reactions. It also adds an attachment part. The parts of even
+/// flushes are removed five flushes later.
 struct GroupStory {
     struct Flush: PendingFlush {
         let flush: HistoryFlush

@@ -19,7 +19,7 @@ struct IndexTests {
         }
     }
 
-    /// Its answer has a byte for each candidate in chat 1, whose entry n is in seal n.
+    /// Its answer has a byte for each candidate in chat 1, whose entry n is in flush n.
     private struct Search: HistoryReading {
         let indexer: (any ChunkIndexer)?
         let words: [ClosedRange<IndexKey>]
@@ -46,7 +46,7 @@ struct IndexTests {
         store.read(Search(indexer: indexer, words: words))?.array
     }
 
-    /// Ten runs, which are not merged yet. The first search has scanned them.
+    /// Ten history files, which are not merged yet. The first search has scanned them.
     private func indexed(by indexer: Indexer = Indexer()) -> TestStore {
         var store = TestStore(indexer: indexer) { $0.stepBytes = 1_000 }
         store.entryBytes = 2_000

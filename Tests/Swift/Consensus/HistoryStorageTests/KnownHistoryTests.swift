@@ -4,7 +4,7 @@ import LogStorage
 import Settings
 import Testing
 
-/// A backup with 3 seals was restored. The abandoned history has other stamps from seal 4 on.
+/// A backup with 3 flushes was restored. The abandoned history has other stamps from flush 4 on.
 @Suite("Runs of an abandoned history")
 struct KnownHistoryTests {
     private static let group = TestStore.group
@@ -51,7 +51,7 @@ struct KnownHistoryTests {
         return replica
     }
 
-    /// The runs of the present history, one for each of these seals.
+    /// The files of the present history, one for each of these flushes.
     private func files(_ flushes: ClosedRange<UInt64>) -> SortedMap<FileName, Bytes> {
         var files = replica(through: flushes.upperBound, merges: false).files
         for number in 1..<flushes.lowerBound { files[TestStore.name(number...number).file] = nil }
@@ -74,7 +74,8 @@ struct KnownHistoryTests {
         #expect(refusals(of: store) == [Self.abandoned(1...8).file])
     }
 
-    /// Before format 7, only the replica's own run of seal 8 shows it.
+    /// Before format 7, only the replica's own file of flush 8 shows that the peer has another
+    /// history.
     @Test(arguments: [false, true]) func `are not fetched`(hasStamps: Bool) {
         let own = files(hasStamps ? 9...10 : 2...10)
         var store = TestStore(
@@ -117,7 +118,7 @@ struct KnownHistoryTests {
         #expect(new.arrived != nil && new.files == files(9...10))
     }
 
-    /// Both histories purge the seals that they share at a seal 5.
+    /// Each history orders a purge at its own flush 5, and rewrites the flushes that they share.
     @Test(arguments: [4, 6] as [UInt64])
     func `are told by their purge if the flushes are the same`(flushes: UInt64) throws {
         let other = replica(through: 5, purgingAt: 5, flush: Self.abandoned)
@@ -137,7 +138,8 @@ struct KnownHistoryTests {
         #expect(store.shortfall == nil && refusals(of: store).isEmpty)
     }
 
-    /// The group has taken the run before it reached that seal itself, and has no other copy.
+    /// The group has taken the file before it reached the purge's flush itself, and has no other
+    /// copy.
     @Test func `a run that was purged in format 6 stays when the group records stamps`() {
         let history = KnownHistory(
             in: RunScope(of: Self.group, descent: nil), through: TestStore.flush(6),

@@ -9,7 +9,7 @@ struct LastCopyTests {
     private static let group = TestStore.group
     private static let second = TestStore.name(2...2)
 
-    /// A replica with three runs, which has just started.
+    /// A replica with three history files, which has just started.
     private func replica(without lost: RunName? = nil) -> TestStore {
         var writer = TestStore()
         writer.advance(from: 1, through: 3)

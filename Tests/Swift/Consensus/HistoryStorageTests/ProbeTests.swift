@@ -6,7 +6,7 @@ import Testing
 
 @Suite("Probes of the disk")
 struct ProbeTests {
-    /// Has lost all files, and notes what is read.
+    /// Has lost all files, and records what is read.
     private final class Files: ListedRunFiles {
         var reads: [(file: FileName, range: Range<Int>)] = []
 

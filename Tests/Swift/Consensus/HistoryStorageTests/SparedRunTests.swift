@@ -4,7 +4,7 @@ import Testing
 
 @Suite("A partial purge")
 struct SparedRunTests {
-    /// A purge of the seals 10 and 11. It leaves all chunks as they are.
+    /// A purge of the flushes 10 and 11. It leaves all chunks as they are.
     private struct Purge: HistoryPurge {
         let generation: UInt64 = 11
         /// The generation of an earlier full purge, or 0.

@@ -20,9 +20,9 @@ struct SplitCluster {
     }
 
     struct Replica {
-        /// The last seal of the durable snapshot; nil while it waits for its first one.
+        /// The last flush of the durable snapshot; nil until the replica has a snapshot.
         var kept: UInt64?
-        /// The last seal that the store has got, or that it awaits.
+        /// The last flush that the store has got, or that it awaits.
         var given: UInt64 = 0
     }
 
@@ -33,7 +33,7 @@ struct SplitCluster {
         var worker = HistoryWorker(settings: SplitCluster.settings)
         var lane: [StorageDirective] = []
         var pending: [HistoryStore.Directive] = []
-        /// The most that the runs have taken.
+        /// The most disk space that the history files have taken.
         var peakBytes = 0
 
         var runBytes: Int {
@@ -142,7 +142,7 @@ struct SplitCluster {
 
     mutating func scrub(_ index: Int) { nodes[index].store.beginScrub(at: now) }
 
-    /// Gives each replica the seals or the snapshot that it lacks.
+    /// Gives each replica the flushes or the snapshot that it lacks.
     private mutating func feed(_ index: Int, discards: Bool) {
         for (group, replica) in nodes[index].replicas {
             let story = self[group.rawValue]
@@ -276,7 +276,7 @@ struct SplitCluster {
 
     // MARK: Checks
 
-    /// The runs that the node's replicas read, and the parts of their durable snapshots.
+    /// The history files that the node's replicas read, and the parts of their durable snapshots.
     func neededFiles(on index: Int) -> Set<FileName> {
         Set(
             nodes[index].replicas.flatMap { group, replica in
@@ -313,7 +313,7 @@ struct SplitCluster {
         }
     }
 
-    /// Each node has all that it needs, nothing else, and no run with chats of another group.
+    /// Each node has all that it needs, nothing else, and no file with chats of another group.
     mutating func expectTrimmed() {
         for (index, node) in nodes.enumerated() {
             #expect(node.disk.files.keys == neededFiles(on: index).sorted())

@@ -193,7 +193,7 @@ struct SuccessionTests {
         cluster.expectWhole()
     }
 
-    /// The parent has no seal for some seeds. One node gets the successors by snapshots.
+    /// With some seeds the parent has no flush. One node gets the successors by snapshots.
     @Test(arguments: 0..<4 as Range<UInt64>)
     func `survives crashes through two generations`(seed: UInt64) {
         var cluster = SplitCluster(nodesCount: 3, flushes: seed % 4 * 5, seed: seed)

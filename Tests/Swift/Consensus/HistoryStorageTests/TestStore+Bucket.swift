@@ -2,7 +2,7 @@ import Base
 import HistoryStorage
 import LogStorage
 
-/// Parts of the first seal, and a bucket that has them all.
+/// Attachment parts of the first flush, and a bucket that has them all.
 extension TestStore {
     static let address = "s3://files/chat"
 
@@ -14,7 +14,7 @@ extension TestStore {
             bytesCount: UInt32(content(id).count), hash: XXH64.hash(content(id)))
     }
 
-    /// A replica at its first seal, with the parts 1 to 3.
+    /// A replica at its first flush, with the parts 1 to 3.
     static func withParts() -> TestStore {
         var (store, changes) = (TestStore(), FlushChanges())
         changes.addedParts = (1...3).map { (part($0), content($0)) }
@@ -23,7 +23,7 @@ extension TestStore {
         return store
     }
 
-    /// A replica whose second seal has made the parts 1 and 2 cold.
+    /// A replica whose second flush has made the parts 1 and 2 cold.
     static func withColdParts() -> TestStore {
         var store = withParts()
         store.flush(2, cooling: [1, 2])

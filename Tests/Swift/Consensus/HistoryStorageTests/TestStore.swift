@@ -34,7 +34,7 @@ struct TestStore: ListedRunFiles {
     var observations: [HistoryObservation] = []
     /// The other replicas, which answer this one's questions.
     var peer: [TestStore] = []
-    /// It names runs, but sends none of their bytes.
+    /// The replica names history files, but sends none of their bytes.
     var silentPeer: Int?
     /// Entries are filled up to this size.
     var entryBytes = 0
@@ -99,7 +99,7 @@ struct TestStore: ListedRunFiles {
         return bytes.slice(range.clamped(to: 0..<bytes.count))
     }
 
-    /// Chat c gets one entry in each seal whose number is a multiple of c.
+    /// Chat c gets one entry in each flush whose number is a multiple of c.
     mutating func write(_ numbers: ClosedRange<UInt64>, changes: FlushChanges = FlushChanges()) {
         for number in numbers {
             let chunks = (1...3).filter(number.isMultiple).map { chat in

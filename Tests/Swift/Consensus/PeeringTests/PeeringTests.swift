@@ -240,7 +240,7 @@ struct PeeringTests {
             random: SeededRandom(seed: 7), at: now.monotonic)
     }
 
-    /// It greets node 2.
+    /// Begins a handshake with node 2.
     private func greetAgain(_ pair: inout Pair, over connection: ConnectionID) throws
         -> (process: PeeringInstance, dialled: ConnectionID)
     {

@@ -38,7 +38,7 @@ struct Disk {
         waiting = []
     }
 
-    /// What the log says to the next life, by the rules that stand at `WriteAheadLogRecord`.
+    /// What a restart finds in the log, by the rules of `WriteAheadLogRecord`.
     var recovery: ReplicaRecovery {
         var raft = RaftRecovery.bootstrapped(initialVoters)
         var body: Bytes?

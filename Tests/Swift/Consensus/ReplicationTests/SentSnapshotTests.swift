@@ -341,7 +341,7 @@ struct SentSnapshotTests {
         #expect(cluster.takeSaid(1).last?.word == "done(n1)")
     }
 
-    /// Cuts the receiver's life short after so many pieces, or in the later steps.
+    /// Crashes the receiver after so many pieces, or in the later steps.
     @Test(arguments: ["some pieces", "all pieces", "the file", "the record"])
     func startsAnewWhenTheReceiverRestartsAfter(_ step: String) throws {
         var cluster = try absence()
