@@ -16,10 +16,11 @@ public enum MembershipAnswer: Hashable, Sendable {
     case counts(users: UInt64, chats: UInt64, outbox: UInt64)
     case refused(MembershipRefusal)
     case chatList(UserChatList)
-    /// `through` is the log index of which the answer knows everything, or the last revocation if
-    /// there are more.
+    /// `through` is the log index up to which the list is complete. If `isDone` is false, the
+    /// caller asks again from there.
     case revocations(through: LogIndex, isDone: Bool, [Revocation])
-    /// Instead of the last part of `revocations`, unless the epoch is the first.
+    /// Takes the place of the last page of `revocations` once the token epoch is no longer the
+    /// first.
     case lastRevocations(through: LogIndex, TokenEpoch, [Revocation])
     case devices([DeviceDescription])
     case friends([UserID], [FriendRelation], [Profile])
@@ -37,18 +38,19 @@ public enum MembershipAnswer: Hashable, Sendable {
     case choices(PrivacyChoices)
     /// `next` is where the search goes on; nil after the last account.
     case directory([Profile], next: UInt64?)
-    /// For each sign, those who must not get it. `privateReaders` concerns only receipts.
+    /// For each `SignOfLife` of the query, the users who must not get it. `privateReaders` are the
+    /// users who neither send nor get read receipts.
     case withheld([[UserID]], privateReaders: [UserID])
     case users([UserID])
     case bans(UserTimes)
-    /// Only an `AccountCall` gets it.
+    /// Internal to an `AccountCall`, which never passes it on.
     indirect case partition(PartitionAnswer)
     case timeline(Timeline?)
-    /// The one that was used last is the first.
+    /// The most recently used log-in comes first.
     case logIns([ListedLogIn])
-    /// Indirect, because it would make every answer larger.
+    /// Indirect, because this case would otherwise make every answer larger.
     indirect case ownAccount(Account, PrivacyChoices)
-    /// To `awaitRevocations`: the index of the group's last revocation, or 0.
+    /// Answers `awaitRevocations` with the log index of the group's last revocation, or 0.
     case revokedAt(LogIndex)
 }
 
@@ -59,20 +61,20 @@ public struct UserChatList: Hashable, Sendable {
     public var count: UInt64
     /// The partitions with the chats, ascending. All, if there are more chats than partitions.
     public var partitions: [PartitionID]
-    /// Only chats with settings, ascending.
+    /// The chats for which the user has personal settings, ascending.
     public var settings: [ChatID]
-    /// In the same order.
+    /// The settings of these chats, in the same order.
     public var values: [ChatSettings]
     public var updates: UserUpdateList
-    /// The timeline of the log indexes in this answer, as cursors name it.
+    /// The timeline to which the log indexes in this answer belong. A client's cursor includes it.
     public var timeline = TimelineID.unnamed
     /// The log index at which the group learned of the last recovery of a message group.
     public var lastRecovery = LogIndex.zero
-    /// A count for each of the user's devices that have stored some.
+    /// A count for each of the user's devices that has stored key packages.
     public var keyPackages: [KeyPackageCount] = []
     /// See `AccessStatus.version`.
     public var accountVersion: UInt64 = 0
-    /// The users whom this one has blocked, ascending.
+    /// The users whom this user has blocked, ascending.
     public var blocked: [UserID] = []
 
     public init(
@@ -90,10 +92,10 @@ public struct UserChatList: Hashable, Sendable {
 
 /// The updates of a user since some log index.
 public struct UserUpdateList: Hashable, Sendable {
-    /// The answer knows everything up to here.
+    /// The log index at which the list was read.
     public var through: LogIndex
     public var updates: [UserUpdate]
-    /// Whether none can be missing.
+    /// False if the group no longer has all updates since the requested index.
     public var isComplete: Bool
 
     public init(through: LogIndex, _ updates: [UserUpdate] = [], isComplete: Bool = true) {

@@ -20,55 +20,59 @@ public enum MembershipBounds {
     /// APNs tokens have up to 200 digits, and those of FCM a few hundred characters. A Web Push
     /// subscription has an address of any length, and two keys.
     static let pushTokenBytesMaximum = 4_096
-    /// Before format 3.
+    /// The limit of a push token before format 3.
     static let earlierPushTokenBytesMaximum = 1_024
     /// How long a refresh token is valid, see `GatewaySettings.refreshLifetime`.
     public static let logInDays: Int64 = 30
-    /// Devices of one user. One more replaces the one that was not used for the longest time.
+    /// The most devices of one user. A further device evicts the least recently used one.
     public static let devicesMaximum = 32
-    /// Log-ins of one device. One more ends the one that was not used for the longest time.
+    /// The most log-ins of one device. A further log-in ends the least recently used one.
     public static let logInsMaximum = 8
     /// How long the refresh token that was used last is accepted again, before format 3.
     public static let repeatedRefreshMilliseconds: Int64 = 10 * 60_000
     /// How long revocations are kept: an hour longer than a token can be valid.
     public static let revocationMilliseconds = 25 * 3_600_000
-    /// What one command adds to the age of revocations at most. Quiet clusters keep them longer.
+    /// The most that one command adds to the age of revocations, so that a jump of the clock cannot
+    /// expire them. As a result, a cluster with few commands keeps them longer.
     private static let stepMillisecondsMaximum: Int64 = 60_000
-    /// In one answer.
+    /// The most revocations in one answer.
     public static let listedRevocationsMaximum = 512
     public static let titleBytesMaximum = GroupEdit.titleBytesMaximum
-    /// In one answer, which must fit one frame between nodes.
+    /// The most chats in one answer, which must fit one frame between nodes.
     public static let listedChatsMaximum = 8_192
-    /// Chats of one user. Requests to the user and direct chats with deleted accounts do not
-    /// count.
+    /// The most chats of one user. Chat requests to the user and direct chats with deleted accounts
+    /// do not count.
     public static let chatsMaximum = 10_000
-    /// Chats of one user with personal settings or a request. The largest answers assume it.
-    /// One more replaces the settings of the oldest chat with a deleted account.
+    /// The most chats for which one user has personal settings or a chat request. The sizes of the
+    /// largest answers rely on this limit. Beyond it, the oldest chat with a deleted account loses
+    /// its settings.
     public static let chatSettingsMaximum = chatsMaximum + RequestBound.chats.maximum
     public static let idempotencyKeyBytesMaximum = 64
-    /// Keys of one user, while they are kept. One more is refused with `limit_reached`.
+    /// The most unexpired idempotency keys of one user. A further key is refused with
+    /// `limit_reached`.
     public static let idempotencyKeysMaximum = 1_024
     public static let idempotencyKeyMilliseconds: Int64 = 24 * 3_600_000
-    /// The friends of one user, together with that user's own open requests.
+    /// The friends of one user, together with that user's own open friend requests.
     public static let friendsMaximum = 1_000
     public static let blockedMaximum = 1_000
-    /// Values of one user's own data.
+    /// The most values in one user's own data.
     public static let valuesMaximum = 64
     public static let valueKeyBytesMaximum = 64
     public static let valueBytesMaximum = 16 << 10
-    /// Updates that are kept for one user's devices that were away.
+    /// The most `UserUpdate`s that are kept for one user's offline devices.
     public static let updatesMaximum = 256
-    /// Groups that one command leaves when an account is deleted.
+    /// The most group chats that one command leaves when an account is deleted.
     public static let groupsLeftMaximum = 64
     public static let profilesMaximum = 100
-    /// Short profiles in one answer: of friends, or of the users in a page.
+    /// The most short profiles in one answer: of friends, or of the users in a page.
     public static let peopleMaximum = 1_000
-    /// Accounts in one answer of the directory, and in one page of a search.
+    /// The most accounts in one answer of the directory, and in one page of a search.
     public static let directoryMatchesMaximum = 20
-    /// Accounts in all pages of one search, so that no text lists a large cluster.
+    /// The most accounts in all pages of one search, so that nobody can list a large cluster's
+    /// users by searching.
     public static let directoryResultsMaximum = 200
 
-    /// How much older revocations become with a command.
+    /// The milliseconds by which a command at `time` ages the revocations.
     public static func step(from last: WallTime, to time: WallTime) -> UInt64 {
         let (passed, overflows) = time.milliseconds.subtractingReportingOverflow(
             last.milliseconds)

@@ -16,31 +16,32 @@ extension MembershipCommand {
         }
     }
 
-    /// Whether the router may send the command again when its outcome is unknown. A late repeat
-    /// must not undo a command that came in between.
+    /// Whether the router may send the command again when its outcome is unknown. A late retry must
+    /// not undo a command that came in between.
     public var isRepeatable: Bool {
         switch self {
         case .app(let command): command.isRepeatable
         case .partition(let command): command.isRepeatable
         case .access(let command): command.isRepeatable
         case .delivered, .answered, .awaitChanges: true
-        // A deletion frees the pair.
+        // A late retry would create the direct chat again after it was deleted.
         case .createDirect: false
         case .privacy(let command): command.withoutRequest?.isRepeatable ?? false
-        // A late repeat would end log-ins that were made since.
+        // A late retry of `voidTokens` would end log-ins that were made since.
         case .timeline(let command): command != .voidTokens
-        // With `reuses`, the command may be referred to a group that does not know the key.
+        // With `reuses`, the command may be referred to a membership group that does not know the
+        // idempotency key.
         case .createGroup(let creation): !creation.key.isEmpty && !creation.reuses
         case .group(let command):
             if case .createInvite(_, let key) = command.change { !key.isEmpty } else { false }
-        // A late repeat of an addition would bring back a member who was removed since.
+        // A late retry of an addition would bring back a member who was removed since.
         case .register, .openDevice, .setMember, .removeMember, .seen: false
-        // A repeat would spend more packages, or bring back an earlier one of last resort.
+        // A retry would use up more packages, or bring back an earlier package of last resort.
         case .keyPackages: false
         case .account(let command):
             switch command.change {
             case .logOut, .delete, .erase: true
-            // A late repeat would undo a change that was made since.
+            // A late retry would undo a change that was made since.
             default: false
             }
         }

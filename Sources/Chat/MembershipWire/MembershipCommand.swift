@@ -17,15 +17,15 @@ public enum MembershipCommand: Hashable, Sendable {
     /// the outbox.
     case delivered(chat: ChatID, version: UInt64, seq: SequenceNumber)
     case account(AccountCommand)
-    /// Users whose last socket has closed.
+    /// Records when these users, whose last socket has closed, were last online.
     case seen([LastSeen])
     indirect case app(AppCommand)
     case timeline(TimelineCommand)
     case privacy(PrivacyCommand)
     case answered([AnsweredChat])
-    /// Changes nothing. The reply names the latest change of the last chat in which a change of
-    /// this user is pending, so that its caller waits for it. Only chats above `after` and up to
-    /// `through` count.
+    /// Lets a caller wait for changes that are still in the outbox; it changes nothing itself.
+    /// Among the chats above `after` and up to `through`, it finds the last one with a pending
+    /// change by this user. The reply names that chat's latest change.
     case awaitChanges(by: UserID, after: ChatID, through: ChatID)
     indirect case partition(PartitionCommand)
     indirect case keyPackages(KeyPackageCommand)
@@ -35,19 +35,19 @@ public enum MembershipCommand: Hashable, Sendable {
 public struct CreateGroup: Hashable, Sendable {
     public var actor: UserID
     public var title: String
-    /// A set. The actor need not be in it.
+    /// The order and duplicates do not matter. The actor need not be listed.
     public var members: [UserID]
     public var history: HistoryAccess
-    /// Return the group of exactly these members if one exists.
+    /// Whether to return an existing group chat that has exactly these members.
     public var reuses: Bool
-    /// The caller's `Idempotency-Key`: a repeat within 24 hours of log time returns the first chat.
+    /// The caller's `Idempotency-Key`: a retry within 24 hours of log time returns the first chat.
     /// At most 64 bytes; empty for none.
     public var key: Bytes
     public var isSealed = false
-    /// Whether the actor is the bot of a key that manages all chats. The group then has no owner,
-    /// and only its `members`.
+    /// Whether the actor is the bot of a server key that manages all chats. The group chat then has
+    /// no owner, and the actor does not become a member unless it is in `members`.
     public var isByKey = false
-    /// Only a new group takes them.
+    /// Ignored if an existing group chat is returned.
     @OnHeap public var settings: GroupSettings?
 
     public init(
@@ -62,7 +62,8 @@ public struct CreateGroup: Hashable, Sendable {
         self.key = key
     }
 
-    /// The members of the new group, each once, ascending. A key's group may have none.
+    /// The members of the new group chat, each once, ascending. A server key may create a group
+    /// chat without members.
     public var allMembers: [UserID] { isByKey ? Set(members).sorted() : allUsers }
 
     /// The members and the actor, each once, ascending.

@@ -3,7 +3,7 @@ public import Base
 /// A question to the membership group.
 public enum MembershipQuery: Hashable, Sendable {
     case app(AppQuery)
-    /// A confirmed address serves as a name.
+    /// `name` can also be a confirmed e-mail address.
     case account(name: String)
     case user(UserID)
     /// The newest chats of `user` that this group has.
@@ -12,8 +12,8 @@ public enum MembershipQuery: Hashable, Sendable {
     /// The members and all settings of a chat.
     case image(of: ChatID)
     case invites(InviteQuery)
-    /// The announced change of each chat after `after`, in order of chats. A new leader starts with
-    /// these.
+    /// For each chat after `after`, the oldest change that its message group has not applied, in
+    /// order of chats. A new leader starts by sending these.
     case outbox(after: ChatID, limit: UInt16)
     case counts
     /// Where the chats of `user` are, and what has changed for the user after `since`.
@@ -29,7 +29,7 @@ public enum MembershipQuery: Hashable, Sendable {
     case data(of: UserID, key: String?)
     case updates(of: UserID, since: LogIndex)
     case settings(of: UserID, ChatID)
-    /// Asks for the users among these whose presence another one may see.
+    /// Asks for those of the listed users whose presence the user `to` may see.
     case visible([UserID], to: UserID)
     /// Asks which of these users neither send nor get `read` receipts.
     case privateReaders(among: [UserID])
@@ -38,7 +38,7 @@ public enum MembershipQuery: Hashable, Sendable {
     /// Asks which of these blocks exist.
     case blocks(among: [UserBlock])
     case pushRecipients(among: [UserID], at: WallTime)
-    /// The same with their blocks and cleared chats.
+    /// Like `pushRecipients`, with each user's blocks and cleared chats.
     case filteringRecipients(among: [UserID], at: WallTime)
     case privacy(PrivacyQuery)
     indirect case partition(PartitionQuery)

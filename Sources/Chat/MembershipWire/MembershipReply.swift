@@ -10,11 +10,11 @@ public enum MembershipReply: Hashable, Sendable {
     case pending(chat: ChatID, version: UInt64, isNew: Bool)
     /// The chat exists, and its message group has applied the change `version` at `seq`.
     case settled(chat: ChatID, version: UInt64, seq: SequenceNumber, isNew: Bool)
-    /// An invite was created, now or by an earlier call with the same key.
+    /// An invite was created, now or by an earlier call with the same idempotency key.
     case invited(InviteSecret)
     case recorded
     case refused(MembershipRefusal)
-    /// A log-in. `revokedAt` names the revocation if another device had to make room.
+    /// `revokedAt` is the log index of the revocation, if the new device has evicted another.
     case loggedIn(DeviceID, generation: UInt32, revokedAt: LogIndex?)
     /// The next refresh token has this serial number.
     case refreshed(serial: UInt32)
@@ -22,18 +22,19 @@ public enum MembershipReply: Hashable, Sendable {
     case revoked(at: LogIndex)
     /// A value of the user's own data is stored in this version.
     case stored(version: UInt64)
-    /// Only a part is done: the command must be repeated.
+    /// The command has done only a part of its work, and the caller must send it again.
     case unfinished
-    /// Only an `AccountCall` gets it.
+    /// Internal to an `AccountCall`, which never passes it on.
     indirect case partition(PartitionReply)
-    /// Where restating goes on; nil when it is done.
+    /// The position at which the resynchronisation continues; nil when it is done.
     case resynchronised(next: UInt64?)
     case keyPackagesLeft(KeyPackageCount)
     /// Ascending by user and device.
     case keyPackages([GivenKeyPackage])
     /// A log-in or a refresh.
     indirect case opened(OpenedLogIn)
-    /// The caller's node sends the notice, and the caller gets the reply.
+    /// A reply with a notice attached. The caller's node sends the notice to hooks and mail, and
+    /// gives the caller the inner reply.
     indirect case noticed(AccountNotice, MembershipReply)
 
     /// The revocation of which all nodes must know before the caller is answered.
@@ -74,7 +75,7 @@ public enum MembershipRefusal: Hashable, Sendable {
     /// The token is not valid any more.
     case tokenRevoked
     case alreadyFriends
-    /// Another version is stored.
+    /// The stored value has this version, and not the one that the command expects.
     case versionConflict(UInt64)
     case tooLarge
     /// The idempotency key was used for another request.

@@ -33,12 +33,13 @@ public struct RefusedCommand: Sendable {
     public static let valueLimit = ReachedLimit(
         of: .request, MembershipBounds.valueBytesMaximum, "bytes of a value")
 
-    /// After `limitReached`: the query that tells whose limit it was. Nil if the command tells.
+    /// After the refusal `limitReached`, the query that finds out which limit was reached. Nil if
+    /// no query is needed or none can tell.
     public var limitQuery: MembershipQuery? { suspects.query }
 
-    /// The limit behind `limitReached`, or all that may be.
+    /// The limit that has caused `limitReached`, or all candidates if that cannot be told.
     ///
-    /// - Parameter answer: to `limitQuery`; nil if there is none.
+    /// - Parameter answer: the answer to `limitQuery`; nil if there is none.
     public func reachedLimits(knowing answer: MembershipAnswer?) -> [ReachedLimit] {
         let suspects = suspects
         guard let isFull = answer.flatMap(Self.isFull), let first = suspects.limits.first else {
@@ -47,7 +48,8 @@ public struct RefusedCommand: Sendable {
         return isFull ? [first] : Array(suspects.limits.dropFirst())
     }
 
-    /// The limits that the command can meet, and a query that counts for the first of several.
+    /// The limits that the command can reach. If there are several, the query tells whether the
+    /// first one is reached.
     private typealias Suspects = (limits: [ReachedLimit], query: MembershipQuery?)
 
     private var suspects: Suspects {
@@ -134,10 +136,12 @@ public struct RefusedCommand: Sendable {
         return ([ReachedLimit(of: .caller, Bounds.valuesMaximum, "values of own data")], nil)
     }
 
-    /// Nil for an answer that counts nothing.
+    /// Whether the answer to `limitQuery` shows that the first limit is reached; nil if it does not
+    /// tell.
     private static func isFull(_ answer: MembershipAnswer) -> Bool? {
         if case .chatList(let list) = answer {
-            // A longer list has chats with deleted accounts, and does not say how many.
+            // A list beyond the limit contains chats with deleted accounts, which do not count. The
+            // answer does not say how many there are.
             let limit = Bounds.chatsMaximum + list.values.count { $0.request != nil }
             return list.count > limit ? nil : list.count == limit
         }

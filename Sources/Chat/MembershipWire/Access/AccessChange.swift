@@ -2,13 +2,14 @@ public import Base
 
 /// A change that could hand an account to somebody else, or lock its user out.
 public enum AccessChange: Hashable, Sendable {
-    /// Removing devices, disabling, deleting, or a password from the operator. Unlike the plain
-    /// `AccountCommand`, it can need proof, and it ends codes and assertions.
+    /// Removes devices, disables or deletes the account, or sets a password for the operator.
+    /// Unlike the plain `AccountCommand`, this change can require the user's password, and can
+    /// invalidate mailed codes and earlier assertions.
     case account(AccountCommand.Change)
     case endLogIn(LogInID)
     case endOtherLogIns
 
-    /// Ends all log-ins but the caller's.
+    /// Also ends all log-ins except the caller's.
     case setPassword(hash: Bytes, replacing: PasswordMark)
     /// The node has checked a reset code against this password and `AccessStatus.codesEnded`.
     case resetPassword(hash: Bytes, replacing: PasswordMark, codesEnded: UInt64)
@@ -19,12 +20,14 @@ public enum AccessChange: Hashable, Sendable {
     /// The node has checked a code for this address and `AccessStatus.codesEnded`.
     case confirmEmail(String, codesEnded: UInt64)
 
-    /// Stores a secret that counts once `enableFactor` has shown a code of it.
+    /// Stores a TOTP secret. The second factor stays off until `enableFactor` brings a valid code
+    /// for this secret.
     case beginFactor(secret: Bytes)
     case enableFactor(OneTimeCode, recoveryHashes: [Bytes])
     case removeFactor
 
-    /// `sameAs` names an identity of the account that is the same person at the same issuer.
+    /// Links an outside identity to the account. `sameAs` names an identity that the account has
+    /// already, and that stands for the same person at the same issuer.
     case link(external: Bytes, issuer: String, sameAs: Bytes?)
     /// Takes `OutsideIdentity.id`.
     case unlink(id: String)

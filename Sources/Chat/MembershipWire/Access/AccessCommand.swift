@@ -1,10 +1,11 @@
 public import Base
 
-/// A command about who gets into an account.
+/// A command that logs in to an account, or changes who can log in.
 public enum AccessCommand: Hashable, Sendable {
-    /// Like `MembershipCommand.register`, but nobody vouches for the address.
+    /// Like `MembershipCommand.register`, but the address counts as unverified and gets no reset
+    /// codes.
     case register(name: String, displayName: String, email: String, hash: Bytes)
-    /// Without a device, or with one that the user does not have, a log-in creates a device.
+    /// If the device is nil or is not one of the user's, the log-in creates a device.
     case logIn(UserID, DeviceID?, PasswordProof, LogInTerms)
     /// A log-in on a new device for the operator, who needs no second factor.
     case issueToken(UserID, PasswordMark)
@@ -16,9 +17,10 @@ public enum AccessCommand: Hashable, Sendable {
     /// See `MembershipCommand.isRepeatable`.
     var isRepeatable: Bool {
         switch self {
-        // Once the next token is used, a repeat looks like theft and ends the log-in.
+        // Once the client has used the next refresh token, a retry of this one looks like theft and
+        // ends the log-in.
         case .refresh: false
-        // A repeated code would count as a wrong one.
+        // A one-time code works once, so a retry would count as a wrong code.
         case .change(_, .account(let change), let caller):
             (change == .delete || change == .erase) && caller.proof?.code == nil
         case .register, .logIn, .issueToken, .assertion, .change: false
@@ -26,7 +28,8 @@ public enum AccessCommand: Hashable, Sendable {
     }
 }
 
-/// What a verified assertion says.
+/// The contents of a verified assertion: a JSON Web Token in which an app's server or an identity
+/// provider names a user.
 public struct AssertedUser: Hashable, Sendable {
     public var user: AppUser
     /// The issuer's name in the configuration. Empty for an app with a shared secret.

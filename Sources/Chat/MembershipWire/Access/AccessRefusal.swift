@@ -1,6 +1,6 @@
 public import Base
 
-/// Why an `AccessCommand` is refused, where no other refusal says it.
+/// The refusals that only an `AccessCommand` can get.
 public enum AccessRefusal: Hashable, Sendable {
     /// What the state of the account does not allow.
     public enum Obstacle: UInt8, Hashable, Sendable, ByteCodable {
@@ -30,12 +30,13 @@ public enum AccessRefusal: Hashable, Sendable {
     case codesDelayed(milliseconds: UInt32)
     /// After too many wrong codes, only recovery codes work.
     case needsRecoveryCode
-    /// The account has changed since the node checked a mailed code.
+    /// The mailed code is no longer valid, because the account has changed since the node checked
+    /// it.
     case codeEnded
     case assertionUsed
-    /// It was issued before the account's log-ins were ended.
+    /// The assertion was issued before the account's log-ins were last ended.
     case assertionTooOld
-    /// The account remembers too many assertions. The first one expires after this time.
+    /// The account remembers too many used assertions. The first of them expires after this time.
     case tooManyAssertions(milliseconds: UInt32)
     case obstacle(Obstacle)
 }

@@ -5,7 +5,8 @@ public import ChatTypes
 public struct AccessStatus: Hashable, Sendable {
     /// Rises with each `AccountEvent`.
     public var version: UInt64 = 0
-    /// How often all mailed codes were ended. Each code covers this number.
+    /// A counter that the signature of each mailed code covers. Raising it invalidates all codes
+    /// that were mailed so far.
     public var codesEnded: UInt64 = 0
     public var recovery: RecoveryAddress
     /// Nil while the second factor is off.
@@ -18,15 +19,16 @@ public struct AccessStatus: Hashable, Sendable {
 
 /// The name of a user at an app or an issuer. An assertion for it logs in to the account.
 public struct OutsideIdentity: Hashable, Sendable {
-    /// An issuer's ids are this and a SHA-256 in hexadecimal, unless it shares the app's users.
+    /// The ids from an issuer consist of this prefix and a SHA-256 in hexadecimal. An issuer that
+    /// is configured to share the app's users gives the app's ids instead.
     public static let issuersPrefix = "issuer:"
 
     public var external: Bytes
     /// The issuer's name in the configuration. Empty for an app, or if it is not known.
     public var issuer = ""
-    /// Nil if the account was created with it.
+    /// When the identity was linked. Nil if the account was created with this identity.
     public var linked: WallTime?
-    /// Whether a log-in has linked it, and not a server key.
+    /// Whether the user has linked the identity, and not a server key.
     public var isLinkedByUser = false
 
     public init(_ external: Bytes) { self.external = external }
@@ -36,22 +38,25 @@ public struct OutsideIdentity: Hashable, Sendable {
         return external.count == prefix.count + 64 && external.array.starts(with: prefix)
     }
 
-    /// Apps and imports find the account by their ids, so its user cannot unlink those.
+    /// Whether the user may unlink the identity. Apps and imports find the account by the ids that
+    /// they gave, so the user cannot unlink those.
     public var isUsersOwn: Bool { isLinkedByUser || isIssuers }
 
-    /// Names it to the user, who must not see the app's own ids.
+    /// The id under which the user sees this identity. It is a hash, because users must not see the
+    /// app's own ids.
     public var id: String { HexDigits.encode(SHA256.hash(external).slice(0..<8)) }
 }
 
-/// An `AccountEvent` for the hooks and the mail. The node that has asked for the command sends it.
+/// An `AccountEvent` that hooks and the user's mailbox are told of. The node that sent the command
+/// also sends this notice.
 public struct AccountNotice: Hashable, Sendable {
     public var user: UserID
     public var name: String
     public var event: AccountEvent
     public var version: UInt64
-    /// As it was before the event, so that an old address learns of its replacement.
+    /// The address from before the event, so that an old address learns that it was replaced.
     public var address: RecoveryAddress
-    /// Of a log-in; otherwise empty.
+    /// The client's IP address if the event is a log-in; otherwise empty.
     public var ip = ""
 
     public init(

@@ -13,8 +13,9 @@ public enum Caller: Hashable, Sendable {
     }
 }
 
-/// The node has checked the password against the hash with this mark. The code is still unchecked,
-/// because only the log can make sure that it works once.
+/// Says that the node has checked the caller's password against the hash that `mark` identifies.
+/// The state machine checks the one-time code, because only the replicated log can make sure that a
+/// code works once.
 public struct PasswordProof: Hashable, Sendable {
     public var mark: PasswordMark
     public var code: OneTimeCode?

@@ -2,8 +2,8 @@ public import Base
 
 /// Names a log-in of a user, as its tokens do.
 ///
-/// From format 4 on, each log-in has a generation of its own. The earlier ones of a device share
-/// one.
+/// From format 4 on, each log-in has a generation of its own. Earlier log-ins of a device share a
+/// generation.
 public struct LogInID: Hashable, Sendable {
     public var device: DeviceID
     public var generation: UInt32
@@ -25,13 +25,14 @@ public struct LogInID: Hashable, Sendable {
     }
 }
 
-/// What the node that serves a log-in or a refresh adds to it.
+/// What the node that serves a log-in or a refresh adds to the command.
 public struct LogInTerms: Hashable, Sendable {
     /// The client's address, for the user's list of log-ins.
     public var ip: String
     /// The setting `accounts.logInSecondsMaximum`.
     public var secondsMaximum: UInt32
-    /// When an assertion's signer last asked the user who they are, if it says so.
+    /// When the issuer of the assertion last authenticated the user; nil if the assertion does not
+    /// say.
     public var authenticated: WallTime?
 
     public init(ip: String = "", secondsMaximum: UInt32 = 0) {
@@ -46,9 +47,9 @@ public struct OpenedLogIn: Hashable, Sendable {
     public var id: LogInID
     /// The serial number of the refresh token.
     public var serial: UInt32 = 0
-    /// When it reaches the age limit; nil without one.
+    /// When the log-in reaches the age limit; nil if there is no limit.
     public var ends: WallTime?
-    /// The revocation, if another log-in or device had to make room.
+    /// The log index of the revocation, if this log-in has evicted another log-in or device.
     public var revokedAt: LogIndex?
 
     public init(of user: UserID, _ id: LogInID) {
@@ -73,7 +74,7 @@ public struct ListedLogIn: Hashable, Sendable {
         self.client = client
     }
 
-    /// Whether it has reached the age limit, or its last refresh token has expired.
+    /// Whether the log-in has reached the age limit, or its last refresh token has expired.
     public func hasEnded(at now: WallTime) -> Bool {
         if let ends, ends <= now { return true }
         guard let used = refreshed ?? began else { return false }

@@ -1,24 +1,28 @@
 public import Base
 public import ChatTypes
 
-/// Where an account's codes and notices go.
+/// Where an account's mailed codes and security notices go.
 ///
-/// Whoever receives these codes can reset the password. So this address is kept apart from the
-/// profile's `email`, and follows it only if the caller has proof.
+/// Whoever receives these codes can reset the password, so a stolen token must not be enough to
+/// change this address. It is therefore kept apart from the profile's `email`. A new `email` is
+/// copied here only if the caller has proof, such as the password.
 public struct RecoveryAddress: Hashable, Sendable {
     public enum Standing: UInt8, Hashable, Sendable, ByteCodable {
-        /// The user has typed it, so it may be a stranger's. It gets only confirmation codes.
+        /// The user has typed the address, so it may be somebody else's. It gets only confirmation
+        /// codes.
         case entered = 0
-        /// It comes from a server key, the operator, or a format before the fourth.
+        /// A server key or the operator has set the address, or it dates from before format 4.
         case vouched = 1
-        /// The user has shown a code that was sent to it. No other account can confirm it.
+        /// The user has entered a code that was sent to the address. No other account can confirm
+        /// the same address.
         case confirmed = 2
     }
 
     /// Empty for none. Unless it is confirmed, it may be any text.
     public var text: String
     public var standing: Standing
-    /// The address that replaces a confirmed one once it is confirmed itself. Empty for none.
+    /// A new address that waits for its confirmation, and then replaces the confirmed `text`. Empty
+    /// for none.
     public var next = ""
 
     public init(_ text: String, _ standing: Standing) {

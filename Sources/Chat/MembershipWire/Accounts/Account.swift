@@ -15,7 +15,7 @@ public struct Account: Hashable, Sendable {
     public var isDeleted = false
     public var sharesReads = true
     public var app = AppProfile()
-    /// Nil until the account has had an `AccessCommand`.
+    /// The stored part of `access`. Nil until the account has had an `AccessCommand`.
     @OnHeap public var storedAccess: AccessStatus?
 
     public init(

@@ -3,8 +3,8 @@ public import Base
 /// A change of one user's account.
 public struct AccountCommand: Hashable, Sendable {
     public enum Change: Hashable, Sendable {
-        /// The password was checked against the hash with this `PasswordMark`. Without a device, or
-        /// with one that the user does not have, the log-in creates a device.
+        /// The password was checked against the hash with this `PasswordMark`. If the device is nil
+        /// or is not one of the user's, the log-in creates a device.
         case logIn(DeviceID?, PasswordMark)
         case refresh(RefreshUse)
         case describeDevice(DeviceID, ClientDescription)
@@ -14,18 +14,21 @@ public struct AccountCommand: Hashable, Sendable {
         case removeDevices
         /// Nil turns push notifications off.
         case setPush(DeviceID, PushTarget?)
-        /// Like `setPush`, but the token ends with the log-in that asks.
+        /// Like `setPush`, but the push token is removed when the log-in `by` ends.
         case registerPush(DeviceID, PushTarget, by: LogInID)
-        /// Removes a token that its receiver calls dead, unless the device has another one by now,
-        /// or other options.
+        /// Removes a push token that the push service has rejected as invalid. It does nothing if
+        /// the device has registered another token or other options since.
         case dropPush(DeviceID, PushTarget)
-        /// Removes all devices but one. `replacing` is nil if the old password was not asked for.
+        /// Also removes all devices except `keeping`. `replacing` is nil if the old password was
+        /// not asked for.
         case setPassword(hash: Bytes, replacing: PasswordMark?, keeping: DeviceID?)
         case setDisabled(Bool)
         case editProfile(ProfileChange)
-        /// Leaves some groups. Must be repeated until the reply is `revoked`.
+        /// Deletes the account. One command leaves only a limited number of group chats, so the
+        /// caller must send it again until the reply is `revoked`.
         case delete
-        /// Like `delete`, also of a deleted account. Removes the name and reported messages too.
+        /// Like `delete`, but also removes the name and the copies of the user's messages in
+        /// reports. It works on an account that is already deleted, too.
         case erase
         case requestFriend(UserID)
         case acceptFriend(UserID)
@@ -34,7 +37,7 @@ public struct AccountCommand: Hashable, Sendable {
         case block(UserID)
         case unblock(UserID)
         case setChat(ChatID, ChatSettingsChange)
-        /// `version` is the one that must be stored; nil if any may be.
+        /// The write succeeds only if the stored value has this `version`. With nil it always does.
         case setData(key: String, value: Bytes, version: UInt64?)
         case removeData(key: String)
     }
@@ -61,7 +64,7 @@ public struct PasswordMark: Hashable, Sendable, ByteCodable {
     }
 }
 
-/// A refresh token, without what its signature proves.
+/// The fields of a refresh token whose signature the node has already checked.
 public struct RefreshUse: Hashable, Sendable {
     public var device: DeviceID
     public var generation: UInt32

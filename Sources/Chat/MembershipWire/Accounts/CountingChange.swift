@@ -1,6 +1,7 @@
 public import Base
 
-/// A user has changed which unread messages count in their total.
+/// A user has changed which unread messages count in their total, so the badge on their devices may
+/// be wrong.
 public struct CountingChange: Hashable, Sendable {
     public enum Subject: Hashable, Sendable {
         /// The chat was muted, archived, cleared or declined, or that was undone.

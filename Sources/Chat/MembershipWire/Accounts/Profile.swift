@@ -7,7 +7,7 @@ public struct Profile: Hashable, Sendable {
     public var displayName = ""
     public var about = ""
     public var status: UserStatus?
-    /// Nothing but the id is left.
+    /// A deleted account shows nothing but its id.
     public var isDeleted = false
     public var app = AppProfile()
 
@@ -17,7 +17,7 @@ public struct Profile: Hashable, Sendable {
     }
 }
 
-/// A short note beside a user's name.
+/// A short text beside a user's name.
 public struct UserStatus: Hashable, Sendable {
     public var emoji: String
     public var text: String
@@ -51,7 +51,7 @@ public struct ProfileChange: Hashable, Sendable {
         self.status = status
     }
 
-    /// The field that is too long.
+    /// The name of a field that is too long; nil if all fit.
     public var refusedField: String? {
         if let displayName, displayName.utf8.count > MembershipBounds.displayNameBytesMaximum {
             return "display_name"

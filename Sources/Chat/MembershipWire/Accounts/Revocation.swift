@@ -1,20 +1,23 @@
 public import Base
 
-/// The devices whose tokens are valid, as a list for one user. It names no others, so it has a
-/// bound, and a later one of the same user replaces it.
+/// Tells the nodes which tokens of one user are still valid.
+///
+/// It lists the valid log-ins, and not the revoked ones. So its size is bounded, and a later
+/// revocation for the same user replaces it.
 public struct Revocation: Hashable, Sendable {
     public var user: UserID
     /// The log index of the membership group at which the tokens were revoked.
     public var index: LogIndex
-    /// Later devices are valid, too.
+    /// Devices with higher ids were created after the revocation, so their tokens are valid.
     public var newestDevice: DeviceID
-    /// For each device, the generation from which on all are valid. Ascending by device.
+    /// For each device, the lowest generation from which on all log-ins are valid. Ascending by
+    /// device.
     public var valid: [LogInID]
-    /// The earlier log-ins that have not ended.
+    /// The log-ins with lower generations than those in `valid` that have not ended.
     public var living: [LogInID] = []
     public var isDisabled: Bool
-    /// None of the revoked tokens was issued later. That may be far ahead of the present time, if
-    /// the clocks were.
+    /// No revoked token was issued after this time. It can lie far in the future if the clocks were
+    /// ahead for a while.
     public var lastIssued: WallTime
 
     public init(

@@ -3,7 +3,7 @@ public import Base
 /// The accounts whose tokens a call may have revoked.
 public enum RevocationScope: Hashable, Sendable {
     case partition(PartitionID)
-    /// The call does not tell the account.
+    /// The call does not name the account, so it may be in any partition.
     case allPartitions
 
     public init(_ user: UserID) { self = .partition(.inAccounts(user)) }

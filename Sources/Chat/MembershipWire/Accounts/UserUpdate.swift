@@ -10,11 +10,11 @@ public enum UserUpdate: Hashable, Sendable {
     case settings(ChatID, ChatSettings)
     /// A value of the user's own data. The version is 0 if it was removed.
     case data(key: String, version: UInt64)
-    /// The chat is no longer cleared, so its row has other counts and another preview. Only chat
-    /// lists use this; devices are not told.
+    /// The user no longer hides the chat's old messages, so its row has other unread counts and
+    /// another preview. Only chat lists use this update; it is not pushed to devices.
     case uncleared(ChatID)
 
-    /// What the update is about. A later one of the same subject replaces it.
+    /// What the update is about. A later update with the same subject replaces the earlier one.
     public enum Subject: Hashable, Sendable {
         case membership(ChatID)
         case friend(UserID)
@@ -38,14 +38,14 @@ public enum UserUpdate: Hashable, Sendable {
 
 /// What happened between a user and another one.
 public enum FriendChange: UInt8, Hashable, Sendable, ByteCodable {
-    /// The other one asks for a friendship.
+    /// The other user has sent a friend request.
     case requested = 0
-    /// The user asks the other one for a friendship.
+    /// This user has sent a friend request.
     case sent = 1
     case accepted = 2
     case declined = 3
     case removed = 4
-    /// The user has blocked the other one.
+    /// This user has blocked the other user.
     case blocked = 5
 }
 

@@ -9,13 +9,14 @@ public struct AppChat: Hashable, Sendable {
     }
 
     public var members: Members
-    /// A chat that has this id already is returned unchanged.
+    /// The app's own id for the chat. If a chat has this id already, that chat is returned
+    /// unchanged.
     public var external: Bytes?
     /// When an imported chat began.
     public var time: WallTime?
-    /// Only a new chat takes it.
+    /// Ignored if the chat exists already.
     public var data: AppData?
-    /// Whether a new group takes `external` from a group that has no members.
+    /// Whether a new group chat takes over `external` from an old group chat that has no members.
     public var replacesEmptyGroup = false
 
     public init(_ members: Members, external: Bytes?, time: WallTime? = nil) {
@@ -24,7 +25,7 @@ public struct AppChat: Hashable, Sendable {
         self.time = time
     }
 
-    /// The same creation without what the app adds. It follows the same rules.
+    /// The equivalent command without the app's fields. The same rules apply to both.
     public var plain: MembershipCommand {
         switch members {
         case .direct(let actor, let other): .createDirect(actor: actor, other: other)
@@ -32,8 +33,9 @@ public struct AppChat: Hashable, Sendable {
         }
     }
 
-    /// The group that takes `external` from a group without members; nil if none may. It is always
-    /// a new one, since `reuses` and an `Idempotency-Key` could find a chat with a history.
+    /// The group chat to create in place of an empty one that has `external`; nil if no replacement
+    /// is wanted. `reuses` and the `Idempotency-Key` are dropped, because they could find an
+    /// existing chat, with its history.
     public var replacement: CreateGroup? {
         guard replacesEmptyGroup, case .group(var group) = members else { return nil }
         (group.reuses, group.key) = (false, Bytes())
@@ -45,7 +47,7 @@ public struct AppChat: Hashable, Sendable {
         data.flatMap(AppData.empty.merging).flatMap { $0.isEmpty ? nil : $0 }
     }
 
-    /// The command of the earliest format that can say all of this.
+    /// This creation as a command of the oldest format that can express it.
     public var command: AppCommand {
         guard let external, data == nil, !replacesEmptyGroup else { return .createChat(self) }
         return switch members {

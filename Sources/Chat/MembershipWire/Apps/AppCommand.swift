@@ -3,22 +3,23 @@ public import ChatTypes
 
 /// A command for the accounts and keys of apps, or for moderation.
 public enum AppCommand: Hashable, Sendable {
-    /// The assertion was verified. Creates the account or updates its profile, and opens a device.
+    /// Logs in with an assertion that the node has verified. It creates the account or updates its
+    /// profile, and opens a device.
     case logIn(AppUser, DeviceID?)
-    /// Returns an existing account unchanged. `name` and `hash` are both empty for an account
-    /// without a password.
+    /// If the account exists, it is returned unchanged. `name` and `hash` are both empty for an
+    /// account without a password.
     case createUser(AppUser, name: String, hash: Bytes)
-    /// Returns the chat with this external id if there is one, and so does the next one. `time`
-    /// is when an imported chat began.
+    /// Like `createDirect`, it returns the existing chat if one has this external id. `time` is
+    /// when an imported chat began.
     case createGroup(CreateGroup, external: Bytes, time: WallTime? = nil)
     case createDirect(actor: UserID, other: UserID, external: Bytes, time: WallTime? = nil)
     case editProfile(UserID, ProfileChange, avatar: Bytes)
-    /// Creates the bot as well, unless it exists. A repeat returns the same key.
+    /// Creates a server key, and its bot unless that exists. A retry returns the same key.
     case createKey(name: String, hash: Bytes, rights: [KeyRight])
-    /// Without an id, all keys of the bot.
+    /// Without a device id, it revokes all server keys of the bot.
     case revokeKeys(name: String, DeviceID?)
     case report(Report)
-    /// A hook has accepted the reports up to this one.
+    /// Records that a hook has accepted all reports up to and including `through`.
     case moveHook(name: String, through: ReportID)
     case audit(AuditBatch)
     case createChat(AppChat)
@@ -31,9 +32,9 @@ public enum AppCommand: Hashable, Sendable {
     public var isRepeatable: Bool {
         switch self {
         case .moveHook, .audit, .closeReport: true
-        // After an erasure, a repeat would store the reported message again.
+        // After an erasure, a late retry would store the reported message again.
         case .report: false
-        // A deletion frees the external id.
+        // A deletion frees the external id, so a late retry would create the user or chat again.
         case .createUser, .createGroup, .createDirect: false
         case .createChat(let chat): chat.external == nil && chat.plain.isRepeatable
         case .logIn, .editProfile, .createKey, .revokeKeys, .editData: false
@@ -43,7 +44,7 @@ public enum AppCommand: Hashable, Sendable {
 
 /// The replies to an `AppCommand` that no other command has.
 public enum AppReply: Hashable, Sendable {
-    /// `revokedAt` names the revocation if another device had to make room.
+    /// `revokedAt` is the log index of the revocation, if the new device has evicted another.
     case loggedIn(UserID, DeviceID, generation: UInt32, revokedAt: LogIndex?)
     case user(UserID, isNew: Bool)
     case key(ServerKey)

@@ -32,9 +32,9 @@ extension AppProfile: ByteCodable {
 public struct AppUser: Hashable, Sendable {
     public var external: Bytes
     public var profile = ProfileChange()
-    /// Nil keeps the present one.
+    /// Nil keeps the present avatar.
     public var avatar: Bytes?
-    /// Only a new account takes it.
+    /// Ignored if the account exists already.
     public var data: AppData?
 
     public init(external: Bytes) { self.external = external }

@@ -5,7 +5,8 @@ public import ChatTypes
 public enum AppQuery: Hashable, Sendable {
     /// Answered with `MembershipAnswer.account`.
     case user(external: Bytes)
-    /// The valid key with this hash. Without a user, it acts as its bot.
+    /// Asks for the valid server key with this hash, and whether it may act for the user. Without a
+    /// user, the key acts as its bot.
     case key(hash: Bytes, for: UserID?)
     case keys
     /// The highest ids first.
@@ -14,11 +15,12 @@ public enum AppQuery: Hashable, Sendable {
     case reports(before: ReportID, limit: UInt16)
     /// The oldest reports that the hook has not accepted.
     case backlog(hook: String)
-    /// The newest first. Without an actor, those of all.
+    /// Audit entries, the newest first. Without an actor, it lists the entries of all actors.
     case audit(of: AuditActor?, before: UInt64, limit: UInt16)
     /// The users and chats that have these external ids.
     case owners(users: [Bytes], chats: [Bytes])
-    /// The external ids of these users and chats. A chat that has lost its id still shows it.
+    /// The external ids of these users and chats. A chat whose external id was freed, as by its
+    /// deletion, is still listed with that id.
     case externalIDs(users: [UserID], chats: [ChatID])
     /// Like `accounts`, but only those whose name or display name has words that begin with the
     /// words of the text. It reads a bounded number of accounts.

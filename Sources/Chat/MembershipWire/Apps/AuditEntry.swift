@@ -9,7 +9,7 @@ public struct AuditEntry: Hashable, Sendable {
     public var actor: AuditActor
     /// The name of the server key; empty for other actors.
     public var key = ""
-    /// The moderator, or the user as whom the key has acted.
+    /// The moderator, or the user on whose behalf the server key has acted.
     public var user: UserID?
     /// Never holds a secret or a user's text.
     public let action: String
@@ -29,13 +29,14 @@ public struct AuditEntry: Hashable, Sendable {
     }
 }
 
-/// Entries that one node proposes together. It proposes the next batch when this one is committed.
+/// Audit entries that one node proposes together. The node proposes its next batch only when this
+/// one is committed.
 public struct AuditBatch: Hashable, Sendable {
     public static let entriesMaximum = 256
 
     public var node: NodeID
     public var incarnation: Incarnation
-    /// Rises with each batch of the incarnation, and stays in a repeat.
+    /// Rises with each batch of the incarnation. A retry has the same number, so it adds nothing.
     public var serial: UInt64
     public var entries: [AuditEntry]
 

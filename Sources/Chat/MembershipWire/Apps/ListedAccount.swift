@@ -2,7 +2,8 @@ public import Base
 
 /// An account in the operator's list. It has no hash, no e-mail address and no presence.
 public struct ListedAccount: Hashable, Sendable {
-    /// In one answer: the largest page, and one more to see whether another page follows.
+    /// The most accounts in one answer: the largest page, and one more to see whether another page
+    /// follows.
     public static let countMaximum = 1_001
 
     public var user: UserID
@@ -12,7 +13,7 @@ public struct ListedAccount: Hashable, Sendable {
     public var chatsCount: UInt32 = 0
     public var isBot = false
     public var isDisabled = false
-    /// Such an account shows only its id.
+    /// A deleted account shows only its id.
     public var isDeleted = false
 
     public init(user: UserID) { self.user = user }

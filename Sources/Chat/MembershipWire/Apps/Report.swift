@@ -3,7 +3,7 @@ public import ChatTypes
 
 /// What a user tells the operator about another user, or about one of their messages.
 public struct Report: Hashable, Sendable {
-    /// The state machine sets it, and `time`.
+    /// The state machine sets `id` and `time`.
     public var id = ReportID(0)
     public var time = WallTime(milliseconds: 0)
     public var from: UserID
@@ -22,7 +22,7 @@ public struct Report: Hashable, Sendable {
         self.text = text
     }
 
-    /// About what it takes in memory.
+    /// Roughly the memory that the report takes.
     public var bytes: Int {
         128 + reason.utf8.count + text.utf8.count + (message?.entry.count ?? 0)
     }
@@ -34,7 +34,8 @@ public struct Report: Hashable, Sendable {
         return nil
     }
 
-    /// Texts are compared as bytes, like everything that replicas must agree on.
+    /// Whether this report is a duplicate of `other`. Texts are compared as bytes, because Swift's
+    /// comparison of strings can differ between the replicas' toolchains.
     public func repeats(_ other: Report, in format: ClusterFormat) -> Bool {
         guard from == other.from, user == other.user, message?.chat == other.message?.chat,
             message?.seq == other.message?.seq, reason.utf8.elementsEqual(other.reason.utf8),
@@ -59,8 +60,9 @@ public struct ReportedMessage: Hashable, Sendable {
         self.entry = entry
     }
 
-    /// Whether this copy shows content that an earlier one lacks. Reactions do not count, and a
-    /// deleted message shows nothing. `edited` tells of changes that a shortened copy hides.
+    /// Whether this copy shows content that the earlier copy lacks. Reactions do not count, and a
+    /// deleted message has no content. Long texts are shortened in a copy, so the field `edited` is
+    /// compared too.
     fileprivate func hasChanged(since earlier: ReportedMessage) -> Bool {
         guard entry != earlier.entry else { return false }
         do throws(JSONFailure) {
@@ -69,7 +71,7 @@ public struct ReportedMessage: Hashable, Sendable {
             return new["text"] != old["text"] || new["edited"] != old["edited"]
                 || new["earlier_texts"] != nil && new["earlier_texts"] != old["earlier_texts"]
         } catch {
-            // The copies differ, and nothing shows that the difference is harmless.
+            // The copies differ and cannot be parsed, so assume that the content has changed.
             return true
         }
     }

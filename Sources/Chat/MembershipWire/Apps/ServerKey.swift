@@ -1,13 +1,14 @@
 public import Base
 public import ChatTypes
 
-/// A server key without its secret. It is a device of its bot, and valid as long as that is.
+/// A server key without its secret. The key is stored as a device of its bot, and is valid until
+/// that device is removed.
 public struct ServerKey: Hashable, Sendable {
     public var id: DeviceID
     public var bot: UserID
     /// The bot's name.
     public var name: String
-    /// Each one once, in the order of `KeyRight`.
+    /// Without duplicates, in the order of `KeyRight`.
     public var rights: [KeyRight]
     public var created: WallTime
 
@@ -24,9 +25,9 @@ public struct ServerKey: Hashable, Sendable {
 public enum KeySubject: UInt8, Hashable, Sendable, ByteCodable {
     case active = 0
     case disabled = 1
-    /// It was deleted, or has never existed.
+    /// The account was deleted, or has never existed.
     case missing = 2
-    /// It belongs to other keys.
+    /// The account is the bot of other server keys.
     case otherBot = 3
 }
 

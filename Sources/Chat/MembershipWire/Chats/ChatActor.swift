@@ -4,7 +4,7 @@ public import Base
 public struct ChatActor: Hashable, Sendable {
     public let user: UserID
     /// Whether the user is the bot of a server key that manages all chats. Such a key has an
-    /// owner's rights in every group, and need not be a member.
+    /// owner's rights in every group chat, and need not be a member.
     public let isKey: Bool
 
     public init(_ user: UserID, isKey: Bool = false) {
@@ -15,8 +15,8 @@ public struct ChatActor: Hashable, Sendable {
     public init(_ command: GroupCommand) { self.init(command.actor, isKey: command.isByKey) }
 }
 
-// The gateway marks what a key with the right `chats` asks for. The mark is one
-// byte in front of a tag or a boolean, so the commands of users keep their bytes.
+// This byte marks a command of a server key that has the right `chats`. It stands in front of a tag
+// or a boolean, and is absent for users, so their commands keep the bytes of earlier formats.
 
 private let keyMark: UInt8 = 160
 
@@ -27,7 +27,7 @@ extension ByteWriter {
 }
 
 extension ByteReader {
-    /// Returns whether the mark follows. Otherwise it reads nothing.
+    /// Consumes `keyMark` and returns true if it is the next byte. Otherwise it reads nothing.
     mutating func skipKeyMark() throws(DecodeFailure) -> Bool {
         var ahead = self
         guard try ahead.read(UInt8.self) == keyMark else { return false }

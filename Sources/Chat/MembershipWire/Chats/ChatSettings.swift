@@ -1,7 +1,7 @@
 public import Base
 public import ChatTypes
 
-/// How one user sees a chat.
+/// One user's personal settings for a chat.
 public struct ChatSettings: Hashable, Sendable {
     /// No notifications until then.
     public var mutedUntil = WallTime(milliseconds: 0)
@@ -9,16 +9,16 @@ public struct ChatSettings: Hashable, Sendable {
     public var notifiesMentionsOnly = false
     public var isPinned = false
     public var isArchived = false
-    /// If the chat is archived only until its next message: the point of its newest entry when the
-    /// user archived it.
+    /// Set if the chat is archived only until its next message. It marks the chat's newest entry at
+    /// the moment when the user archived it.
     public var archivedAt: ActivityPoint?
-    /// Entries up to this one are hidden from the user.
+    /// The user has cleared the chat up to and including this entry.
     public var hiddenThrough = SequenceNumber.zero
     public var request: ChatRequest?
 
     public init() {}
 
-    /// Whether unread totals include the chat, whatever its `active` is.
+    /// Whether unread totals include the chat, even if no further message arrives.
     public func isCounted(at now: WallTime) -> Bool { !isArchived && mutedUntil <= now }
 
     /// Whether unread totals include the chat, at least after its next message.
@@ -26,13 +26,14 @@ public struct ChatSettings: Hashable, Sendable {
         isCounted(at: now) || returnsAfter(at: now) != nil
     }
 
-    /// The chat returns from the archive when its activity passes this point. Nil if it is not
-    /// archived, or no message brings it back now.
+    /// A message after this point brings the chat back from the archive. Nil if the chat is not
+    /// archived, or if no message would bring it back now.
     public func returnsAfter(at now: WallTime) -> ActivityPoint? {
         mutedUntil <= now && request?.isDeclined != true ? archivedAt : nil
     }
 
-    /// Sets or ends an archiving that no message ends.
+    /// Archives or unarchives the chat. A chat that is archived in this way stays so when messages
+    /// arrive.
     public mutating func setArchived(to isArchived: Bool) {
         (self.isArchived, archivedAt) = (isArchived, nil)
     }
@@ -49,16 +50,16 @@ public struct ChatSettings: Hashable, Sendable {
     }
 }
 
-/// New values for some of the settings. Nil keeps the present one.
+/// New values for some of the settings. Nil keeps the present value.
 public struct ChatSettingsChange: Hashable, Sendable {
     public var mutedUntil: WallTime?
     public var notifiesMentionsOnly: Bool?
     public var isPinned: Bool?
     public var isArchived: Bool?
-    /// With `isArchived`, see `ChatSettings.archivedAt`.
+    /// Used only together with `isArchived`; see `ChatSettings.archivedAt`.
     public var archivedAt: ActivityPoint?
-    /// The activity of a chat that has returned from the archive. It ends only an archiving from
-    /// before this point, so a late command cannot undo a newer one.
+    /// The activity that has brought the chat back from the archive. The change unarchives the chat
+    /// only if it was archived before this point, so a late command cannot undo a newer archiving.
     public var returnedAt: ActivityPoint?
     public var hiddenThrough: SequenceNumber?
 
@@ -66,7 +67,7 @@ public struct ChatSettingsChange: Hashable, Sendable {
 }
 
 extension ChatSettings {
-    /// Whether the chat certainly adds the same to the unread totals under both settings.
+    /// Whether the chat is certain to add the same count to the unread totals under both settings.
     public func counts(like other: ChatSettings, at now: WallTime) -> Bool {
         guard max(mutedUntil, other.mutedUntil) <= now else {
             return min(mutedUntil, other.mutedUntil) > now

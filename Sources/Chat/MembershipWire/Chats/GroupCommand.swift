@@ -5,7 +5,8 @@ public import ChatTypes
 public struct GroupCommand: Hashable, Sendable {
     public enum Change: Hashable, Sendable {
         case edit(GroupEdit)
-        /// Gives a member `role` first, if there is one. Time 0 ends a silence.
+        /// Forbids a member to write until this time; time 0 ends the silence. If `role` is set,
+        /// the member gets that role first.
         case silence(UserID, until: WallTime, role: ChatRole?)
         case ban(UserID)
         case unban(UserID)
@@ -17,14 +18,14 @@ public struct GroupCommand: Hashable, Sendable {
         /// `importTime`.
         case setMember(UserID, role: ChatRole?)
         case removeMember(UserID)
-        /// Deletes the chat, which for a key may also be a direct one.
+        /// Deletes the group chat. A server key can also delete a direct chat.
         case delete
     }
 
     public var actor: UserID
     public var chat: ChatID
     public var change: Change
-    /// Whether the actor is the bot of a key that manages all chats.
+    /// Whether the actor is the bot of a server key that manages all chats.
     public var isByKey = false
     /// The time that an import wants for the entries which the command adds.
     public var importTime: WallTime?

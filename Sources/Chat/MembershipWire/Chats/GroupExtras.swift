@@ -1,9 +1,10 @@
 public import Base
 public import ChatTypes
 
-/// The parts of a `ChatRecord` that many groups never use.
+/// The parts of a `ChatRecord` that many group chats never use.
 public struct GroupExtras: Sendable {
-    /// An invite as it was created with an `Idempotency-Key`. It outlasts the invite.
+    /// Remembers which invite an `Idempotency-Key` has created. The record stays when the invite is
+    /// revoked or used up, so a retry gets the first answer.
     public struct Creation: Sendable {
         public let actor: UserID
         public let key: Bytes
@@ -18,28 +19,30 @@ public struct GroupExtras: Sendable {
         }
     }
 
-    /// Who has created an invite. Those of format 2 have no author.
+    /// Who has created an invite. Invites from format 2 have no author.
     struct Author: Sendable {
         let user: UserID
         let invite: InviteSecret
     }
 
-    /// Invites of one group. One more is refused with `limit_reached`.
+    /// The most invites of one group chat. A further invite is refused with `limit_reached`.
     public static let invitesMaximum = 100
     public static let bansMaximum = 10_000
     public static let silencesMaximum = 10_000
-    /// The author of the invites of keys that manage all chats. No user has this id, so these
-    /// invites do not end when an admin bans a key's bot.
+    /// The author that is recorded for invites from server keys that manage all chats. No user has
+    /// this id, so these invites do not end when an admin bans a key's bot.
     public static let keyAuthor = UserID(0)
 
-    /// Whether the title has changed since the group was created.
+    /// Whether the title has changed since the group chat was created.
     public var isRenamed = false
     public var settings = GroupSettings()
     /// When each of the banned users was banned. None of them is a member.
     public var bans = UserTimes()
-    /// The silences of ordinary members, and of users who have left while they were silenced.
+    /// When each silence ends, for ordinary members and for users who have left while they were
+    /// silenced.
     public var silences = UserTimes()
-    /// The oldest first. Those that no longer work stay until the next one is created.
+    /// The oldest first. Invites that have expired or are used up stay until the next invite is
+    /// created.
     public var invites: [Invite] = []
     private(set) var authors: [Author] = []
     /// In order of time.
@@ -47,7 +50,7 @@ public struct GroupExtras: Sendable {
 
     public init() {}
 
-    /// The place of an invite that works.
+    /// The index in `invites` of the invite with this secret; nil unless that invite still works.
     public func index(of secret: InviteSecret, at now: WallTime) -> Int? {
         invites.firstIndex { $0.secret == secret && $0.terms.hold(at: now) }
     }
@@ -75,7 +78,7 @@ public struct GroupExtras: Sendable {
         authors.removeAll { $0.user == user }
     }
 
-    /// Drops the invites and the keys that have expired.
+    /// Drops the invites and the idempotency keys that have expired.
     public mutating func forgetInvites(at now: WallTime) {
         invites.removeAll { !$0.terms.hold(at: now) }
         creations.removeAll { creation in

@@ -1,6 +1,6 @@
 public import Base
 
-/// The 128 bits that only those know who were given an invite. The gateway makes them.
+/// The 128 secret bits of an invite code. The gateway generates them.
 public struct InviteSecret: Hashable, Sendable {
     public let high: UInt64
     public let low: UInt64
@@ -15,7 +15,7 @@ public struct InviteSecret: Hashable, Sendable {
 public struct InviteTerms: Hashable, Sendable {
     /// How many users may still join; nil for any number.
     public var uses: UInt64?
-    /// The first moment at which it does not work; nil if there is none.
+    /// When the invite expires; nil if it never does.
     public var expires: WallTime?
 
     public init(uses: UInt64? = nil, expires: WallTime? = nil) {
@@ -26,7 +26,7 @@ public struct InviteTerms: Hashable, Sendable {
     public func hold(at now: WallTime) -> Bool { uses != 0 && expires.map { now < $0 } ?? true }
 }
 
-/// Lets users join a group without being added.
+/// Lets users join a group chat without being added.
 public struct Invite: Hashable, Sendable {
     public var secret: InviteSecret
     public var terms: InviteTerms
@@ -37,15 +37,16 @@ public struct Invite: Hashable, Sendable {
     }
 }
 
-/// Asks for all invites of a group, or for what one of them shows.
+/// Asks for all invites of a group chat, or for the `GroupPreview` of one invite.
 public struct InviteQuery: Hashable, Sendable {
     public var chat: ChatID
     public var user: UserID
     /// Nil for all invites.
     public var secret: InviteSecret?
-    /// The caller's time. Log time stands still while no command arrives.
+    /// The caller's time, by which invites expire. Log time would not do, because it stands still
+    /// while no command arrives.
     public var time: WallTime
-    /// Whether the user is the bot of a key that manages all chats.
+    /// Whether the user is the bot of a server key that manages all chats.
     public var isByKey = false
 
     public init(chat: ChatID, user: UserID, secret: InviteSecret?, time: WallTime) {
@@ -56,7 +57,7 @@ public struct InviteQuery: Hashable, Sendable {
     }
 }
 
-/// What an invite shows of its group.
+/// What the holder of an invite sees of the group chat before joining.
 public struct GroupPreview: Hashable, Sendable {
     public var title: String
     public var avatar: String

@@ -6,7 +6,7 @@ extension UserChatList {
         settings.firstIndex(of: chat).map { values[$0] } ?? ChatSettings()
     }
 
-    /// The chats that a message brings back from the archive, ascending.
+    /// The archived chats that a new message would bring back, ascending.
     public func archived(at now: WallTime) -> [ArchivedChat] {
         zip(settings, values).compactMap { chat, own in
             own.returnsAfter(at: now).map { ArchivedChat(chat: chat, point: $0) }
@@ -22,7 +22,7 @@ extension UserChatList {
 }
 
 extension MembershipQuery {
-    /// Without the updates.
+    /// Asks for the chat list without any `UserUpdate`s.
     public static func chatList(of user: UserID) -> MembershipQuery {
         .chatList(user: user, since: LogIndex(.max))
     }

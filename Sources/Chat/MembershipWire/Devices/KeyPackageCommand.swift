@@ -1,8 +1,10 @@
 public import Base
 
-/// Stores or gives out the key packages of MLS, which the cluster does not read.
+/// Stores or gives out MLS key packages, with which members add a device to an end-to-end encrypted
+/// chat. The cluster does not parse them.
 public enum KeyPackageCommand: Hashable, Sendable {
-    /// Adds to the stock of the log-in's device. Without `lastResort`, the stored one stays.
+    /// Adds packages for the log-in's device. If `lastResort` is nil, the stored package of last
+    /// resort stays.
     case store(
         of: UserID, by: LogInID, oneTime: [Bytes], lastResort: Bytes?,
         KeyPackageLabel = KeyPackageLabel())
@@ -34,12 +36,12 @@ public struct KeyPackageLabel: Hashable, Sendable, ByteCodable {
 /// Asks for one package of each device of some users.
 public struct KeyPackageClaim: Hashable, Sendable {
     public var claimant: Viewer
-    /// The claimant's. It gets no package of its own.
+    /// The claimant's own device, for which no package is returned.
     public let device: DeviceID
     public var users: [UserID]
-    /// False for a server key.
+    /// Whether the owners' privacy settings can refuse the claim. False for a server key.
     public let needsConsent: Bool
-    /// `KeyPackageCommand` encodes it.
+    /// The wanted cipher suite. It is encoded by `KeyPackageCommand`, not by this type.
     public var suite: UInt16?
 
     public init(
@@ -69,7 +71,7 @@ public struct GivenKeyPackage: Hashable, Sendable {
     }
 }
 
-/// What a device has left.
+/// How many key packages a device has left.
 public struct KeyPackageCount: Hashable, Sendable {
     public let device: DeviceID
     public let oneTimeCount: UInt8

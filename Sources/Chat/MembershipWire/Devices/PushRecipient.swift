@@ -26,7 +26,8 @@ public struct PushRecipient: Hashable, Sendable, ByteCodable {
     public var mentionsOnly: [ChatID]
     /// Chats that unread totals leave out.
     public var uncounted: [ChatID]
-    /// Further chats that they leave out, unless these have been active since. None is muted.
+    /// Archived chats, which unread totals leave out until they get a new message. None of them is
+    /// muted.
     public var archived: [ArchivedChat] = []
 
     public init(
@@ -52,17 +53,18 @@ public struct PushRecipient: Hashable, Sendable, ByteCodable {
 
     /// The most users in one query. The largest answer must fit one frame between nodes.
     public static let usersMaximum = 24
-    /// The same for `pushRecipients`, whose answer is smaller.
+    /// The most users in one `pushRecipients` query, whose answer is smaller.
     public static let unfilteredUsersMaximum = 32
 }
 
-/// A `PushRecipient` with what must neither ring nor count for the user.
+/// A `PushRecipient` together with what must neither notify the user nor count as unread.
 public struct FilteringRecipient: Hashable, Sendable, ByteCodable {
     public var recipient: PushRecipient
-    /// Both ascend.
+    /// The users whom this user has blocked. This list and `cleared` are ascending.
     public var blocked: [UserID]
     public var cleared: [ClearedChat]
-    /// `MembershipAnswer` encodes them, so that other answers keep their bytes.
+    /// This field is encoded by `MembershipAnswer`, so that answers without chat requests keep the
+    /// bytes of earlier formats.
     public var requests = RequestedChats()
     /// The partitions with the user's chats, ascending. Before format 5 it has all partitions.
     public var partitions = PartitionID.everyPartition
@@ -79,7 +81,8 @@ public struct FilteringRecipient: Hashable, Sendable, ByteCodable {
 
     public func encode(into writer: inout ByteWriter) { writer.write(recipient, blocked, cleared) }
 
-    /// Writes all fields. Each partition is a distance from the one before, so most take one byte.
+    /// Writes all fields. Each partition is written as its distance from the previous one, so most
+    /// take one byte.
     func encodeWithPartitions(into writer: inout ByteWriter) {
         writer.write(self, requests == RequestedChats() ? nil : requests)
         writer.writeVarint(count: partitions.count)
@@ -110,15 +113,16 @@ public struct FilteringRecipient: Hashable, Sendable, ByteCodable {
     }
 }
 
-/// The open requests to a user. All lists ascend, and no chat is in two.
+/// The open chat requests to a user. All lists are ascending, and no chat is in two of them.
 public struct RequestedChats: Hashable, Sendable, ByteCodable {
-    /// The requests that cause one notification.
+    /// The chat requests that cause one notification.
     public var ringing: [ChatID]
-    /// The requests that cause none.
+    /// The chat requests that cause no notification.
     public var silent: [ChatID]
-    /// A friend's group chat is no request. These friends may have added the user to one within a
-    /// day, by a call of their own. The joins of imports, keys and repairs have an author too, but
-    /// must not ring.
+    /// The friends who may have added the user to a group chat within the last day. Such an
+    /// addition is no chat request, but should notify the user. The author of the join entry would
+    /// not be enough to tell, because joins from imports, server keys and repairs have an author
+    /// too, and must not notify.
     public var addingFriends: [UserID] = []
 
     public init(ringing: [ChatID] = [], silent: [ChatID] = []) {

@@ -5,7 +5,8 @@ public import ChatTypes
 public struct PushTarget: Hashable, Sendable {
     public var provider: String
     public var token: String
-    /// Nil if the options are empty. Each device has room for a target, so it must stay small.
+    /// Nil if the options are empty. They are on the heap, because every device reserves memory for
+    /// a `PushTarget`.
     @OnHeap private var givenOptions: PushOptions?
 
     public init(provider: String, token: String, options: PushOptions = PushOptions()) {
@@ -25,14 +26,15 @@ public struct PushTarget: Hashable, Sendable {
             && givenOptions?.fault(for: provider) == nil
     }
 
-    /// Ignores the options. Compares bytes: whether two strings are equal depends on the version of
-    /// Unicode.
+    /// Whether provider and token are equal; the options are ignored. It compares bytes, because
+    /// the equality of strings depends on the version of Unicode.
     public func isSame(as other: PushTarget) -> Bool {
         provider.utf8.elementsEqual(other.provider.utf8)
             && token.utf8.elementsEqual(other.token.utf8)
     }
 
-    /// `apply` depends on it, so a change needs a new version of `MachineRules`.
+    /// The token in a normal form. The state machine depends on this form, so a change needs a new
+    /// version of `MachineRules`.
     public var identity: PushIdentity {
         let provider = Bytes(provider)
         if provider.equals("apns") {
@@ -44,7 +46,7 @@ public struct PushTarget: Hashable, Sendable {
         return PushIdentity(provider: provider, address: endpoint ?? Bytes(token))
     }
 
-    /// The address in a Web Push subscription; nil if the token is none.
+    /// The address in a Web Push subscription; nil if the token is no such subscription.
     private var endpoint: Bytes? {
         do throws(JSONFailure) {
             return try JSONValue.parse(Bytes(token))["endpoint"]?.bytes
@@ -66,8 +68,9 @@ public struct PushIdentity: Hashable, Sendable {
 }
 
 extension PushTarget: ByteCodable {
-    /// Stands before options, in place of the provider's length. `additionTag` would not do:
-    /// logs have refused commands whose provider has that length.
+    /// In a target with options, this value comes first, where other targets have the provider's
+    /// length. The usual `additionTag` would be ambiguous: old logs contain refused commands whose
+    /// provider's length equals that tag.
     private static let optionsMark = UInt32.max
 
     public func encode(into writer: inout ByteWriter) {

@@ -4,7 +4,7 @@ public import Base
 public struct CallContext: Hashable, Sendable {
     /// Ascending by user.
     public var facts: [UserFacts] = []
-    /// The referral that has sent the command to this partition; nil at its first partition.
+    /// Set if another partition has redirected the command to this one.
     public var referral: Referral?
     public var search: GroupSearch?
 
@@ -16,12 +16,12 @@ public struct CallContext: Hashable, Sendable {
     }
 }
 
-/// Sends a command on to another partition.
+/// Redirects a command to another partition.
 public struct Referral: Hashable, Sendable {
     public let partition: PartitionID
-    /// The user or chat that a pointer has named.
+    /// The user or chat to which the command's unique key, such as a name, belongs.
     public var id: UInt64?
-    /// The group chat that a creation has found or made, in another group.
+    /// The group chat that a creation has found or made, if another membership group stores it.
     public var chat: FoundChat?
 
     init(to partition: PartitionID) { self.partition = partition }
@@ -50,7 +50,8 @@ public struct FoundChat: Hashable, Sendable {
     }
 }
 
-/// The result of a search, in other groups, for the group chat of exactly some members.
+/// What a call has found when it searched other membership groups for a group chat with exactly the
+/// wanted members.
 public struct GroupSearch: Hashable, Sendable {
     /// Identifies the chats that were searched. If the candidates have changed since, the deciding
     /// group asks for another search.

@@ -1,10 +1,11 @@
 public import Base
 
-/// Something that a command or a note has begun, and for which the caller waits.
+/// Work that a command has started and that finishes later. The caller waits for it.
 public enum Consequence: Hashable, Sendable {
-    /// The notes between two partitions with these numbers, and all that they cause.
+    /// The cross-partition commands with these numbers between two partitions, and all further work
+    /// that they cause.
     case crossPartitionCommands(from: PartitionID, to: PartitionID, first: UInt64, last: UInt64)
-    /// A change in the outbox.
+    /// A change in the outbox, which the chat's message group must apply.
     case change(ChatID, version: UInt64)
 
     /// The partition that knows whether the consequence is done.

@@ -1,6 +1,7 @@
 public import Base
 
-/// A note on its way. Its number is higher than that of every earlier note of its sender.
+/// A cross-partition command on its way to its receiver. Its number is higher than that of every
+/// earlier command from its sender.
 public struct SentCrossPartitionCommand: Hashable, Sendable {
     public let sender: PartitionID
     public let number: UInt64
@@ -14,7 +15,8 @@ public struct SentCrossPartitionCommand: Hashable, Sendable {
     }
 }
 
-/// The oldest notes that one group has for another, in the order of their numbers.
+/// The oldest cross-partition commands that one membership group has for another, in the order of
+/// their numbers.
 public struct CrossPartitionBatch: Hashable, Sendable {
     public let commands: [SentCrossPartitionCommand]
 

@@ -2,13 +2,14 @@ public import Base
 
 /// A list that has a limit, and whose items can refer to accounts that were deleted since.
 public enum LimitedList: Hashable, Sendable {
-    /// The user's chats, and the requests among them.
+    /// The user's chats, including chat requests.
     case chats(of: UserID)
     case blocks(by: UserID)
     case bans(in: ChatID)
     case silences(in: ChatID)
 
-    /// The accounts in one answer or command about a list. That is more than any limit allows.
+    /// The most accounts in one answer or command about a list. It is above the limit of every
+    /// list.
     public static let usersMaximum = 16_384
 
     /// The partition that stores the list.

@@ -2,20 +2,23 @@ public import Base
 
 /// A command that exists because a cluster can have several membership groups.
 public enum PartitionCommand: Hashable, Sendable {
-    /// Applies the notes for this group's partitions that it has not applied yet.
+    /// Applies those cross-partition commands of the batch that this group has not applied yet.
     case receive(CrossPartitionBatch)
-    /// The group with these partitions has applied the notes up to this number.
+    /// Removes delivered cross-partition commands from the queue: the group with these partitions
+    /// has applied them up to this number.
     case remove(PartitionRange, through: UInt64)
-    /// Tells these partitions again what they should know, after one side has lost entries.
+    /// Sends these partitions everything again that they should know from this group, after one of
+    /// the two groups has lost log entries. `from` is 0, or the position in the last reply.
     case resynchronise(towards: PartitionRange, from: UInt64)
     /// A command together with what its call has learned from other groups.
     case informed(MembershipCommand, CallContext)
     /// Changes nothing. The reply names this change, so that its caller waits for it.
     case awaitChange(FoundChat)
-    /// An account was erased, or a deleted chat was purged. Any group may have had a name, a token
-    /// or a title in its log and snapshots.
+    /// Records that an account was erased, or that a deleted chat was purged. Every membership
+    /// group gets this command, because any of them may have had the name, a push token or the
+    /// title in its log and snapshots.
     case countErasure
-    /// These accounts are deleted, so they must take no room in the list.
+    /// These accounts are deleted, so they must no longer count towards the limit of the list.
     case makeRoom(in: LimitedList, deleted: [UserID])
 
     /// Whether a second execution would change nothing.
@@ -26,15 +29,19 @@ public enum PartitionCommand: Hashable, Sendable {
 
 /// A reply that tells an `AccountCall` how to go on.
 public enum PartitionReply: Hashable, Sendable {
-    /// The reply counts when the consequences are done.
+    /// The command is applied. The caller gets the reply once the consequences are done.
     case after([Consequence], MembershipReply)
-    /// Nothing has changed. Another partition decides.
+    /// Nothing has changed. The call must send the command to another partition.
     case referred(Referral)
-    /// Nothing has changed. Facts were missing or old, or another call has claimed the key.
+    /// Nothing has changed, and the call must start again. Its `UserFacts` were missing or
+    /// outdated, or another call has reserved the command's unique key.
     case again
-    /// A note carries the command on. Its trail has the reply.
+    /// There is no result yet. This partition has reserved the command's unique key, such as an
+    /// external id, and has forwarded the command to the partition that must execute it. That
+    /// partition keeps the result for five minutes, and the caller polls for it there.
     case claimed
-    /// Nothing has changed. One of these chats of other groups may have exactly the members.
+    /// Nothing has changed. One of these chats, which other membership groups store, may have
+    /// exactly the wanted members. The call must check them, and send the command again.
     case search([ChatID])
 }
 
@@ -116,7 +123,8 @@ extension PartitionReply: ByteCodable {
 }
 
 extension ByteReader {
-    /// Bounds the depth of a value that contains another of its type.
+    /// Throws if the next byte is this tag. That keeps a value from containing another of its own
+    /// case, whose depth would have no bound.
     func refuseNesting(of tag: UInt8) throws(DecodeFailure) {
         var ahead = self
         try expect(try ahead.read(UInt8.self) != tag, "a nested value")

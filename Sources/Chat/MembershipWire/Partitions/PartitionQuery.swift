@@ -4,14 +4,15 @@ public import Base
 public enum PartitionQuery: Hashable, Sendable {
     case timeline
     case facts([UserQuestion])
-    /// What is left of these consequences.
+    /// Asks which of these consequences are not done yet, and what further work they have caused.
     case progress([Consequence])
     case chats(of: UserID)
-    /// The oldest of these chats that is a group of exactly these members, which ascend.
+    /// Asks for the oldest of these chats that is a group chat with exactly these members. The
+    /// members are ascending.
     case group(among: [ChatID], of: [UserID], isSealed: Bool = false)
     /// Asks which users of `among` have blocked the user `of`.
     case blockers(of: UserID, among: [UserID])
-    /// Whether a valid key may act for this user.
+    /// Asks whether this server key, which is known to be valid, may act for this user.
     case subject(UserID, of: ServerKey)
     /// Asks for the first of these lists that is at its limit.
     case fullList(among: [LimitedList])
@@ -25,11 +26,12 @@ public enum PartitionAnswer: Hashable, Sendable {
     /// The call must ask this query instead.
     case instead(MembershipQuery)
     case facts([UserFacts])
-    /// `reply` is that of a command which a note has carried.
+    /// `reply` is the result of a command that was forwarded after the reply `claimed`.
     case progress(left: [Consequence], reply: MembershipReply?)
     case chats([ChatID])
     case group(FoundChat?)
-    /// `users` are the accounts that take room in the list. The list is nil if none is full.
+    /// `users` are the accounts that count towards the list's limit. The list is nil if none is
+    /// full.
     case fullList(LimitedList?, users: [UserID])
 }
 

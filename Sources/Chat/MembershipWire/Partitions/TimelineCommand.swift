@@ -1,15 +1,17 @@
 public import Base
 public import ChatTypes
 
-/// A command that exists once the group has a timeline.
+/// A command that voids all tokens, or repairs the state after a loss of log entries. It is refused
+/// until the group has a `Timeline`.
 public enum TimelineCommand: Hashable, Sendable {
-    /// Begins another `TokenEpoch`. Server keys stay valid.
+    /// Invalidates all tokens of all users, by beginning another `TokenEpoch`. Server keys stay
+    /// valid.
     case voidTokens
     /// Puts a repair of each chat into the outbox. The digests describe the chats as their message
     /// group has them.
     case repair([ChatDigest])
-    /// The comparison with this message group, or the restatement to this membership group, is
-    /// done. The timeline is that of the other group.
+    /// Records that the reconciliation with this message group, or the resynchronisation of this
+    /// membership group, is done. The timeline is that of the named group.
     case agree(ReplicaGroupID, Timeline)
 }
 

@@ -17,8 +17,8 @@ public struct UserQuestion: Hashable, Sendable, ByteCodable {
     }
 }
 
-/// The answer to a `UserQuestion`. A command carries one for each user of another group, so all
-/// replicas decide by the same facts. The facts are not locked, and may have changed since.
+/// The answer to a `UserQuestion`. A command carries one for each user of another membership group,
+/// so all replicas decide by the same facts. The facts are not locked, and may have changed since.
 public struct UserFacts: Hashable, Sendable, ByteCodable {
     public struct Marks: OptionSet, Hashable, Sendable, ByteCodable {
         public static let exists = Marks(rawValue: 1)
@@ -36,11 +36,12 @@ public struct UserFacts: Hashable, Sendable, ByteCodable {
     }
 
     public let user: UserID
-    /// The number of the last note that the user's group had queued when it gave these facts.
+    /// The number of the last cross-partition command that the user's group had queued when it gave
+    /// these facts. It lets the deciding group notice that they may be outdated.
     public let lastCommandNumber: UInt64
     public var marks: Marks = []
     public var needsConsent = false
-    /// Why the user's privacy settings or limits forbid a request from the sender; nil if they
+    /// Why the user's privacy settings or limits forbid a chat request from the sender; nil if they
     /// allow it.
     public var refusalOfRequest: MembershipRefusal?
     /// When the user declined the sender. The deciding group judges whether that still counts,

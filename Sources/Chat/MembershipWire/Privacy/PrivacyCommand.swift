@@ -1,23 +1,24 @@
 public import Base
 public import ChatTypes
 
-/// What needs the consent of a user, and how it is given or refused.
+/// Commands about chat requests, which need the recipient's consent, and about privacy settings.
 public enum PrivacyCommand: Hashable, Sendable {
-    // The first three are a user's. Unlike the commands of keys and of earlier formats, they make
-    // the chat a request to those who are not the actor's friends.
+    // The first three commands come from users. They make the chat a chat request for each
+    // recipient who is not the actor's friend. Server keys and earlier formats use the plain
+    // `MembershipCommand`s of the same names, which never do that.
     case createDirect(actor: UserID, other: UserID)
     case createGroup(CreateGroup)
-    /// Without `mayAdd`, it only changes roles.
+    /// If `mayAdd` is false, it only changes the role of an existing member.
     case setMember(actor: UserID, chat: ChatID, user: UserID, role: ChatRole?, mayAdd: Bool)
-    /// Like `createDirect` for a chat that exists. It creates none.
+    /// Returns the existing direct chat of the two users, and never creates one.
     case findDirect(actor: UserID, other: UserID)
     case accept(ChatID, by: UserID)
     case decline(ChatID, by: UserID)
-    /// All requests of one sender, for chats and for a friendship.
+    /// Declines all chat requests and the friend request of one sender.
     case declineAll(of: UserID, by: UserID)
     case choose(PrivacyChange, by: UserID)
 
-    /// The command that does the same without a request; nil if there is none.
+    /// The plain command that does the same but makes no chat request; nil if there is none.
     public var withoutRequest: MembershipCommand? {
         switch self {
         case .createDirect(let actor, let other): .createDirect(actor: actor, other: other)
@@ -29,14 +30,16 @@ public enum PrivacyCommand: Hashable, Sendable {
     }
 }
 
-/// A member has written in a chat, or has read a group. That accepts a request.
+/// A member has written in a chat, or has read a group chat. If the chat was a chat request to that
+/// member, this accepts it.
 public struct AnsweredChat: Hashable, Sendable {
-    /// In one command.
+    /// The most items in one command.
     public static let countMaximum = 4_096
 
     public var chat: ChatID
     public var user: UserID
-    /// The chat's version then. A late repeat must not accept the request of a later addition.
+    /// The chat's version when the member wrote or read. If the member has since left and was added
+    /// again, a late retry must not accept the new chat request.
     public var membersVersion: UInt64
 
     public init(chat: ChatID, user: UserID, membersVersion: UInt64) {

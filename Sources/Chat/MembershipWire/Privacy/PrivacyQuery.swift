@@ -5,9 +5,9 @@ public enum PrivacyQuery: Hashable, Sendable {
     case choices(of: UserID)
     /// Answered like the plain query, with what the viewer may see.
     case profiles(ProfileQuery, for: Viewer)
-    /// Leaders refuse it. The case keeps its tag from being used again.
+    /// No longer supported: leaders refuse it. The case remains so that its tag is not used again.
     case directory(String, position: UInt64, for: Viewer)
-    /// From whom each sign is withheld.
+    /// Asks, for each receipt or signal, which users of its audience must not get it.
     case withheld([SignOfLife])
     /// Asks in which of these pairs `by` hides from `user` that `by` is offline.
     case absencesHidden(among: [UserBlock])
@@ -15,16 +15,16 @@ public enum PrivacyQuery: Hashable, Sendable {
     case blockers(of: UserID, in: ChatID)
     case bans(of: ChatID, for: UserID)
 
-    /// The user's friends, then the partners of her direct chats: `peopleMaximum` at most.
+    /// The user's friends, then the partners of the user's direct chats: `peopleMaximum` at most.
     case contacts(of: UserID)
-    /// Those of the users whom `directoryByWords` finds, in the same order.
+    /// Those of the listed users whom `directoryByWords` would find, in the same order.
     case directoryMatches(String, among: [UserID], for: Viewer)
-    /// Searches some accounts from `position` on. Each word of the text must begin some word of
-    /// either name.
+    /// Searches some accounts from `position` on. Each word of the text must begin a word of the
+    /// account's name or display name.
     case directoryByWords(String, position: UInt64, for: Viewer)
-    /// Answered with the sender if this request is open, and otherwise with no user.
+    /// Answered with the sender if this friend request is open, and otherwise with no user.
     case friendRequest(from: UserID, to: UserID)
-    /// Like `bans`, for a key that manages all chats.
+    /// Like `bans`, for a server key that manages all chats.
     case bansForKey(of: ChatID)
 }
 
@@ -50,7 +50,8 @@ public struct Viewer: Hashable, Sendable {
     public var user: UserID
     /// Whether the viewer finds only bots and the members of the viewer's own chats.
     public var needsSharedChat: Bool
-    /// The viewer's chats, for groups that do not have this account.
+    /// The viewer's chats. They are sent along for membership groups that do not store the viewer's
+    /// account.
     public var chats: [ChatID]?
 
     public init(_ user: UserID, needsSharedChat: Bool = false) {
@@ -59,11 +60,12 @@ public struct Viewer: Hashable, Sendable {
     }
 }
 
-/// Something that tells other members of a chat what a user does.
+/// A receipt or a signal: it tells other members of a chat that a user is active, so privacy
+/// settings and blocks can withhold it.
 public struct SignOfLife: Hashable, Sendable {
     public enum Kind: UInt8, Hashable, Sendable, ByteCodable {
         case receipt = 0
-        /// Also typing.
+        /// Includes typing indicators.
         case signal = 1
     }
 

@@ -4,9 +4,11 @@ public import ChatTypes
 /// A chat that a stranger began with a user or added the user to, until the user accepts it.
 public struct ChatRequest: Hashable, Sendable, ByteCodable {
     public var from: UserID
-    /// Only a direct chat stays when it is declined. The sender cannot write in it.
+    /// After a decline, the sender cannot write in the chat. Only a direct chat stays in the list
+    /// when it is declined; the user leaves a group chat.
     public var isDeclined: Bool
-    /// Whether it causes no notification, because its sender had asked within the day before.
+    /// Whether the request causes no notification, because its sender had made another request
+    /// within the previous day.
     public var isSilent: Bool
 
     public init(from sender: UserID, isDeclined: Bool = false, isSilent: Bool = false) {
@@ -28,7 +30,7 @@ public struct ChatRequest: Hashable, Sendable, ByteCodable {
     }
 }
 
-/// The bounds of the requests that wait for one user.
+/// The limits on the chat requests and friend requests that wait for one user.
 public enum RequestBound: UInt8, Hashable, Sendable, ByteCodable {
     case chatsOfOneSender = 0
     case chats = 1
@@ -42,7 +44,7 @@ public enum RequestBound: UInt8, Hashable, Sendable, ByteCodable {
         }
     }
 
-    /// What it counts, for the words of a refusal.
+    /// What the limit counts, for the error message.
     public var unit: String {
         switch self {
         case .chatsOfOneSender: "open chat requests from one sender"
@@ -52,21 +54,24 @@ public enum RequestBound: UInt8, Hashable, Sendable, ByteCodable {
     }
 }
 
-/// The choices of one user, and the senders who have asked or were declined lately.
+/// One user's privacy settings, and the senders who have recently made a chat request or friend
+/// request, or were declined.
 public struct UserPrivacy: Hashable, Sendable {
     private static let declinedMilliseconds: UInt64 = 24 * 3_600_000
-    /// More than all the requests that can wait for one user. One more replaces the oldest.
+    /// The most declined senders that are remembered, which is more than the requests that can wait
+    /// for one user. A further sender replaces the oldest.
     private static let declinedMaximum = 4_096
-    /// A further sender replaces the oldest in `asked`.
+    /// The most senders in `asked`. A further sender replaces the oldest.
     private static let askedMaximum = 200
 
     public var choices = PrivacyChoices()
     private var declined = UserTimes()
-    /// When each sender made the last request for a chat that was not silent. For a friend, the
-    /// last addition to a group chat.
+    /// When each sender last made a chat request that notified the user. For a friend, it is the
+    /// time of the last addition to a group chat.
     private var asked = UserTimes()
-    /// The same for friend requests. They must not silence a chat, because a hook may get no
-    /// notifications of them.
+    /// When each sender last made a friend request that notified the user. This is a separate
+    /// table, because a hook may not be told of friend requests. They must therefore not suppress
+    /// the notification of a chat request.
     private var askedForFriendship = UserTimes()
 
     public init() {}
@@ -81,16 +86,16 @@ public struct UserPrivacy: Hashable, Sendable {
         declined.record(sender, at: now, keeping: Self.declinedMaximum)
     }
 
-    /// A new request. It is silent if the sender has made one within a day that was not, whatever
-    /// has become of that one.
+    /// Records a new chat request. It is silent if a chat request from the same sender has notified
+    /// the user within the last day, even if that request is no longer open.
     public mutating func takeRequest(from sender: UserID, at now: WallTime) -> ChatRequest {
         let isSilent = asked[sender].map { Self.counts($0, at: now) } ?? false
         if !isSilent { asked.record(sender, at: now, keeping: Self.askedMaximum) }
         return ChatRequest(from: sender, isSilent: isSilent)
     }
 
-    /// Notes a friend request, and returns whether it may ring: not if a request of this sender
-    /// could ring within the last day.
+    /// Records a friend request, and returns whether it may notify the user. It may not if a
+    /// request from this sender was allowed to notify within the last day.
     public mutating func takeFriendRequest(from sender: UserID, at now: WallTime) -> Bool {
         let earlier = [asked[sender], askedForFriendship[sender]].compactMap(\.self)
         guard !earlier.contains(where: { Self.counts($0, at: now) }) else { return false }
@@ -98,25 +103,29 @@ public struct UserPrivacy: Hashable, Sendable {
         return true
     }
 
-    /// A new friend's earlier request for a chat must not pass for an addition.
+    /// Forgets the sender, who has become a friend. For friends, `asked` means an addition to a
+    /// group chat, so an earlier chat request must not stay there.
     public mutating func befriend(_ sender: UserID) {
         declined[sender] = nil
         asked[sender] = nil
     }
 
-    /// A friend has added the user to a group chat, by a call of their own.
+    /// Records that a friend has added the user to a group chat. Additions by imports and server
+    /// keys are not recorded.
     public mutating func recordAddition(by friend: UserID, at now: WallTime) {
         asked.record(friend, at: now, keeping: Self.askedMaximum)
     }
 
-    /// The users who have asked or added this one within a day, ascending.
+    /// The users who have sent a chat request or added this user to a group chat within the last
+    /// day, ascending.
     public func recentSenders(at now: WallTime) -> [UserID] {
         asked.all.filter { Self.counts($0.time, at: now) }.map(\.user)
     }
 
     public mutating func admit(_ sender: UserID) { declined[sender] = nil }
 
-    /// In both directions, because log time goes back after a clock was far ahead.
+    /// Whether `time` is less than a day from `now`. It may also be later than `now`, because log
+    /// time goes back when a clock that was far ahead is corrected.
     static func counts(_ time: WallTime, at now: WallTime) -> Bool {
         let (age, overflows) = now.milliseconds.subtractingReportingOverflow(time.milliseconds)
         return !overflows && age.magnitude < declinedMilliseconds
