@@ -1,7 +1,8 @@
 internal import Base
 internal import MembershipWire
 
-/// Finds the places of users or chats by a key that they contain. It is split into buckets, so that
+/// A hash index from a key, such as a name, to a place: an index in an array of users or chats. It
+/// does not store the keys, but reads them from the array. It is split into buckets, so that
 /// growing moves few entries at a time.
 ///
 /// Each process seeds its hashes differently, so clients cannot choose keys that collide.
@@ -24,7 +25,8 @@ struct LookupTable<Key: Hashable>: Sendable {
         return true
     }
 
-    /// For elements with several keys, which `add` and `remove` keep up to date.
+    /// The lookup for elements that have several keys. The caller keeps these up to date with `add`
+    /// and `remove`.
     func place(of key: Key, where hasKey: (Int) -> Bool) -> Int? {
         let (bucket, hash) = Self.hash(key)
         return buckets[bucket].find(hash) { hasKey(Int($0)) }.map { Int($0) }
@@ -64,10 +66,11 @@ extension MembershipMachine {
         names.insert(users.count, for: name) { [users] in AccountName(users[$0].name) }
     }
 
-    /// The place of the direct chat of two users.
+    /// The index in `chats` of the direct chat of two users.
     func index(of pair: DirectPair) -> Int? { directs.place(of: pair) { DirectPair(chats[$0]) } }
 
-    /// Makes the chat that is added next that of two users. Returns false if they have one.
+    /// Registers the chat that is added next as the direct chat of two users. Returns false if they
+    /// have one already.
     mutating func reserve(_ pair: DirectPair) -> Bool {
         directs.insert(chats.count, for: pair) { [chats] in DirectPair(chats[$0]) }
     }

@@ -11,7 +11,7 @@ public enum MembershipEffect: Hashable, Sendable {
     case listChanged(user: UserID, chat: ChatID, isAdded: Bool)
     /// All devices of the user are told.
     case updated(UserID, UserUpdate)
-    /// The recipient's devices should ring.
+    /// The recipient's devices should get a notification.
     case friendRequested(FriendRequest)
     /// The badges of the user's devices may be wrong now.
     case countingChanged(CountingChange)
@@ -19,10 +19,10 @@ public enum MembershipEffect: Hashable, Sendable {
     case accountChanged(UserID, AccountEvent, except: LogInID?)
     /// Tokens are invalid. All nodes must know it before the caller is answered.
     case revoked(Revocation)
-    /// The same for all tokens.
+    /// The tokens of all users are invalid. All nodes must know it before the caller is answered.
     case tokensVoided
-    /// These users may have won or lost the right to see the presence of the first one.
+    /// The listed users may have gained or lost the right to see the presence of the user `of`.
     case audienceChanged(of: UserID, [UserID])
-    /// For the leader: notes wait for this partition of another group.
+    /// For the leader: cross-partition commands wait to be sent to this partition of another group.
     case commandQueued(PartitionID)
 }

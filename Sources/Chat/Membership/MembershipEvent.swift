@@ -4,15 +4,16 @@ public import MembershipWire
 
 /// What the leader of the membership group streams to other nodes.
 public enum MembershipEvent: Hashable, Sendable {
-    /// For the nodes on which the user has a socket. A change between two users also goes to those
-    /// of the other one, who is not told but may no longer see the user's presence.
+    /// For the nodes on which the user has a socket. A change of a friendship or a block also goes
+    /// to the other user's nodes. That user is not told, but may lose the right to see the first
+    /// user's presence.
     case updated(UserID, UserUpdate)
     /// For every node.
     case revoked(Revocation)
-    /// For every node, which then reads the new epoch with the revocations.
+    /// For every node, which then reads the new token epoch with the revocations.
     case tokensVoided
-    /// For the nodes on which one of the listed users has a socket. They check again whether these
-    /// may see the presence of the first one.
+    /// For the nodes on which one of the listed users has a socket. These nodes check again whether
+    /// the listed users may see the presence of the user `of`.
     case audienceChanged(of: UserID, [UserID])
     /// For the nodes on which the user has a socket.
     case accountChanged(UserID, AccountEvent, except: LogInID?)
@@ -29,7 +30,8 @@ public enum MembershipEvent: Hashable, Sendable {
 }
 
 extension MembershipMachine {
-    /// The event for an effect, if it concerns a user for whom `isHere` holds, or all nodes.
+    /// The event that one node gets for an effect; nil if it gets none. `isHere` says which users
+    /// have a socket on that node.
     public func effect(
         of effect: MembershipEffect, where isHere: (UserID) -> Bool
     ) -> MembershipEvent? {

@@ -3,7 +3,8 @@ internal import ChatTypes
 public import MembershipWire
 
 extension MembershipMachine {
-    /// With the index, a search of the directory finds the same users in fewer queries.
+    /// Like `answer`, but a search of the directory also extends `NameIndex`. The index changes no
+    /// result, but lets later searches finish in fewer queries.
     public mutating func serve(_ query: Bytes) -> MachineResponse {
         let decoded = Self.decode(query)
         if case .success(.privacy(.directoryByWords)) = decoded { extendNameIndex() }
@@ -104,7 +105,8 @@ extension MembershipMachine {
         .outbox(pendingChats.chats(after: last, limit: limit).compactMap(nextChange(of:)))
     }
 
-    /// A thousand long texts would not fit one frame between nodes.
+    /// Profiles without `about` and `data`, because a thousand long texts would not fit one frame
+    /// between nodes.
     private func people(_ wanted: [UserID]) -> [Profile] {
         wanted.prefix(MembershipBounds.peopleMaximum).compactMap { user in
             var profile = profile(of: user)
@@ -142,8 +144,9 @@ extension MembershipMachine {
         return users[index].isDeleted ? .refused(.notFound) : account(of: user(at: index))
     }
 
-    /// The time of an answer must not tell whether an address has an account. So the query for an
-    /// unknown one is sent on to another group, as a pointer would send it.
+    /// The response time must not reveal whether an address has an account. The query for a known
+    /// address is usually referred to the account's group, so the query for an unknown address is
+    /// referred to some group too.
     private func account(at address: UniqueKey) -> MembershipAnswer {
         if let owner = owner(of: address) { return account(of: UserID(owner)) }
         let decoy = PartitionID.inAccounts(id: XXH64.hash(address.bytes))

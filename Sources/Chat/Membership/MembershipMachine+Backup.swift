@@ -3,7 +3,8 @@ internal import ChatTypes
 internal import MembershipWire
 
 extension MembershipMachine {
-    /// Shows each chat with the versions that its message group can have at this log index.
+    /// Visits each chat, with the range of versions that its message group can have reached at this
+    /// log index.
     public func forEachChat(_ body: (ChatID, _ versions: ClosedRange<UInt64>) -> Void) {
         for place in 0..<chats.count {
             let delivered = UInt64(chats[place].delivered.count)
@@ -11,14 +12,15 @@ extension MembershipMachine {
         }
     }
 
-    /// Shows each user whose picture is an attachment.
+    /// Visits each user whose picture is an attachment.
     public func forEachUserPicture(_ body: (UserID, AttachmentID) -> Void) {
         apps.avatars.visitAll { user, avatar in
             if let id = avatar.text.flatMap(AttachmentID.init(text:)) { body(user, id) }
         }
     }
 
-    /// The same for group chats, with the changes that are still in the outbox.
+    /// Visits each group chat whose picture is an attachment. This includes pictures whose change
+    /// is still in the outbox.
     public func forEachGroupPicture(_ body: (ChatID, AttachmentID) -> Void) {
         for place in 0..<chats.count {
             let avatar = chats[place].extras.settings.avatar

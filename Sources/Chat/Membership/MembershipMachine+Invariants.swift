@@ -13,9 +13,10 @@ internal import MembershipWire
 // - A deleted chat has no members and no external id.
 // - No member is banned, and no admin or owner is silenced.
 // - The list and the count of pending changes agree with the outboxes of the chats.
-// - Waiting notes are in the order of their numbers.
-// - A group with all partitions has no pointers and no notes. There, a user's chat list has exactly
-//   the chats in which the user is a member, and both users of a pair see the same relation.
+// - Queued cross-partition commands are in the order of their numbers.
+// - A group with all partitions has no pointers and no queued commands. There, a user's chat list
+//   has exactly the chats in which the user is a member, and both users of a pair see the same
+//   relation.
 extension MembershipMachine {
     /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
     public func checkInvariants() {
@@ -74,7 +75,8 @@ extension MembershipMachine {
         invariant(outboxCount == count, "the outbox counts \(outboxCount) of \(count) changes")
     }
 
-    /// Other groups learn these things by notes, so their copies may be behind.
+    /// Checks what holds only in a group with all partitions. With several groups, copies can be
+    /// behind while cross-partition commands are on their way.
     private func checkUndividedState() {
         invariant(
             pointers.rows.isEmpty && crossPartitionQueue.count == 0, "an undivided group has notes")

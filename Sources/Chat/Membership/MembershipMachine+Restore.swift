@@ -2,8 +2,9 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// A snapshot leaves out what follows from the rest: names, pairs, the owners of push tokens, of
-// addresses and of linked identities, chat lists, the pending chats.
+// A snapshot leaves out what can be derived from the rest, and a restore rebuilds it: the indexes
+// of names and of direct chats, the owners of push tokens, addresses and linked identities, the
+// chat lists, and the set of chats with pending changes.
 extension MembershipMachine {
     mutating func restoreUser(
         from reader: inout ByteReader, isFirst: Bool

@@ -2,18 +2,38 @@ public import Base
 internal import ChatTypes
 internal import MembershipWire
 
-/// The state machine of a membership group: accounts and their devices, chats and their members,
-/// and an outbox of changes that the chats' message groups have not applied yet.
+/// The state machine of a membership group: accounts and their devices, and chats and their
+/// members.
+///
+/// A chat's messages are in a message group, which has a Raft log of its own. That group must know
+/// exactly from which message on a user may read and write. But a change of members depends on
+/// accounts, blocks and limits, which only the membership group knows. No log entry can change both
+/// groups at once.
+///
+/// So this state machine decides each change, gives it the chat's next version, and puts it into
+/// the chat's outbox, all in one command. The leader sends the chat's oldest change to the message
+/// group. The change takes effect when that group adds it to the chat as an entry, and the command
+/// `delivered` then removes it from the outbox. The outbox is replicated, so a new leader sends
+/// what is left. The message group recognises a duplicate by its version.
+///
+/// For example, chat 17 has version 4, and Anna removes Ben. The reply is `pending` with version 5.
+/// The message group adds the `leave` as entry 120, and Ben can read nothing from that entry on.
+/// Anna's call is answered only after that.
+///
+/// Users and chats are stored in arrays. In the extensions of this type, an `index` or a `place` is
+/// usually a position in `users` or `chats`. A group is "divided" if other membership groups have
+/// some of the partitions.
 public struct MembershipMachine: ReplicatedMachine {
     public typealias Effect = MembershipEffect
 
     public let group: ReplicaGroupID
-    /// They never change. The group has the users, chats and keys that fall into them.
+    /// The range never changes. The group stores the users, chats and unique keys that hash to
+    /// these partitions.
     public internal(set) var partitions = PartitionRange.allPartitions
     /// The limits of the command that is being applied.
     private(set) var limits = MachineLimits()
-    /// The format of that command's rules. `follow` leaves it alone: a successor is made by the
-    /// rules of its parent's last command.
+    /// The format of the rules under which the present or last command is applied. `follow` does
+    /// not change it, because a split must follow the rules of the parent's last command.
     private(set) var format: ClusterFormat = .first
     /// Ascending by id, see `index(of:)`.
     var users = ChunkedArray<UserState>()
@@ -34,9 +54,9 @@ public struct MembershipMachine: ReplicatedMachine {
     /// Milliseconds of log time since the first `AccountCommand`, without jumps: clocks that were
     /// far ahead for a while must not end a revocation.
     private(set) var accountsAge: UInt64 = 0
-    /// The latest log time since then. Tokens have been issued until then at most.
+    /// The highest log time of any command about accounts. No token was issued later.
     private(set) var latestTime = WallTime(milliseconds: .min)
-    /// The format version of this state's snapshots.
+    /// The version in which this state's snapshots are written.
     var version = MembershipSnapshot.firstVersion
     var pendingChats = PendingChats()
     var outboxCount = 0
@@ -44,17 +64,20 @@ public struct MembershipMachine: ReplicatedMachine {
     var pointers = PointerTable()
     var crossPartitionQueue = CrossPartitionQueue()
     var trails = Trails()
-    /// Whether such a group has counted an erasure, so that a restore counts one too.
+    /// Whether a divided group has ever counted an erasure. Snapshots store this, so that
+    /// `erasuresCount` is not 0 after a restore.
     var knowsOfErasure = false
-    /// What the command that is being applied has brought along, and what it has begun.
+    /// For the command that is being applied: what its call has read from other groups, and the
+    /// work for which the caller must wait.
     var context = CallContext()
     var consequences: [Consequence] = []
-    /// The time that this command wants for all changes that it decides.
+    /// During an import, the time that the present command gives to all its changes.
     private(set) var importTime: WallTime?
     /// The devices that this command has added or removed, with the index of their user.
     var deviceChanges: [(index: Int, change: DeviceChange)] = []
     /// Rises with each erasure of an account and each purge of deleted chats, and is 0 only if
-    /// there never was one. It is no part of the state: replicas may differ.
+    /// there never was one. It is not part of the replicated state, so replicas may have different
+    /// counts.
     public internal(set) var erasuresCount = 0
     /// The log index and the log time of the last command. The index never decreases.
     private(set) var applied: AppliedPosition
@@ -93,7 +116,8 @@ public struct MembershipMachine: ReplicatedMachine {
         try reader.expectEnd()
     }
 
-    /// A successor without users and chats. It goes on with its parent's clocks and numbers.
+    /// Makes the empty state of a successor in a split. It continues its parent's clocks and
+    /// counters.
     init(group: ReplicaGroupID, continuing parent: MembershipMachine) {
         self.init(group: group)
         applied = AppliedPosition(index: parent.applied.index, time: parent.applied.time)
@@ -108,7 +132,8 @@ public struct MembershipMachine: ReplicatedMachine {
         if version != MembershipSnapshot.firstVersion {
             accountsAge += MembershipBounds.step(from: applied.time, to: position.time)
         }
-        // An empty group that is upgraded draws an epoch of tokens while nodes serve clients.
+        // A group that has never had a command has just drawn its token epoch. After an upgrade,
+        // nodes may be serving clients already, so they must be told.
         if applied.index == .zero, restores.timeline != nil { effects.append(.tokensVoided) }
         applied = AppliedPosition(
             index: max(applied.index, position.index), time: position.time)
@@ -122,9 +147,11 @@ public struct MembershipMachine: ReplicatedMachine {
             return MembershipReply.refused(.undecodable).encoded()
         }
         let reply = call(decoded, into: &effects)
-        // After the reply, because a log-out must not wait for the groups of all the user's chats.
+        // This comes after the reply is made, so the caller does not wait for these notices.
+        // Otherwise a log-out would need the groups of all the user's chats.
         if !deviceChanges.isEmpty { announceDeviceChanges(into: &effects) }
-        // Nobody waits for these, but the leader must send them.
+        // No caller waits for the remaining consequences, but the leader must still be told to send
+        // their commands.
         if !consequences.isEmpty { _ = takeConsequences(into: &effects) }
         return reply.encoded()
     }
@@ -190,7 +217,8 @@ public struct MembershipMachine: ReplicatedMachine {
         }
     }
 
-    /// Runs a command that may have a `uniqueKey`, once that key is settled.
+    /// Runs a command that may have a `uniqueKey`, once it is clear that no other group gives that
+    /// key away.
     mutating func carryOut(
         keyed command: MembershipCommand, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -207,7 +235,8 @@ public struct MembershipMachine: ReplicatedMachine {
         users.append(user)
     }
 
-    /// Nil if no id is left. Like those of users and chats, it falls into this group's partitions.
+    /// Returns the next device id; nil if none is left. Like the ids of users and chats, it falls
+    /// into this group's partitions, so no other group gives the same id.
     mutating func newDevice() -> DeviceID? {
         guard devicesCreated < .max else { return nil }
         let id = Numbering.firstID(from: devicesCreated + 1, in: partitions)
@@ -215,12 +244,12 @@ public struct MembershipMachine: ReplicatedMachine {
         return DeviceID(id)
     }
 
-    /// The user's place in `users`; nil if no user of this group has this id.
+    /// The user's index in `users`; nil if no user of this group has this id.
     func index(of user: UserID) -> Int? {
         restores.users.place(of: user.rawValue, among: users.count)
     }
 
-    /// The chat's place in `chats`; nil if no chat has this id.
+    /// The chat's index in `chats`; nil if no chat has this id.
     func index(of chat: ChatID) -> Int? {
         restores.chats.place(of: chat.rawValue, among: chats.count)
     }

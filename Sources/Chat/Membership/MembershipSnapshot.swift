@@ -16,7 +16,8 @@ struct MembershipSnapshot: MachineSnapshot {
     let chats: ChunkedArray<ChatRecord>
 
     func encode(into writer: inout ByteWriter) {
-        // More than most states need: pages that stay unused cost nothing, and growing copies all.
+        // Reserves more than most states need. Unused pages cost no memory, whereas growing the
+        // buffer would copy all of it.
         writer.expect(1 << 16 + 512 * (users.count + chats.count))
         writer.write(version | apps.snapshotFlags)
         writer.write(applied.index, applied.time, devicesCreated, UInt32(users.count))

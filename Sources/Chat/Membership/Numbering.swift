@@ -1,10 +1,10 @@
 internal import Base
 
-/// The ids of users, or of chats, by their places in the state. They count from 1, and jump after
-/// each restore or recovery.
+/// Maps the index of a user or chat in the state's array, its "place", to its id and back. Ids
+/// count from 1, and jump ahead after each restore or recovery, so that no lost id is given again.
 ///
-/// A group with some of the partitions gives only ids that fall into them. So no two groups give
-/// the same.
+/// If there are several membership groups, each gives only ids that hash to its own partitions. So
+/// no two groups give the same id.
 struct Numbering: Sendable {
     private struct Jump: Sendable {
         let place: Int
@@ -14,7 +14,8 @@ struct Numbering: Sendable {
 
     /// Ascending by place and by id.
     private var jumps: [Jump] = []
-    /// Instead of the jumps, in a group that has some of the partitions.
+    /// A group that has only some of the partitions lists all its ids here, and does not use
+    /// `jumps`.
     private var table: Table?
 
     private struct Table: Sendable {
@@ -26,7 +27,7 @@ struct Numbering: Sendable {
 
     init() {}
 
-    /// For a successor, whose parent has given the ids below `next`.
+    /// For a successor in a split, whose parent has given the ids below `next`.
     init(in partitions: PartitionRange, from next: UInt64) {
         table = Table(partitions: partitions, next: Self.firstID(from: next, in: partitions))
     }
@@ -36,10 +37,10 @@ struct Numbering: Sendable {
         return (lowest...UInt64.max).first { partitions.contains(.inAccounts(id: $0)) } ?? .max
     }
 
-    /// The successor takes over an element of its parent.
+    /// In a split, appends the id of a user or chat that the successor takes over.
     mutating func keep(_ id: UInt64) { table?.ids.append(id) }
 
-    /// A new element has got the next id.
+    /// Call it when a new user or chat has got the next id.
     mutating func advance() {
         guard let next = table?.next, let partitions = table?.partitions else { return }
         table?.ids.append(next)
@@ -71,7 +72,10 @@ struct Numbering: Sendable {
         return id > 0 && id <= UInt64(end) ? Int(id) - 1 : nil
     }
 
-    /// - Precondition: no element has `place` yet, and `id` is above the one that it would get.
+    /// Makes `id` the next id.
+    ///
+    /// - Precondition: no element has `place` yet, and `id` is above the id that the next element
+    ///   would otherwise get.
     mutating func jump(to id: UInt64, at place: Int) {
         if let partitions = table?.partitions {
             table?.next = Self.firstID(from: id, in: partitions)

@@ -5,10 +5,11 @@ internal import MembershipWire
 /// `AccessCommand`.
 ///
 /// Tokens get stolen: they lie on laptops, in backups and in logs. The rule is that **a token alone
-/// never becomes the account**. It can read and write messages until its log-in is ended. But it
-/// cannot add a way into the account that would outlast the log-in: a password, a recovery address,
-/// a second factor or an outside identity. These need **proof**, which is the password with a
-/// one-time code if the second factor is on, or a log-in that began a moment ago.
+/// is never enough to take over the account**. Its holder can read and write messages until the
+/// log-in is ended, but cannot add a way into the account that would outlast the log-in: a
+/// password, a recovery address, a second factor or an outside identity. These need **proof**,
+/// which is the password with a one-time code if the second factor is on, or a log-in that began a
+/// moment ago.
 ///
 /// The state machine decides this, not the node that has the request. A node's check would race
 /// with the end of the log-in, and two nodes could accept the same one-time code.
@@ -20,18 +21,22 @@ struct AccountAccess: Hashable, Sendable {
         let logIn: LogInID
     }
 
-    /// See `AccessStatus` for these three.
+    /// `AccessStatus` explains `version`, `codesEnded` and `recovery`.
     var version: UInt64 = 0
     var codesEnded: UInt64 = 0
     var recovery: RecoveryAddress
-    /// The log-in that has entered the address which waits for its confirmation, if one has.
+    /// The log-in that has entered the unconfirmed address; nil if there is no such address or
+    /// log-in.
     var addressAuthor: LogInID?
     var factor: SecondFactor?
-    /// Without the one that has created the account, which is in `AppState.externalUsers`.
+    /// The identities that were linked later. The identity that has created the account is in
+    /// `AppState.externalUsers`.
     var linked: [OutsideIdentity] = []
-    /// The issuer of that one, or empty for an app. Nil until it has logged in.
+    /// The issuer of the identity that has created the account, or empty for an app. Nil until the
+    /// user has logged in with that identity.
     var firstIssuer: String?
-    /// A hash of the display name that an issuer gave last. Any other name was chosen by the user.
+    /// A hash of the display name that an issuer gave last. If the account's display name differs,
+    /// the user has chosen it, and issuers do not overwrite it.
     var assertedName: UInt64?
     /// Assertions that were issued before this second are refused.
     var assertionsEnded: WallTime?
@@ -58,7 +63,8 @@ struct AccountAccess: Hashable, Sendable {
         return status
     }
 
-    /// Those that `MembershipMachine.accessOwners` finds.
+    /// The linked identities and the confirmed address. `MembershipMachine.accessOwners` finds the
+    /// account by each of them.
     var keys: [UniqueKey] {
         linked.map { UniqueKey(.externalUser, $0.external) }
             + (recovery.confirmed.map { [UniqueKey($0)] } ?? [])

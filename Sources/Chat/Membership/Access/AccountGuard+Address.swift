@@ -5,13 +5,14 @@ internal import MembershipWire
 // Changes the profile's `email`, and the recovery address that follows it.
 
 extension AccountGuard {
-    /// Without proof only the profile's `email` changes, or with `accounts.strict` nothing.
+    /// A caller without proof changes only the profile's `email`, and not the recovery address.
+    /// With `accounts.strict`, such a caller is refused.
     mutating func setEmail(_ text: String, by caller: Caller) -> MembershipRefusal? {
         guard text.utf8.count <= MembershipBounds.emailBytesMaximum else {
             return .invalidField("email")
         }
-        // Clients send back whole profiles. That must not promote an address which a thief has
-        // entered, so only the password does.
+        // Clients send back whole profiles, with `email` unchanged. A thief may have entered that
+        // address, so it becomes the recovery address only if the call has the password.
         let isNew = !text.utf8.elementsEqual(email.utf8)
         guard isNew || caller.proof != nil else { return nil }
         let refusal = refusalOfProof(from: caller)
@@ -38,7 +39,8 @@ extension AccountGuard {
         return nil
     }
 
-    /// Any change ends the mailed codes, so none of them returns with an earlier address.
+    /// Any change of the address invalidates the mailed codes. So going back to an earlier address
+    /// does not make its old codes valid again.
     private mutating func store(_ recovery: RecoveryAddress, by author: LogInID?) {
         guard recovery.encoded() != access.recovery.encoded() else { return }
         access.codesEnded &+= 1
@@ -48,9 +50,9 @@ extension AccountGuard {
 }
 
 extension RecoveryAddress {
-    /// Takes a text that was entered with proof. A typing error must not cost a user a confirmed
-    /// address, so that stays until the next one is confirmed. A server key replaces it at once,
-    /// because it may act for a user who has lost the mailbox.
+    /// Adopts an address that was entered with proof. A confirmed address stays until the new one
+    /// is confirmed, so that a typing error does not lock the user out. A server key replaces the
+    /// address at once, because it may act for a user who has lost the mailbox.
     fileprivate mutating func follow(_ entered: String, isVouched: Bool) {
         if isConfirmed(entered) || entered.utf8.elementsEqual(text.utf8) && !isVouched {
             next = ""

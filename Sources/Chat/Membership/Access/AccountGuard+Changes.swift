@@ -5,7 +5,9 @@ internal import MembershipWire
 // Makes a change whose proof is accepted, and ends the log-ins and codes that must not outlast it.
 
 extension AccountGuard {
-    /// The caller has the proof that the change needs. Nil if it is made.
+    /// Makes the change, and returns nil unless it is refused.
+    ///
+    /// - Precondition: the caller has the proof that the change needs.
     mutating func apply(_ change: AccessChange, by caller: Caller) -> MembershipRefusal? {
         let own = caller.logIn
         switch change {
@@ -22,7 +24,8 @@ extension AccountGuard {
         case .setPassword(let new, let mark):
             return mark == PasswordMark(hash) ? setPassword(new, keeping: own) : .wrongPassword
         case .resetPassword(let new, let mark, let codesEnded):
-            // Of two requests with one code, the second finds another state.
+            // If two requests use the same reset code, the first one changes the hash, so the
+            // second fails here.
             let isValid = mark == PasswordMark(hash) && codesEnded == access.codesEnded
             return isValid ? resetPassword(new) : .access(.codeEnded)
         case .removePassword:
@@ -43,7 +46,8 @@ extension AccountGuard {
         return nil
     }
 
-    /// When the operator or a key locks somebody out, their codes and assertions end too.
+    /// Passes the change on to the state machine. If the operator or a server key locks a user out,
+    /// the user's mailed codes and earlier assertions become invalid too.
     private mutating func pass(_ change: AccountCommand.Change, from caller: Caller)
         -> MembershipRefusal?
     {
@@ -59,15 +63,16 @@ extension AccountGuard {
         return nil
     }
 
-    // MARK: What ends
+    // MARK: Ending log-ins and codes
 
-    /// Ends the other log-ins, and the assertions with which their holders could come back.
+    /// Ends all log-ins except `kept`. Earlier assertions become invalid too, so that their holders
+    /// cannot log in again.
     mutating func lockOut(except kept: LogInID?) {
         access.assertionsEnded = now
         directives.append(.endLogIns(except: kept))
     }
 
-    /// Ends the mailed codes, and takes back an address that has not replaced the confirmed one.
+    /// Invalidates the mailed codes, and cancels a change of address that is not confirmed yet.
     mutating func endCodes() {
         if !access.recovery.next.isEmpty { email = access.recovery.text }
         access.codesEnded &+= 1

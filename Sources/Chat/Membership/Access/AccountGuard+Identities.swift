@@ -7,8 +7,9 @@ internal import MembershipWire
 extension AccountGuard {
     private var identities: [OutsideIdentity] { access.identities(after: app.external) }
 
-    /// The identities with which the user can be expected to log in. Nobody may ever assert the id
-    /// that an import gave. Server keys and the operator know what their ids are good for.
+    /// The identities with which the user can be expected to log in. An id that an import gave
+    /// counts only after a log-in with it, because there may be no server that asserts it. For
+    /// server keys and the operator all identities count, since they know which of their ids work.
     func waysIn(for caller: Caller) -> [OutsideIdentity] {
         identities.filter {
             caller == .trusted || access.firstIssuer != nil || $0.linked != nil || $0.isIssuers
@@ -17,7 +18,8 @@ extension AccountGuard {
 
     // MARK: Logging in
 
-    /// Nil if the assertion may open a new log-in.
+    /// Checks an assertion that may be used only once. Returns nil if it may open a new log-in.
+    /// Otherwise it returns a refusal or, for a retry, the log-in of the first attempt.
     func replyToUsed(_ asserted: AssertedUser) -> MembershipReply? {
         guard !asserted.fingerprint.isEmpty else { return nil }
         // Log time decides when a use is forgotten, so it must also decide when the token expires.
@@ -35,7 +37,8 @@ extension AccountGuard {
         return .opened(devices.opened(id, of: user))
     }
 
-    /// The assertion has opened this log-in.
+    /// Records that the assertion has opened this log-in, and takes over the profile that it
+    /// carries.
     mutating func use(_ asserted: AssertedUser, for logIn: LogInID) {
         let isFirst = app.external == asserted.user.external
         if isFirst { access.firstIssuer = asserted.issuer }
@@ -49,14 +52,15 @@ extension AccountGuard {
         takeProfile(of: asserted, isFirst: isFirst)
     }
 
-    /// An app owns the profiles of its users. An issuer only suggests a name and a picture, which
-    /// do not replace those that the user has chosen.
+    /// An app owns the profiles of its users. An issuer, such as an OpenID Connect provider, only
+    /// suggests a name and a picture, which do not replace those that the user has chosen.
     private mutating func takeProfile(of asserted: AssertedUser, isFirst: Bool) {
         var (name, avatar) = (asserted.user.profile.displayName, asserted.user.avatar)
         if !asserted.issuer.isEmpty {
             let last = access.assertedName
             if let name { access.assertedName = XXH64.hash(Bytes(name)) }
-            // Earlier releases took a name that is an e-mail address, which everybody could read.
+            // Earlier releases accepted an e-mail address as the display name, where everybody
+            // could read it. Such a name is replaced or removed.
             if last == nil, isFirst, EmailAddress(displayName) != nil {
                 name = name ?? ""
             } else if !displayName.isEmpty, last != XXH64.hash(Bytes(displayName)) {
@@ -70,7 +74,7 @@ extension AccountGuard {
 
     // MARK: Linking
 
-    /// No other account has the identity: this group decides its key, or has the claim.
+    /// Links an identity to the account. The caller has made sure that no other account has it.
     mutating func link(_ external: Bytes, of issuer: String, sameAs same: Bytes?, by own: LogInID?)
         -> MembershipRefusal?
     {
@@ -82,7 +86,7 @@ extension AccountGuard {
         var identity = OutsideIdentity(external.detached())
         (identity.issuer, identity.linked, identity.isLinkedByUser) = (issuer, now, own != nil)
         if let same {
-            // A reset must unlink both or neither.
+            // Both identities are the same person, so a password reset must unlink both or neither.
             guard let model = identities.first(where: { $0.external == same }) else {
                 return .notFound
             }
@@ -115,8 +119,9 @@ extension AssertedUser {
             && fingerprint.count <= SHA256.digestBytes
     }
 
-    /// `iat` counts whole seconds. An end from a clock that was far ahead refuses nothing, or it
-    /// would lock the user out until that time.
+    /// Whether the assertion was issued before `end`, when the user's log-ins were ended. It
+    /// compares whole seconds, as `iat` has no more. An `end` far in the future comes from a wrong
+    /// clock and is ignored, or it would lock the user out until that time.
     func isTooOld(for end: WallTime?, at now: WallTime) -> Bool {
         guard let issued, let end, end.milliseconds(since: now) < AccessBounds.freshMilliseconds
         else { return false }

@@ -13,7 +13,8 @@ extension AccountGuard {
         return nil
     }
 
-    /// The user may be winning the account back, so identities that a thief may have linked go too.
+    /// The user may be recovering the account from a thief, so identities that a log-in has linked
+    /// recently are unlinked too.
     mutating func resetPassword(_ new: Bytes) -> MembershipRefusal? {
         if let refusal = setPassword(new, keeping: nil) { return refusal }
         access.linked.removeAll { [now] identity in
@@ -24,7 +25,9 @@ extension AccountGuard {
     }
 
     mutating func replacePassword(with new: Bytes, keeping kept: LogInID?) {
-        // Reset codes end with the hash. A confirmation goes on unless a thief may have begun it.
+        // Reset codes cover the hash, so they become invalid with it. A code that confirms an
+        // address stays valid only if no other log-in, which may be a thief's, has entered that
+        // address.
         hash = new.detached()
         let author = access.addressAuthor
         let isKept = kept.flatMap(devices.logIn) != nil

@@ -3,14 +3,17 @@ internal import ChatTypes
 internal import MembershipWire
 internal import Settings
 
-/// Decides one `AccessCommand` for one account. `AccountAccess` has the rule that it follows.
+/// Decides one `AccessCommand` for one account. A stolen token must not be enough to take the
+/// account over, so sensitive changes need proof: the password, or a log-in that has just begun
+/// (see `AccountAccess`).
 ///
-/// It works on copies of the account's fields, which the state machine stores afterwards. What
-/// reaches beyond them, such as devices and other groups, it asks for with directives.
+/// The guard works on copies of the account's fields, which the state machine stores afterwards.
+/// For anything else, such as removing devices, it returns directives.
 struct AccountGuard: Sendable {
     enum Directive: Sendable {
         case tell(AccountEvent, except: LogInID?)
-        // Each of these revokes tokens, and gives the command its reply.
+        // Each of the following directives revokes tokens, and its result becomes the command's
+        // reply.
         case endLogIn(LogInID)
         case endLogIns(except: LogInID?)
         case change(AccountCommand.Change)
@@ -35,7 +38,8 @@ struct AccountGuard: Sendable {
     init(of user: UserID, _ state: UserState, _ app: AppProfile, at now: WallTime) {
         (self.user, devices, self.now) = (user, state.devices, now)
         (name, isDisabled) = (state.name, state.isDisabled)
-        // An account that has had no `AccessCommand` keeps the address of its earlier format.
+        // An account that has had no `AccessCommand` uses its `email` as the recovery address, as
+        // formats before 4 did.
         access = state.access ?? AccountAccess(recovery: RecoveryAddress(state.email, .vouched))
         (hash, email, displayName, self.app) = (state.hash, state.email, state.displayName, app)
     }
@@ -49,7 +53,8 @@ struct AccountGuard: Sendable {
         return (isOperator ? nil : refusal(of: proof.code)).map { .refused($0) } ?? .recorded
     }
 
-    /// Returns `recorded` if the log-in may begin, and `opened` for a repeated one.
+    /// Returns `recorded` if the log-in may begin, and `opened` for a retry that gets the log-in of
+    /// its first attempt.
     func admit(_ asserted: AssertedUser) -> MembershipReply {
         guard !isDisabled else { return .refused(.disabled) }
         guard !asserted.isTooOld(for: access.assertionsEnded, at: now) else {
@@ -73,7 +78,7 @@ struct AccountGuard: Sendable {
 
     // MARK: Proof
 
-    /// Nil if the change is made.
+    /// Checks the caller's proof and makes the change. Returns nil unless it is refused.
     mutating func change(_ change: AccessChange, by caller: Caller) -> MembershipRefusal? {
         if case .account(let plain) = change, !plain.isAccessChange(for: caller) {
             return .undecodable
@@ -81,7 +86,8 @@ struct AccountGuard: Sendable {
         // The log-in may have ended since a node checked its token.
         if let logIn = caller.logIn, !devices.accepts(logIn) { return .tokenRevoked }
         if let proof = caller.proof, proof.mark != PasswordMark(hash) { return .wrongPassword }
-        // Nothing of a bot may outlast its keys.
+        // Revoking a bot's server keys must lock everybody out, so a bot gets no other way to log
+        // in.
         if app.isBot, change.addsWayIn { return .access(.obstacle(.bot)) }
         if change.needsProof(from: caller), let refusal = refusalOfProof(from: caller) {
             return refusal
@@ -111,8 +117,8 @@ struct AccountGuard: Sendable {
 }
 
 extension AccountCommand.Change {
-    /// Whether `AccessChange.account` may carry it. Any other change would skip the proof, or run
-    /// in a group that does not decide it.
+    /// Whether `AccessChange.account` may carry this change. Any other change would bypass the
+    /// check of proof, or run in a membership group that does not decide it.
     fileprivate func isAccessChange(for caller: Caller) -> Bool {
         switch self {
         case .removeDevice, .delete: true
@@ -132,7 +138,7 @@ extension AccessChange {
         case .account(.removeDevice(let device)): return isStrict && device != own.device
         case .endLogIn(let id): return isStrict && id != own
         case .account, .endOtherLogIns: return isStrict
-        // Proof decides how much of it is done, see `AccountGuard.setEmail`.
+        // Without proof, the profile's `email` can still change; see `AccountGuard.setEmail`.
         case .setEmail: return false
         // The address was entered with proof, and the code shows that it is the user's.
         case .confirmEmail: return false

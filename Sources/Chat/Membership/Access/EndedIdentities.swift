@@ -4,7 +4,8 @@ internal import MembershipWire
 /// The outside identities of accounts that were deleted lately, as hashes.
 ///
 /// An identity without an account creates one at its next log-in. A stolen assertion from before
-/// the deletion must not do that: its thief would wait in the account that the user gets next.
+/// the deletion must not do that: the thief would already be logged in to the account that the user
+/// gets next.
 struct EndedIdentities: Sendable {
     private struct Row: Sendable {
         let partition: PartitionID

@@ -66,7 +66,8 @@ extension MembershipMachine {
         }
         return decide(for: index, into: &effects) { account in
             if let asserted { account.use(asserted, for: opened.id) }
-            // Apps log in with an assertion at each start, which is no news.
+            // Apps log in with an assertion at each start, so that is announced only for a new
+            // device.
             if asserted == nil || !isKnown { account.announce(opened) }
             return .opened(opened)
         }
@@ -99,8 +100,9 @@ extension MembershipMachine {
         return account.notice.map { .noticed($0, reply) } ?? reply
     }
 
-    /// Every change of an `AccountAccess` goes through here. That keeps `accessOwners` right, and
-    /// frees the keys that the account loses. The command has claimed those that it gains.
+    /// Every change of an `AccountAccess` goes through here, which keeps `accessOwners` up to date.
+    /// It releases the identities and the address that the account loses. Those that it gains were
+    /// reserved before the command ran.
     private mutating func store(_ access: AccountAccess?, of index: Int) {
         let (before, after) = (users[index].access?.keys ?? [], access?.keys ?? [])
         users[index].access = access
@@ -111,7 +113,8 @@ extension MembershipMachine {
         for key in after where !before.contains(key) { accessOwners.add(index, for: key) }
     }
 
-    /// Enters the keys of a user who was read from a snapshot.
+    /// Adds the identities and the address of a user who was read from a snapshot to
+    /// `accessOwners`.
     mutating func restoreAccessOwner(_ index: Int) {
         for key in users[index].access?.keys ?? [] { accessOwners.add(index, for: key) }
     }

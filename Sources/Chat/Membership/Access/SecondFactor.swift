@@ -11,12 +11,13 @@ internal import Settings
 /// guesser cannot lock the user out.
 struct SecondFactor: Hashable, Sendable {
     private let secret: Bytes
-    /// False until the user has shown a code of the secret.
+    /// False until the user has entered a valid code for the secret.
     private(set) var isOn = false
-    /// Codes of this step and of earlier ones are used up.
+    /// The TOTP time step of the last accepted code. Codes of this step and of earlier steps are
+    /// refused.
     private var usedStep: UInt64 = 0
     private(set) var recoveryHashes: [Bytes] = []
-    /// Since the last right code.
+    /// The number of wrong codes since the last right one.
     private(set) var wrongCount: UInt32 = 0
     private var lastWrong = WallTime(milliseconds: 0)
 
@@ -26,7 +27,8 @@ struct SecondFactor: Hashable, Sendable {
         self.secret = secret.detached()
     }
 
-    /// Returns false for a wrong code. That is not counted: the caller has just got the secret.
+    /// Returns false for a wrong code. Such a code is not counted as a guess, because the caller
+    /// has just been given the secret.
     mutating func turnOn(with code: OneTimeCode, recoveryHashes: [Bytes], at now: WallTime) -> Bool
     {
         guard case .timed(let digits) = code, useStep(of: digits, at: now) else { return false }
@@ -63,8 +65,9 @@ struct SecondFactor: Hashable, Sendable {
         return true
     }
 
-    /// The milliseconds until the next code is tried: one second at first, and then twice as long
-    /// each time. A wrong code from a clock that was far ahead delays nothing.
+    /// The milliseconds until the next code may be tried; nil if it may be tried now. The delay is
+    /// one second at first, and doubles with each wrong code. If `lastWrong` is far in the future,
+    /// a clock was wrong, and there is no delay.
     private func wait(at now: WallTime) -> UInt32? {
         guard wrongCount >= AccessBounds.freeWrongCodesCount else { return nil }
         let doublings = min(wrongCount - AccessBounds.freeWrongCodesCount, 20)

@@ -3,14 +3,16 @@ internal import MembershipWire
 
 /// Reads a page of the operator's list of accounts, the highest id first.
 struct AccountListing {
-    /// The work of one search, in the steps of `NameWords`. Other requests wait meanwhile.
+    /// The most work of one search, because other requests wait meanwhile. `NameWords` counts the
+    /// steps: about one for each account.
     private static let stepsMaximum = 16_384
 
     private let machine: MembershipMachine
     private let places: Range<Int>
     private let limit: Int
 
-    /// Ids ascend with the places of accounts, so a binary search finds the start of the page.
+    /// Accounts are stored in the order of their ids, so a binary search finds the start of the
+    /// page.
     init(of machine: MembershipMachine, before end: UserID, limit: UInt16) {
         self.machine = machine
         places = 0..<(0..<machine.users.count).lowerBound { machine.user(at: $0) < end }
@@ -36,10 +38,10 @@ struct AccountListing {
         return .matchingAccounts(found, next: nil)
     }
 
-    /// Makes one page of the matches of several groups.
+    /// Makes one page of the matches of several membership groups.
     ///
-    /// - Parameter next: the highest that any group has named. That group has not read the ids
-    ///   below it, so matches of other groups below it belong to a later page.
+    /// - Parameter next: the highest id at which any group has stopped reading. That group may have
+    ///   further matches below it, so the other groups' matches below it are left for a later page.
     static func merge(_ matches: [ListedAccount], next: UserID?, limit: UInt16) -> AppAnswer {
         let certain = matches.filter { $0.user >= next ?? UserID(0) }.sorted { $0.user > $1.user }
         let page = Array(certain.prefix(min(Int(limit), ListedAccount.countMaximum)))

@@ -57,7 +57,7 @@ extension MembershipMachine {
 
     func user(at index: Int) -> UserID { UserID(restores.users.id(at: index)) }
 
-    /// Remembers an update for devices that are away, and tells those that are there.
+    /// Pushes an update to the user's connected devices, and keeps it for those that are offline.
     mutating func tell(
         _ index: Int, _ update: UserUpdate, into effects: inout [MembershipEffect]
     ) {
@@ -132,8 +132,9 @@ extension MembershipMachine {
 
     // MARK: Deletion
 
-    /// Leaves some groups. When none is left, the account is emptied. The name stays taken, so that
-    /// nobody else can be mistaken for this user.
+    /// Deletes an account. Each command leaves a limited number of group chats, and returns
+    /// `unfinished` while more remain. The last command empties the account. The name stays taken,
+    /// so that nobody else can be mistaken for this user.
     private mutating func delete(
         _ index: Int, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -179,7 +180,8 @@ extension MembershipMachine {
         if let name = AccountName(users[index].name) {
             enqueue(.release(UniqueKey(name), by: user.rawValue))
         }
-        // The table of names compares with the account's, so the old one is free again.
+        // The table of names stores no texts, but compares with each account's present name. So
+        // overwriting the name frees it.
         users[index].name = AppState.name(of: user)
         nameIndex.update(index, in: users)
         erasuresCount += 1

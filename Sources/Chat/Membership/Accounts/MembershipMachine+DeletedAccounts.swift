@@ -2,7 +2,8 @@ public import Base
 internal import Settings
 
 extension MembershipMachine {
-    /// The deleted ones among the next `limit` accounts, ascending. The state keeps all of them.
+    /// The deleted accounts among the next `limit` accounts, ascending. A deleted account keeps its
+    /// record for ever.
     ///
     /// - Parameter position: 0, or the `next` of an earlier page.
     public func deletedAccounts(from position: Int, limit: Int) -> (found: [UserID], next: Int?) {
@@ -12,7 +13,8 @@ extension MembershipMachine {
         return (found, end < users.count ? end : nil)
     }
 
-    /// Nobody will read what others write to a deleted account, so they can no longer do that.
+    /// Withdraws the other member's right to write in each direct chat of a deleted account,
+    /// because nobody would read the messages.
     mutating func closeDirectChats(of index: Int, into effects: inout [MembershipEffect]) {
         if isPlanted(.deletedAccountReceives) { return }
         for partner in partners(of: index) {

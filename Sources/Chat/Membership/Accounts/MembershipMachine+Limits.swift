@@ -2,17 +2,19 @@ internal import Base
 internal import ChatTypes
 public import MembershipWire
 
-// Keeps deleted accounts from using up the limits of living ones.
+// Keeps deleted accounts from using up the limits of other users.
 //
-// A deletion tells the peers of the account's direct chats. It cannot tell the other lists that
-// name the account, because it does not know them, and deletions before format 6 have told nobody.
-// So a call that meets a limit looks for deleted accounts in the full list (`LimitReview`).
+// A deletion tells the other member of each of the account's direct chats. But the account does not
+// know who has blocked or banned it, and deletions before format 6 told nobody. So a call that
+// reaches a limit looks for deleted accounts in the full list (`LimitReview`). Chats with such
+// accounts become "exempt": they no longer count towards a limit.
 extension MembershipMachine {
-    /// The blocks or settings that one command removes. Each causes an update for the devices.
+    /// The most blocks or chat settings that one command removes, because each removal sends an
+    /// update to the user's devices.
     private static let removalsMaximum = 64
 
-    /// Whether the user can get one more chat. Requests and exempt chats do not count, and logs of
-    /// format 1 have no limit.
+    /// Whether the user can get one more chat. Chat requests and exempt chats do not count, and
+    /// logs of format 1 have no limit.
     func hasRoom(_ index: Int) -> Bool {
         let excess =
             users[index].chats.count - users[index].exemptChats.count
@@ -22,7 +24,8 @@ extension MembershipMachine {
         return excess < user.settings.count { $0.value.request != nil && !user.isExempt($0.key) }
     }
 
-    /// Whether the user can accept this request. A direct chat stays exempt, so it needs no room.
+    /// Whether the user has room to accept this chat request. An exempt direct chat stays exempt
+    /// when it is accepted, so it needs no room.
     func hasRoom(_ index: Int, toAccept chat: ChatID) -> Bool {
         hasRoom(index) || users[index].isExempt(chat) && peer(of: index, in: chat) != nil
     }
@@ -37,7 +40,7 @@ extension MembershipMachine {
         return .fullList(nil, users: [])
     }
 
-    /// The accounts that take room in the list; nil unless it is at its limit.
+    /// The accounts that count towards the list's limit; nil unless the list is full.
     private func accounts(filling list: LimitedList) -> [UserID]? {
         switch list {
         case .chats(let user):
@@ -57,7 +60,8 @@ extension MembershipMachine {
         }
     }
 
-    /// The user's direct chats and requests that count towards a limit, with the peer or sender.
+    /// The user's direct chats and chat requests that count towards a limit, with the peer or
+    /// sender.
     private func countedChats(of index: Int) -> [(chat: ChatID, account: UserID)] {
         let (id, user) = (self.user(at: index), users[index])
         var peers: [ChatID: UserID] = [:]
@@ -90,7 +94,7 @@ extension MembershipMachine {
             }
         case .blocks(let user):
             guard let index = living(user) else { break }
-            // A block also hides the account's old messages, so most blocks stay.
+            // A block also hides the account's old messages, so only a few blocks are removed.
             for other in named.filter(deleted.contains).prefix(Self.removalsMaximum) {
                 _ = unblock(index, other, into: &effects)
             }
@@ -99,7 +103,8 @@ extension MembershipMachine {
             chats[index].extras.bans.removeAll { user, _ in deleted.contains(user) }
         case .silences(let chat):
             guard let index = living(chat) else { break }
-            // The note by which a deleted account leaves the chat may still be on its way.
+            // A deleted account may still be a member, if the cross-partition command that removes
+            // it has not arrived yet. Its silence stays until then.
             let former = deleted.subtracting(chats[index].members.map(\.user))
             chats[index].extras.silences.removeAll { user, _ in former.contains(user) }
         }
@@ -113,7 +118,8 @@ extension MembershipMachine {
         users[index].exempt(chat)
     }
 
-    /// Keeps the user within `chatSettingsMaximum`, after `changed` has got settings.
+    /// Keeps the user within `chatSettingsMaximum`, by dropping the settings of the oldest exempt
+    /// chats. The chat `changed` has just got settings, and keeps them.
     mutating func dropExcessSettings(
         of index: Int, after changed: ChatID, into effects: inout [MembershipEffect]
     ) {
@@ -124,7 +130,8 @@ extension MembershipMachine {
         }
         for chat in exempt.prefix(min(excess, Self.removalsMaximum)) {
             guard peer(of: index, in: chat) != nil else {
-                // Without its request, the group chat would count as accepted.
+                // The settings hold the chat request. Without them the group chat would count as
+                // accepted, so the user leaves it.
                 send(.leave(chat, by: user(at: index)), into: &effects)
                 continue
             }

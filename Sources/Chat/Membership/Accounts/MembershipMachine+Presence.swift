@@ -4,7 +4,8 @@ internal import MembershipWire
 
 // When users were seen last, and who may know.
 extension MembershipMachine {
-    /// The latest command counts, not the latest time: a clock may have been ahead.
+    /// A new time replaces the stored one even if it is earlier, because the stored time may come
+    /// from a clock that was ahead.
     mutating func record(_ list: [LastSeen]) -> MembershipReply {
         guard list.count <= LastSeen.usersMaximum else { return .refused(.limitReached) }
         for seen in list {
@@ -22,13 +23,14 @@ extension MembershipMachine {
         }
     }
 
-    /// Leaves those recipients of a message of whom its sender may learn that they are offline.
+    /// A sender is told which recipients of a message are offline. This removes the recipients who
+    /// hide that from the sender.
     public func removeBlockers(of sender: UserID, from recipients: inout [UserID]) {
         recipients.removeAll { hidesAbsence($0, from: sender) }
     }
 
-    /// Every sender learns that a user is offline, unless the user has blocked the sender or limits
-    /// who sees their presence.
+    /// Whether the user hides from the sender that they are offline: because of a block, or because
+    /// they limit who sees their presence.
     func hidesAbsence(_ user: UserID, from sender: UserID) -> Bool {
         guard let index = index(of: user) else { return false }
         return audience(of: index) == .contacts

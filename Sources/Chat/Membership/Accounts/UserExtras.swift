@@ -1,8 +1,8 @@
 internal import Base
 internal import MembershipWire
 
-/// The parts of a `UserState` that many accounts never use. They take neither memory nor time at a
-/// start until then.
+/// The parts of a `UserState` that many accounts never use. All such accounts share one value, so
+/// these parts cost them neither memory nor time when a node starts.
 struct UserExtras: Sendable {
     static let unused = [UserExtras()]
     static let unusedBytes = UserExtras().encoded()
@@ -13,11 +13,11 @@ struct UserExtras: Sendable {
     var friends = FriendList()
     var settings: SortedMap<ChatID, ChatSettings> = SortedMap()
     /// The chats that count towards no limit, ascending: direct chats with deleted accounts, and
-    /// requests from such accounts.
+    /// chat requests from such accounts.
     var exemptChats: [ChatID] = []
     var data = OwnData()
     var updates = UserUpdates()
-    /// `UserState` stores these two.
+    /// `privacy` and `keyPackages` are encoded by `UserState`, not by this type.
     var privacy = UserPrivacy()
     @OnHeap var keyPackages: UserKeyPackages?
 }

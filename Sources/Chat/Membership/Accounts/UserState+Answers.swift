@@ -52,8 +52,8 @@ extension OwnData {
 }
 
 extension PartitionID {
-    /// The partitions of `chats`, ascending. It looks at no more chats than it takes to find all
-    /// partitions.
+    /// The partitions of `chats`, ascending. With at least as many chats as partitions, it saves
+    /// the work and returns all partitions.
     static func all(of chats: [ChatID]) -> [PartitionID] {
         guard chats.count < Limits.partitionsCount else { return everyPartition }
         var words = [UInt64](repeating: 0, count: Int(Limits.partitionsCount) / 64)

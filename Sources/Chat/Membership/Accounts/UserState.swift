@@ -16,7 +16,7 @@ struct UserState: Sendable {
     /// When tokens of the user were revoked last.
     struct Revoked: Hashable, Sendable {
         let index: LogIndex
-        /// In `accountsAge`.
+        /// The value of `MembershipMachine.accountsAge` at the revocation.
         let at: UInt64
         let lastIssued: WallTime
     }
@@ -37,11 +37,12 @@ struct UserState: Sendable {
     var devices = DeviceList()
     /// Only an `AccountGuard` changes it.
     @OnHeap var access: AccountAccess?
-    /// One element. All users share the same until they change it.
+    /// An array of one element, for its copy-on-write: all users share the same value until they
+    /// change it.
     private var extras = UserExtras.unused
     /// Ascending.
     private(set) var chats: [ChatID] = []
-    /// The user's direct chats that other groups have, by their other member.
+    /// The user's direct chats that other membership groups store, by their other member.
     var directsElsewhere = DirectChats()
     /// How often `chats` has changed.
     private(set) var position: UInt64 = 0
@@ -115,16 +116,17 @@ struct UserState: Sendable {
         self.exemptChats.remove(at: index)
     }
 
-    /// Whether work on all of the user's chats leaves this one out. Exempt chats have no bound, so
-    /// a list that is longer than the limit would otherwise outgrow commands and answers.
+    /// Whether operations on all of the user's chats leave this chat out. Exempt chats, those with
+    /// deleted accounts, can make the list longer than the limit. Commands and answers would then
+    /// grow too large, so these chats are skipped.
     func skips(_ chat: ChatID) -> Bool {
         chats.count > MembershipBounds.chatsMaximum && isExempt(chat)
     }
 
-    /// The chats without those that it `skips`, ascending.
+    /// The user's chats, without those for which `skips` is true, ascending.
     var boundedChats: [ChatID] { self.exemptChats.isEmpty ? chats : chats.filter { !skips($0) } }
 
-    /// The requests that count towards the `RequestBound`s.
+    /// The chat requests that count towards the `RequestBound`s.
     var openRequests: [ChatRequest] {
         self.settings.compactMap { chat, settings in
             settings.request?.isDeclined == false && !isExempt(chat) ? settings.request : nil
@@ -135,7 +137,7 @@ struct UserState: Sendable {
 
     mutating func remember(_ creation: Creation) { creations.append(creation) }
 
-    /// Drops the keys that have expired.
+    /// Drops the idempotency keys that have expired.
     mutating func forgetCreations(at now: WallTime) {
         let end = creations.firstIndex { creation in
             let (age, overflows) = now.milliseconds.subtractingReportingOverflow(
@@ -221,7 +223,8 @@ extension UserState {
         if let keyPackages { extras[0].keyPackages = keyPackages }
     }
 
-    /// What a group with all partitions derives from its chats, or does not need.
+    /// Writes what only a group with some of the partitions stores. A group with all partitions
+    /// derives the chat list from its chats, and does not need the rest.
     func encodeCopies(into writer: inout ByteWriter) {
         writer.write(chats, directsElsewhere)
         for place in devices.all.indices {
@@ -240,14 +243,14 @@ extension UserState {
 
     /// Adds a chat while a snapshot is read, so `position` stays as it is.
     mutating func restoreChat(_ chat: ChatID) {
-        // The list has at most one chat for each of its changes.
+        // `position` counts the changes of the list, so it is an upper bound of its length.
         if chats.isEmpty { chats.reserveCapacity(Int(min(position, 16))) }
         chats.append(chat)
     }
 }
 
 extension UserState {
-    /// The rules of `MembershipMachine.checkInvariants` that concern one account alone.
+    /// The rules of `MembershipMachine.checkInvariants` that are about one account alone.
     func checkInvariants(as id: UserID, devicesCreated: UInt64) {
         invariant(chats.isAscending, "the chat list of \(id) is not in order")
         invariant(self.friends.blocked.isAscending, "the blocks of \(id) are not in order")

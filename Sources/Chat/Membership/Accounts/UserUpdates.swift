@@ -1,10 +1,10 @@
 internal import Base
 internal import MembershipWire
 
-/// The latest updates of a user, for devices that were away.
+/// The latest updates of a user, for devices that were offline.
 struct UserUpdates: Sendable {
     private(set) var all: [(index: LogIndex, update: UserUpdate)] = []
-    /// Updates up to here may be missing.
+    /// Updates up to this log index may have been dropped.
     private(set) var forgottenThrough = LogIndex.zero
 
     mutating func add(_ update: UserUpdate, at index: LogIndex) {

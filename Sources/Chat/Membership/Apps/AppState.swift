@@ -2,18 +2,20 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-/// What the membership group keeps for apps and for moderation. It follows the chats in a snapshot.
+/// What the membership group keeps for apps and for moderation. In a snapshot it comes after the
+/// chats.
 struct AppState: Sendable {
     struct Key: Sendable {
         let hash: Bytes
         let key: ServerKey
     }
 
-    /// In the version byte of a snapshot that has this state.
+    /// This bit is set in the version byte of a snapshot that contains an `AppState`.
     static let snapshotFlag: UInt8 = 0x80
-    /// In the version byte of a snapshot that has `endedIdentities`.
+    /// This bit is set in the version byte of a snapshot that contains `endedIdentities`.
     static let endedFlag: UInt8 = 0x40
-    /// In the version byte of a snapshot that has `userData` and `formerChatIDs`.
+    /// This bit is set in the version byte of a snapshot that contains `userData` and
+    /// `formerChatIDs`.
     private static let dataFlag: UInt8 = 0x20
     static let allFlags = snapshotFlag | endedFlag | dataFlag
 
@@ -21,14 +23,16 @@ struct AppState: Sendable {
     var isUsed = false
     var externalUsers = TextTable<UserID>.unique
     var externalChats = TextTable<ChatID>.unique
-    /// The external ids that chats have lost. Hooks still get them with the chats' late events.
+    /// The external ids that chats had before the ids were freed. Hooks that are behind still need
+    /// them for these chats' last events.
     private var formerChatIDs = TextTable<ChatID>()
     var avatars = TextTable<UserID>()
     /// The `json` of each `AppData` that is not empty.
     private var userData = TextTable<UserID>()
     /// Ascending. An account stays a bot when its keys are revoked.
     var bots: [UserID] = []
-    /// The oldest first. The devices of some may have been removed.
+    /// The server keys, the oldest first. Some may be revoked already: a key is valid only while
+    /// its bot has the key's device.
     var keys: [Key] = []
     var reports = ReportLog()
     var audit = AuditLog()
@@ -54,7 +58,8 @@ struct AppState: Sendable {
         return profile
     }
 
-    /// The profile that clients see: without a first identity, a linked one is its `external`.
+    /// The profile that clients see. If the account has no identity from its creation, the first
+    /// linked identity serves as `external`.
     func profile(of user: UserID, _ state: UserState) -> AppProfile {
         var profile = profile(of: user)
         if profile.external.isEmpty, let linked = state.access?.linked.first {
@@ -80,7 +85,7 @@ struct AppState: Sendable {
         return true
     }
 
-    /// The id that the chat has or has lost; empty for none.
+    /// The chat's present or former external id; empty for none.
     func externalID(of chat: ChatID) -> Bytes {
         let present = externalChats[chat]
         return present.isEmpty ? formerChatIDs[chat] : present
@@ -113,7 +118,7 @@ struct AppState: Sendable {
         return Bytes(name).suffix(from: 1).decimalNumber.map { UserID($0) }
     }
 
-    /// What a successor with these partitions takes over.
+    /// The part of this state that a group with these partitions takes over in a split.
     func kept(by partitions: PartitionRange) -> AppState {
         var kept = AppState()
         kept.isUsed = true

@@ -4,8 +4,9 @@ internal import MembershipWire
 
 /// The latest audit entries of each kind of actor.
 struct AuditLog: Sendable {
-    /// By the raw value of the actor, ascending by number. Only the `latest` count: older ones go
-    /// in bulk, because that moves all others.
+    /// One list for each kind of actor, indexed by its raw value, and ascending by number. A list
+    /// may exceed the limit for a while, and only `latest` is shown. Old entries are removed in
+    /// bulk, because each removal shifts the whole array.
     private var entries = [[AuditEntry]](repeating: [], count: AuditActor.allCases.count)
     private(set) var count: UInt64 = 0
     /// The last batch of each node, without its entries.
@@ -13,7 +14,7 @@ struct AuditLog: Sendable {
 
     init() {}
 
-    /// A repeated batch adds nothing.
+    /// A batch that arrives a second time adds nothing.
     mutating func add(_ batch: AuditBatch) {
         if let last = batches[batch.node], last.incarnation == batch.incarnation,
             last.serial >= batch.serial
@@ -34,7 +35,8 @@ struct AuditLog: Sendable {
         }
     }
 
-    /// The next entry follows this number. Restored nodes count their incarnations anew.
+    /// After a restore or a recovery, moves the numbers of new entries above `number`. It also
+    /// forgets the last batches, because restored nodes use the same incarnation numbers again.
     mutating func skip(to number: UInt64) {
         count = max(count, number)
         batches = SortedMap()

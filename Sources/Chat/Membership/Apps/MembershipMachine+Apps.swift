@@ -80,7 +80,8 @@ extension MembershipMachine {
         return external.isEmpty ? nil : external.text
     }
 
-    /// Leaves out the ids that other groups decide.
+    /// Finds the users or chats with these external ids. It leaves out the ids whose partitions
+    /// belong to other membership groups.
     private func owners<ID: Identifier & ByteCodable>(
         of ids: [Bytes], _ kind: UniqueKey.Kind
     ) -> [ExternalID<ID>] where ID.RawValue == UInt64 {
@@ -91,7 +92,7 @@ extension MembershipMachine {
         }
     }
 
-    /// The place of the account that has a name like `~17`.
+    /// The index in `users` of the account that has a name like `~17`.
     func index(unnamed name: String) -> Int? {
         guard let index = AppState.user(named: name).flatMap(index(of:)),
             users[index].name.utf8.elementsEqual(name.utf8)
@@ -181,7 +182,8 @@ extension MembershipMachine {
             return isSame
                 ? chats[index].reply(version: 1, isNew: false) : .refused(.invalidField("sealed"))
         }
-        // The new group is made here, beside the old one. So a refusal leaves the id where it is.
+        // The new group chat is created in the same membership group as the old one, before the
+        // external id moves. So if the creation is refused, the old chat keeps the id.
         let reply = createGroup(group, for: new, into: &effects)
         guard case .pending(let chat, _, _) = reply else { return reply }
         apps.retireExternalID(of: known)
@@ -199,7 +201,8 @@ extension MembershipMachine {
         }
     }
 
-    /// Gives the chat in the reply its external id. An existing chat may have another one.
+    /// Gives the chat in the reply its external id. That is refused for an existing chat that has
+    /// another external id.
     private mutating func name(_ reply: MembershipReply, _ external: Bytes) -> MembershipReply {
         switch reply {
         case .pending(let chat, _, _), .settled(let chat, _, _, _):

@@ -22,7 +22,8 @@ extension MembershipMachine {
             return isRepeat ? .app(.key(first)) : .refused(.invalidField("hash"))
         }
         if let known, let refusal = refusalOfKey(for: known) { return .refused(refusal) }
-        // The partition of all keys has counted them if it has claimed this one.
+        // One partition counts all server keys. If the command was referred here, that partition
+        // has already checked the limit.
         let count = context.referral == nil ? apps.keys.count + pointers.serverKeysCount : 0
         guard count < AppBounds.keysMaximum else { return .refused(.limitReached) }
         if known == nil, let reply = replyElsewhere(toBot: accountName) { return reply }
@@ -36,16 +37,18 @@ extension MembershipMachine {
         return .app(.key(key))
     }
 
-    /// For a name that no account of this group has. Nil if this group may give it to a new bot.
+    /// Decides what to do with a bot's name that no account of this group has. Returns nil if this
+    /// group may give the name to a new bot, and otherwise a referral or a refusal.
     private func replyElsewhere(toBot name: AccountName) -> MembershipReply? {
         let key = UniqueKey(name)
         if let id = ownerElsewhere(of: key) { return .partition(.referred(Referral(id: id))) }
         guard !decides(key) else { return nil }
-        // After a pointer, the name's release is still on its way.
+        // If the name's partition has sent the command here, it has not heard yet that the name is
+        // free.
         return context.referral?.id == nil ? .referred(to: key.partition) : .refused(.nameTaken)
     }
 
-    /// Tells the partition of all keys which ones have lost their devices.
+    /// Tells the partition that counts all server keys which keys of this bot were revoked.
     mutating func releaseKeys(of user: UserID) {
         guard apps.isBot(user) else { return }
         for key in apps.keys where key.key.bot == user && !isValid(key.key) {
@@ -54,7 +57,8 @@ extension MembershipMachine {
         apps.keys = validKeys
     }
 
-    /// A key never takes over the account of a person.
+    /// Why the existing account cannot get a further server key; nil if it can. Only bots get keys,
+    /// so a key never takes over a person's account.
     private func refusalOfKey(for index: Int) -> MembershipRefusal? {
         guard apps.isBot(user(at: index)), !users[index].isDeleted else { return .nameTaken }
         guard !users[index].isDisabled else { return .disabled }
@@ -70,7 +74,8 @@ extension MembershipMachine {
         return index
     }
 
-    /// Without an id this can be repeated, and waits for all nodes again.
+    /// Revokes one server key of a bot or, if `key` is nil, all of them. Revoking all keys can be
+    /// retried, and the retry again waits until all nodes know of it.
     mutating func revokeKeys(
         of name: String, _ key: DeviceID?, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -99,7 +104,7 @@ extension MembershipMachine {
         return .app(.key(key, subject(user)))
     }
 
-    /// Of a user who is not the key's own bot.
+    /// The state of the user for whom a server key wants to act. The user is not the key's own bot.
     func subject(_ user: UserID) -> KeySubject {
         guard let index = living(user) else { return .missing }
         return apps.isBot(user) ? .otherBot : users[index].isDisabled ? .disabled : .active

@@ -12,16 +12,17 @@ struct ReportLog: Sendable {
     /// Ascending. The newest one is never removed, so it has the highest id that was given.
     private var reports: [Report] = []
     private var bytes = 0
-    /// The one that moved last is the last.
+    /// The position of each hook. The position that moved most recently is the last.
     private var positions: [Position] = []
 
     init() {}
 
     var newest: ReportID { reports.last?.id ?? ReportID(0) }
 
-    /// A repeat within a day returns the first report.
+    /// Stores a report. If the user has made the same report within a day, it returns that report
+    /// instead.
     ///
-    /// - Parameter skipped: a new report gets a higher id.
+    /// - Parameter skipped: a new report gets an id above this number.
     mutating func add(
         _ report: Report, above skipped: UInt64, at now: WallTime, in format: ClusterFormat
     ) -> MembershipReply {
@@ -50,7 +51,8 @@ struct ReportLog: Sendable {
         return .app(.reported(stored.id, isNew: true))
     }
 
-    /// A closed report stays in the log, and still reaches hooks. A repeat keeps the first time.
+    /// A closed report stays in the log, and still reaches hooks. Closing it again keeps the time
+    /// of the first closing.
     mutating func close(_ report: ReportID, at now: WallTime) -> MembershipReply {
         let index = reports.indices.lowerBound { reports[$0].id < report }
         guard index < reports.count, reports[index].id == report else { return .refused(.notFound) }

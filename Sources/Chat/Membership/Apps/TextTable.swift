@@ -1,23 +1,24 @@
 internal import Base
 
-/// A short text for some of the users or chats. The others take no memory here.
+/// Maps some of the users or chats to a short text, such as an external id. Those without a text
+/// take no memory here.
 struct TextTable<ID: Identifier & ByteCodable>: Sendable {
     private var rows = ChunkedArray<(id: ID, text: Bytes)>()
     private var ids = LookupTable<ID>()
-    /// Nil unless texts are unique.
+    /// An index from texts to rows. Nil unless the table is `unique`.
     private var texts: LookupTable<Bytes>?
 
-    /// Each text belongs to one id at most, which `id(of:)` finds.
+    /// A table in which each text belongs to at most one id, which `id(of:)` finds.
     static var unique: TextTable {
         var table = TextTable()
         table.texts = LookupTable()
         return table
     }
 
-    /// A text that was removed leaves its row.
+    /// Also true if all texts were removed, because a removal only empties the row.
     var hasRows: Bool { !rows.isEmpty }
 
-    /// Empty for none.
+    /// Empty if the id has no text.
     subscript(id: ID) -> Bytes { place(of: id).map { rows[$0].text } ?? Bytes() }
 
     func id(of text: Bytes) -> ID? {
@@ -25,7 +26,7 @@ struct TextTable<ID: Identifier & ByteCodable>: Sendable {
         return texts?.place(of: text) { rows[$0].text }.map { rows[$0].id }
     }
 
-    /// Also shows the empty texts of those that were removed.
+    /// Also visits the rows whose texts were removed. Their texts are empty.
     func visitAll(_ body: (ID, Bytes) -> Void) {
         for place in 0..<rows.count { body(rows[place].id, rows[place].text) }
     }
@@ -60,7 +61,8 @@ struct TextTable<ID: Identifier & ByteCodable>: Sendable {
         index(text, at: rows.count - 1)
     }
 
-    /// A replaced text stays in the index, where it no longer matches its row.
+    /// The index keeps its entry for a replaced text. That is harmless, because a lookup compares
+    /// the text with the row.
     private mutating func index(_ text: Bytes, at place: Int) {
         guard !text.isEmpty else { return }
         _ = texts?.insert(place, for: text) { [rows] in rows[$0].text }

@@ -9,7 +9,8 @@ struct ChatRecord: Sendable {
     struct Member: Sendable {
         let user: UserID
         var role: ChatRole
-        /// They count only for what this group cannot read in an account.
+        /// What the chat was told about a member whose account is in another membership group. For
+        /// an account in this group, the account itself is read instead.
         var marks: MemberMarks = []
         /// The version of the change that added the member.
         let joinVersion: UInt64
@@ -17,7 +18,7 @@ struct ChatRecord: Sendable {
         var roleVersion: UInt64
     }
 
-    /// A change without its version, which follows from its place.
+    /// A change in the outbox. Its version is not stored, but follows from its index in `pending`.
     struct PendingChange: Sendable {
         let actor: UserID
         let importTime: WallTime?
@@ -34,7 +35,7 @@ struct ChatRecord: Sendable {
     private var storedExtras: Boxed<GroupExtras>?
     /// Ascending by user.
     private(set) var members: [Member] = []
-    /// The `seq` at which the message group applied version n is at n - 1.
+    /// Element n - 1 is the `seq` at which the message group applied version n.
     private(set) var delivered: [SequenceNumber] = []
     /// The outbox: the versions after `delivered.count`, in order.
     private(set) var pending: [PendingChange] = []
@@ -46,7 +47,8 @@ struct ChatRecord: Sendable {
         self.title = title
     }
 
-    /// Commands of format 1 must not give a chat extras, which programs of that format cannot read.
+    /// Writing this property creates the extras. Commands of format 1 must not do that, because
+    /// nodes of that format cannot read them.
     var extras: GroupExtras {
         get { storedExtras?.read { $0 } ?? GroupExtras() }
         _modify {
@@ -87,7 +89,7 @@ struct ChatRecord: Sendable {
         return version
     }
 
-    /// The message group has applied the announced change.
+    /// Records that the message group has applied the oldest pending change.
     ///
     /// - Precondition: a change is pending.
     mutating func settle(at seq: SequenceNumber) {
@@ -95,7 +97,8 @@ struct ChatRecord: Sendable {
         delivered.append(seq)
     }
 
-    /// The message group has versions that this group has lost.
+    /// Skips versions that the message group has applied, but that this membership group has lost
+    /// in a recovery.
     ///
     /// - Precondition: no change is pending.
     mutating func skip(versionsCount: Int, at seq: SequenceNumber) {
@@ -110,8 +113,8 @@ struct ChatRecord: Sendable {
         return nil
     }
 
-    /// Makes it a group without members or texts, for which most rules need no special case. The
-    /// next change must be the one that does this.
+    /// Turns the chat into a group chat without members or texts, so that most rules need no
+    /// special case for deleted chats. The caller must next put the deletion into the outbox.
     mutating func markAsDeleted() {
         (isDeleted, kind, members) = (true, .group, [])
         if isPlanted(.deletedChatKeepsRecord) { return }
@@ -129,16 +132,17 @@ struct ChatRecord: Sendable {
         memberIndex(of: user).map { members[$0].role }
     }
 
-    /// A key that manages all chats counts as an owner, except in direct chats, which have none.
+    /// A server key that manages all chats counts as the owner. Direct chats have no owner, so
+    /// there it counts as a member.
     func role(of actor: ChatActor) -> ChatRole? {
         guard actor.isKey else { return role(of: actor.user) }
         return kind == .group ? .owner : .member
     }
 
-    /// Nil for a direct chat, and for a group in which a key has named no owner.
+    /// Nil for a direct chat, and for a group chat that a server key has left without an owner.
     var owner: UserID? { members.first { $0.role == .owner }?.user }
 
-    /// The other member of a direct chat; nil for a group.
+    /// The other member of a direct chat; nil for a group chat.
     func peer(of user: UserID) -> UserID? {
         kind == .direct ? members.first { $0.user != user }?.user : nil
     }
@@ -150,8 +154,8 @@ struct ChatRecord: Sendable {
         members.count == users.count && zip(members, users).allSatisfy { $0.user == $1 }
     }
 
-    /// Adds a user who is no member, which ends a ban and a silence. The next change must be the
-    /// one that does this.
+    /// Adds a user who is not a member yet, and ends the user's ban or silence. The chat's next
+    /// change must be this join, because the member records that version.
     mutating func addMember(_ user: UserID, role: ChatRole) {
         if storedExtras != nil {
             extras.bans[user] = nil
@@ -164,7 +168,8 @@ struct ChatRecord: Sendable {
 
     mutating func removeMember(at index: Int) { members.remove(at: index) }
 
-    /// Changes a role. A higher one ends a silence. The next change must be the one that does this.
+    /// Changes a role. Becoming admin or owner ends a silence. The chat's next change must be the
+    /// one for this role, because the member records that version.
     mutating func setRole(_ role: ChatRole, at index: Int) {
         if role != .member, storedExtras != nil { extras.silences[members[index].user] = nil }
         members[index].role = role
@@ -177,8 +182,9 @@ struct ChatRecord: Sendable {
         extras.endInvites(of: user)
     }
 
-    /// The member who becomes owner when the owner has left: among those of the best standing, the
-    /// admin who joined first or, without admins, the member who joined first.
+    /// The member who becomes owner when the owner has left. Only the members with the highest
+    /// `standing` are candidates. Among them it is the admin who joined first or, without admins,
+    /// the member who joined first.
     func successorIndex(by standing: (Member) -> Int) -> Int? {
         let ranks = members.map { (-standing($0), -Int($0.role.rawValue), $0.joinVersion) }
         return members.indices.min { ranks[$0] < ranks[$1] }
@@ -194,10 +200,10 @@ struct ChatRecord: Sendable {
 }
 
 extension ChatRecord {
-    /// Stands with the extras before a chat that has some. Other chats begin with a boolean, as in
-    /// format 1.
+    /// In a snapshot, this tag and the extras come before a chat that has extras. Other chats begin
+    /// with a boolean, as in format 1.
     private static let extrasTag: UInt8 = 64
-    /// Stands before a deleted chat.
+    /// In a snapshot, this tag comes before a deleted chat.
     private static let deletedTag: UInt8 = 180
 
     func encode(into writer: inout ByteWriter) {

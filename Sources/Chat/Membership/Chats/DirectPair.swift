@@ -1,6 +1,6 @@
 internal import Base
 
-/// The two users of a direct chat. Two users have at most one.
+/// Two users, ordered by id. A pair has at most one direct chat and one friendship.
 struct DirectPair: Hashable, Sendable {
     let smaller: UserID
     let larger: UserID
@@ -10,9 +10,10 @@ struct DirectPair: Hashable, Sendable {
         larger = max(one, other)
     }
 
-    /// It decides the friendship and the direct chat. The smaller user's state has both already.
+    /// The partition that decides the pair's friendship and direct chat. It is that of the user
+    /// with the smaller id, whose account stores both anyway.
     var partition: PartitionID { .inAccounts(smaller) }
 
-    /// - Precondition: it is a direct chat.
+    /// - Precondition: `chat` is a direct chat.
     init(_ chat: ChatRecord) { self.init(chat.members[0].user, chat.members[1].user) }
 }

@@ -5,7 +5,7 @@ internal import MembershipWire
 extension MembershipMachine {
     /// Creates the direct chat of two users, or returns the one that they have.
     ///
-    /// - Parameter asking: whether the chat is a request to a stranger.
+    /// - Parameter asking: whether the chat is a chat request if the two users are not friends.
     mutating func createDirect(
         by actor: UserID, with other: UserID, for app: AppChat? = nil, asking: Bool = false,
         into effects: inout [MembershipEffect]
@@ -38,11 +38,13 @@ extension MembershipMachine {
         return chats[index].reply(version: 1, isNew: true)
     }
 
-    /// For a pair without a direct chat in this group. Nil if this group knows that it has none.
+    /// Handles a pair whose direct chat is not in this membership group. Returns nil if the pair
+    /// certainly has none, and otherwise a reply that redirects or restarts the call.
     mutating func replyElsewhere(about pair: DirectPair) -> MembershipReply? {
         guard isDivided else { return nil }
         if let chat = context.referral?.id.map(ChatID.init(rawValue:)), !holds(pair.smaller) {
-            // A recovery has lost the chat.
+            // The pair's partition has sent the call here, but a recovery has lost the chat. Tell
+            // that partition to forget it.
             enqueue(.unlist(chat, for: pair.smaller))
             return .partition(.again)
         }
@@ -51,7 +53,8 @@ extension MembershipMachine {
         return chat.map { .partition(.referred(Referral(id: $0.rawValue))) }
     }
 
-    /// Creates a group, or returns the one that an earlier call created or that `reuses` finds.
+    /// Creates a group chat, or returns the one that an earlier attempt created or that `reuses`
+    /// finds.
     mutating func createGroup(
         _ group: CreateGroup, for app: AppChat? = nil, asking: Bool = false,
         into effects: inout [MembershipEffect]
@@ -83,8 +86,8 @@ extension MembershipMachine {
         return chats[index].reply(version: found.version, isNew: found.isNew)
     }
 
-    /// Nil if the creator's `Idempotency-Key` lets the creation go on. The creator's group checks
-    /// the key before any other group gets the command.
+    /// Checks the `Idempotency-Key`, and returns nil if the creation may go on. Only the creator's
+    /// membership group knows the creator's keys, so it gets the command first.
     private mutating func replyToKey(of group: CreateGroup) -> MembershipReply? {
         guard !group.key.isEmpty else { return nil }
         guard let actor = index(of: group.actor) else {
@@ -117,8 +120,9 @@ extension MembershipMachine {
                 isNew: found.isNew))
     }
 
-    /// Requests are not stored, so this compares with the chat. Its members and its title count
-    /// until they change.
+    /// Whether `group` can be a retry of the creation that returned `first`. The original command
+    /// is not stored, so it is compared with the chat. Members and title are compared only if they
+    /// have not changed since.
     private func mayRepeat(_ first: FoundChat, of chat: ChatRecord, _ group: CreateGroup)
         -> Bool
     {
@@ -146,11 +150,12 @@ extension MembershipMachine {
 
     var nextChat: ChatID { ChatID(restores.chats.id(at: chats.count)) }
 
-    /// Finds the oldest group chat that a creation can reuse. Returns a reply if other groups must
-    /// be asked first.
+    /// Finds the oldest group chat that a creation can reuse. Returns a reply if other membership
+    /// groups must be asked first.
     ///
-    /// The smallest member's group decides, and creates the chat if there is none. So of two
-    /// callers at the same time, one finds the chat of the other.
+    /// The membership group of the member with the smallest id decides, and creates the chat if
+    /// there is none. So if two callers ask at the same time, the second finds the chat of the
+    /// first.
     private func search(for wanted: CreateGroup, found oldest: inout FoundChat?) -> MembershipReply?
     {
         let members = wanted.allMembers
@@ -173,7 +178,8 @@ extension MembershipMachine {
         return nil
     }
 
-    /// The place of the first of these chats that is a group of exactly `members`, which ascend.
+    /// The index in `chats` of the first candidate that is a group chat with exactly `members`. The
+    /// members must be ascending.
     func group(among candidates: [ChatID], of members: [UserID], isSealed: Bool) -> Int? {
         for chat in candidates {
             guard let index = index(of: chat), chats[index].isSealed == isSealed else { continue }

@@ -2,7 +2,7 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Settings of groups, silences and bans.
+// Settings of group chats, silences and bans.
 extension MembershipMachine {
     mutating func change(
         _ command: GroupCommand, into effects: inout [MembershipEffect]
@@ -19,7 +19,8 @@ extension MembershipMachine {
         case (.join(let secret), _): return join(index, with: secret, as: actor, into: &effects)
         case (.edit(let new), _) where new.isOnlyExpiry && maySetExpiry(actor, inDirect: index):
             return edit(index, new, by: actor, into: &effects)
-        // The gateway takes `data` only from keys. It is the app's, so a block does not stop it.
+        // The gateway accepts `data` only from server keys. It belongs to the app, so a block
+        // between the two users does not prevent the change.
         case (.edit(let new), .notAllowed?) where new.isOnlyData && chats[index].kind == .direct:
             return edit(index, new, by: actor, into: &effects)
         case (_, let refusal?): return .refused(refusal)
@@ -42,8 +43,9 @@ extension MembershipMachine {
         return role == .member ? .notAllowed : nil
     }
 
-    /// The user must be allowed to write. Since format 4 the other member must be too: otherwise a
-    /// sender could block her, and then set an expiry that she cannot turn off.
+    /// Whether the user may set when messages expire in a direct chat. The user must be allowed to
+    /// write in it. Since format 4 the other member must be allowed too. Otherwise the user could
+    /// block the other member, and then set an expiry that this member cannot turn off.
     private func maySetExpiry(_ user: UserID, inDirect index: Int) -> Bool {
         let chat = chats[index]
         guard chat.kind == .direct, chat.memberIndex(of: user) != nil else { return false }
@@ -53,7 +55,8 @@ extension MembershipMachine {
         }
     }
 
-    /// Values that stay the same make no change. The reply names the chat's latest one.
+    /// Values that stay the same add no change to the outbox. The reply names the chat's latest
+    /// change.
     private mutating func edit(
         _ index: Int, _ edit: GroupEdit, by actor: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -83,7 +86,8 @@ extension MembershipMachine {
         guard let member = chats[index].memberIndex(of: user) else { return .refused(.notMember) }
         let wanted = end.milliseconds == 0 ? nil : end
         if wanted != nil {
-            // An admin could undo it, and nobody could end a silence of the owner.
+            // Only ordinary members can be silenced. An admin could end their own silence, and
+            // nobody could end that of the owner.
             guard role ?? chats[index].members[member].role == .member else {
                 return .refused(.notAllowed)
             }
@@ -93,7 +97,8 @@ extension MembershipMachine {
         if case .refused = reply { return reply }
         if wanted != chats[index].extras.silences[user] {
             chats[index].extras.silences[user] = wanted
-            // The entry is one of the kind `role`, and a repeated call gets its version.
+            // A silence becomes an entry of the kind `role`. Setting the role records its version,
+            // which a retry then gets.
             chats[index].setRole(.member, at: member)
             _ = decide(.silence(user, until: end), by: actor.user, in: index, into: &effects)
         }
@@ -103,13 +108,15 @@ extension MembershipMachine {
     private mutating func makeRoomForSilence(of user: UserID, in index: Int) -> Bool {
         guard chats[index].extras.silences.count >= GroupExtras.silencesMaximum else { return true }
         let (record, now) = (chats[index], applied.time)
-        // Those of members stay: the message group has them too, and goes by its own log time.
+        // Only the expired silences of former members are dropped. The message group also has those
+        // of present members, and ends them by its own log time.
         chats[index].extras.silences.removeAll { $1 <= now && record.memberIndex(of: $0) == nil }
         let silences = chats[index].extras.silences
         return silences.count < GroupExtras.silencesMaximum || silences[user] != nil
     }
 
-    /// Only this group enforces bans, so that of a user who is no member makes no change.
+    /// The message group knows nothing of bans, because only the membership group enforces them. So
+    /// banning a user who is not a member adds no change to the outbox.
     private mutating func ban(
         _ user: UserID, from index: Int, by actor: ChatActor,
         into effects: inout [MembershipEffect]

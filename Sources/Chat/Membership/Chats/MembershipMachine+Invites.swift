@@ -45,7 +45,7 @@ extension MembershipMachine {
         into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard chats[index].kind == .group else { return .refused(.notFound) }
-        // A repeat gets the first answer, also if the first call has used the invite up.
+        // A retry gets the first answer, even if the first attempt has used the invite up.
         if let member = chats[index].memberIndex(of: user) {
             let version = chats[index].members[member].joinVersion
             return chats[index].reply(version: version, isNew: false)
@@ -81,8 +81,8 @@ extension MembershipMachine {
 }
 
 extension ChatRecord {
-    /// The place of an invite that works. Once all have left, only those of keys do: nobody else
-    /// could look after the group.
+    /// The index of the invite, if it still works. Once all members have left, only the invites of
+    /// server keys work, because nobody else could manage the group chat.
     fileprivate func invite(with secret: InviteSecret, at now: WallTime) -> Int? {
         members.isEmpty && !extras.isByKey(secret) ? nil : extras.index(of: secret, at: now)
     }

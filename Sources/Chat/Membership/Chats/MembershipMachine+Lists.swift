@@ -2,12 +2,13 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// A chat decides who its members are. Their chat lists follow it by notes.
+// A chat's partition decides who its members are. Cross-partition commands then update the members'
+// chat lists.
 extension MembershipMachine {
     /// Adds a chat to a user's chat list.
     /// - Parameters:
     ///   - peer: the other member of a direct chat.
-    ///   - sender: with one, the chat is a request if it needs the user's consent.
+    ///   - sender: if it is set and is not the user's friend, the chat becomes a chat request.
     mutating func list(
         _ chat: ChatID, for user: UserID, peer: UserID?, sender: UserID?,
         into effects: inout [MembershipEffect]
@@ -15,7 +16,8 @@ extension MembershipMachine {
         let isElsewhere = !holds(chat)
         guard let index = index(of: user), !isElsewhere || peer != nil || !users[index].isDeleted
         else {
-            // The account has ended since its facts were read.
+            // The account was deleted after the call had checked it, so it leaves the group chat
+            // again.
             if peer == nil { enqueue(.leave(chat, by: user)) }
             return
         }
@@ -24,12 +26,13 @@ extension MembershipMachine {
         effects.append(.listChanged(user: user, chat: chat, isAdded: true))
         if let sender, needsConsent(index, from: sender), !users[index].isDeleted {
             var request = newRequest(to: index, from: sender)
-            // The sender's earlier request may have been a group without a message. A direct chat
-            // may ring in any case, since two users have only one.
+            // A new direct chat always notifies: the sender's earlier chat request may never have
+            // done so. Two users have only one direct chat, so this allows no flood.
             if peer != nil { request.isSilent = false }
             users[index].settings.reserveOneMore()
             users[index].settings[chat, default: ChatSettings()].request = request
-            // Devices fetch the row of a new chat. They may have done so before this note came.
+            // Devices fetch the row of a new chat. If the chat is in another membership group, they
+            // may have done so before it became a chat request here.
             let update = UserUpdate.settings(chat, users[index].settings[chat] ?? ChatSettings())
             if isElsewhere {
                 tell(index, update, into: &effects)
@@ -44,11 +47,13 @@ extension MembershipMachine {
         }
         guard isElsewhere else { return }
         if let peer {
-            // The note of a deleted direct chat can arrive after that of the pair's next one.
+            // The command that lists a deleted direct chat can arrive after the one for the pair's
+            // next direct chat.
             let isLate =
                 format.has(.deletedChats) && users[index].directsElsewhere[peer] ?? chat > chat
             if !isLate { users[index].directsElsewhere[peer] = chat }
-            // The peer may have heard of the chat, and asked for this user's presence in vain.
+            // The peer may have heard of the chat earlier, and may have been refused this user's
+            // presence. Its node must check again.
             effects.append(.audienceChanged(of: user, [peer]))
             let right = right(of: peer, inChatWith: index, isNew: false)
             if !right.mayWrite { send(.right(right), into: &effects) }
@@ -66,7 +71,8 @@ extension MembershipMachine {
             effects.append(.audienceChanged(of: user, [peer]))
         }
         if let settings = users[index].settings[chat] {
-            // A user who is added again at once is never told of the removal.
+            // If the user is added again at once, devices never see the removal. They must still
+            // learn that the settings are gone.
             keepForSync(.settings(chat, ChatSettings()), of: index)
             if settings.hiddenThrough > .zero { keepForSync(.uncleared(chat), of: index) }
         }
@@ -74,15 +80,17 @@ extension MembershipMachine {
         effects.append(.listChanged(user: user, chat: chat, isAdded: false))
     }
 
-    /// Stores an update for the next chat list. Unlike `tell`, it has no effect that is streamed.
+    /// Stores an update for the next request of the chat list. Unlike `tell`, it pushes nothing to
+    /// the devices.
     ///
-    /// A list reads the account first and the message groups afterwards. So it can show the row of
-    /// a new membership with the settings from before it, and the row does not come again.
+    /// A chat list reads the account first and the message groups afterwards. So it can show a
+    /// newly joined chat with outdated settings, and that row is not sent again. The stored update
+    /// corrects the settings in the next list.
     mutating func keepForSync(_ update: UserUpdate, of index: Int) {
         if format.has(.updatesForSync) { users[index].updates.add(update, at: applied.index) }
     }
 
-    /// The direct chat of a user of this group with another one.
+    /// The direct chat between the user at `index` and `peer`, in whichever membership group it is.
     func directChat(of index: Int, with peer: UserID) -> ChatID? {
         self.index(of: DirectPair(user(at: index), peer)).map { chats[$0].chat }
             ?? users[index].directsElsewhere[peer]
@@ -113,7 +121,8 @@ extension MembershipMachine {
         return apps.isBot(user(at: index)) ? disabled.union(.bot) : disabled
     }
 
-    /// From the accounts that are in this group, and else as the chat was told.
+    /// The marks are computed from the account if it is in this membership group. Otherwise they
+    /// are the copy that the chat has stored.
     func marks(of member: ChatRecord.Member, in record: ChatRecord) -> MemberMarks {
         guard let peer = record.peer(of: member.user) else {
             return index(of: member.user).map(marks(of:)) ?? member.marks
@@ -128,8 +137,9 @@ extension MembershipMachine {
         for chat in users[index].boundedChats { enqueue(.listed(chat, by: user, marks)) }
     }
 
-    /// A user of another group has listed the chat. Stores the marks, or has the chat removed from
-    /// that list if the user is not a member.
+    /// Handles the report of another membership group that the user has this chat in the chat list.
+    /// It stores the user's marks or, if the user is not a member, has the chat removed from that
+    /// list.
     mutating func mark(_ user: UserID, in chat: ChatID, as marks: MemberMarks) {
         guard let index = index(of: chat), let member = chats[index].memberIndex(of: user) else {
             enqueue(.unlist(chat, for: user))

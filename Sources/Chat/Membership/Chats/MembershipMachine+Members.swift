@@ -4,7 +4,7 @@ internal import MembershipWire
 internal import Settings
 
 extension MembershipMachine {
-    /// What becomes of a user who is no member yet.
+    /// How a user who is not a member yet is added: directly, as a chat request, or not at all.
     enum Adding { case atOnce, asking, never }
 
     /// Adds a user, or changes a member's role.
@@ -29,7 +29,8 @@ extension MembershipMachine {
             let version = role == nil ? present.joinVersion : present.roleVersion
             return chats[index].reply(version: version, isNew: false)
         }
-        // Owners can only transfer their role. Only a key can leave a group without an owner.
+        // Only the owner changes roles, and an owner steps down only by naming a new owner. A
+        // server key may also leave the group chat without an owner.
         guard actorRole == .owner, user != actor.user || actor.isKey else {
             return .refused(.notAllowed)
         }
@@ -50,7 +51,8 @@ extension MembershipMachine {
         case (.admin, _), (.member, _), (nil, _): return .refused(.notAllowed)
         }
         guard isLiving(user) else { return .refused(.notFound) }
-        // A user who blocks a key's bot hides its messages, but cannot stop the app's own work.
+        // Blocking the bot of a server key hides its messages, but does not stop the app from
+        // adding the user.
         guard actor.isKey || !isBlocked(actor.user, byAnyOf: [user]) else {
             return .refused(.notAllowed)
         }
@@ -88,14 +90,14 @@ extension MembershipMachine {
         _ = decide(.role(user, role), by: actor, in: index, into: &effects)
     }
 
-    /// Removes a member. Users who remove themselves leave the group.
+    /// Removes a member. Users who remove themselves leave the group chat.
     mutating func removeMember(
         _ user: UserID, from chat: ChatID, by actor: ChatActor,
         into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard let index = index(of: chat) else { return .refused(.notFound) }
         guard let actorRole = chats[index].role(of: actor) else {
-            // A user who repeats a leave, because the answer was lost, waits for the same change.
+            // A user who retries a leave, because the answer was lost, waits for the same change.
             guard actor.user == user, let version = chats[index].pendingLeave(of: user) else {
                 return .refused(.notFound)
             }
@@ -117,12 +119,13 @@ extension MembershipMachine {
         return remove(at: member, from: index, as: .leave(user), by: actor.user, into: &effects)
     }
 
-    /// A member exists, so a command about one needs no facts.
+    /// Whether the user exists. A member of the chat at `index` certainly does, so a command about
+    /// a member need not ask the user's membership group.
     func exists(_ user: UserID, besides index: Int) -> Bool {
         exists(user) || chats[index].memberIndex(of: user) != nil
     }
 
-    /// Removes a user who has declined a group chat, or whose account has ended.
+    /// Removes a user who has declined a group chat, or whose account was deleted.
     mutating func leave(
         _ chat: ChatID, as user: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -159,8 +162,8 @@ extension MembershipMachine {
         return chats[index].reply(version: version, isNew: false)
     }
 
-    /// The higher, the better a member suits as an heir. An owner must be able to act, so a
-    /// disabled account comes last, and a bot before that.
+    /// Ranks a member as the next owner; higher is better. An owner must be able to act, so
+    /// disabled accounts rank lowest, then bots, then silenced members.
     private func standing(of member: ChatRecord.Member, in index: Int) -> Int {
         guard format.has(.heirsByStanding) else { return 0 }
         let (user, marks) = (member.user, marks(of: member, in: chats[index]))

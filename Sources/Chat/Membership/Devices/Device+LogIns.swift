@@ -1,18 +1,19 @@
 internal import Base
 internal import MembershipWire
 
-// How the log-ins of a device begin, go on and end.
+// How the log-ins of a device begin, are refreshed and end.
 //
-// Commands before format 4 have no `LogInTerms`. They keep their rules on a device that has no
-// `LogInList`, because nodes of earlier releases apply them too. On other devices they follow the
-// list, since a node may send one before it has heard that the upgrade is finished.
+// Commands from before format 4 have no `LogInTerms`. On a device without a `LogInList`, they
+// follow the old rules, because nodes of earlier releases apply them too. On a device with a list,
+// they use the list. That happens when a node sends such a command before it has heard that the
+// upgrade is finished.
 
 extension Device {
     enum Outcome: Sendable {
-        /// `hasEvicted` says whether another log-in had to make room.
+        /// `hasEvicted` says whether another log-in was ended to make room.
         case opened(generation: UInt32, serial: UInt32, hasEvicted: Bool)
         case refused
-        /// These generations must end.
+        /// The log-ins with these generations must end.
         case ended([UInt32])
     }
 
@@ -36,8 +37,9 @@ extension Device {
         return .opened(generation: logIn.generation, serial: logIn.serial, hasEvicted: hasEvicted)
     }
 
-    /// A refresh token works once. The one that was used last is accepted again, because its answer
-    /// may have been lost. An earlier one was copied, so its log-in ends.
+    /// A refresh token works once. The token that was used last is accepted again, because its
+    /// answer may have been lost. Any earlier token must have been copied, so its use ends the
+    /// log-in.
     mutating func refresh(
         _ use: RefreshUse, _ terms: LogInTerms?, at now: WallTime, in format: ClusterFormat
     ) -> Outcome {
@@ -48,13 +50,15 @@ extension Device {
         else { return refreshShared(use, terms, at: now, in: format) }
 
         var logIn = list.all.remove(at: place)
-        // A recovered group may have lost the latest use.
+        // A serial number can be ahead of the state if a recovery has lost the latest refresh. That
+        // is no sign of theft, so the log-in does not end.
         guard use.serial <= logIn.serial, use.serial < .max, !logIn.hasEnded(at: now) else {
             return .refused
         }
         logIn.use(on: terms, at: now)
         guard use.serial + 1 >= logIn.serial, !logIn.hasEnded(at: now) else {
-            // Its access tokens from before format 4 may still be valid.
+            // If the log-in began before format 4, its access tokens of the shared generation may
+            // still be valid, so that generation ends too.
             return .ended([logIn.generation] + (logIn.chain == nil ? [] : [generation]))
         }
         logIn.serial = use.serial + 1
@@ -63,7 +67,8 @@ extension Device {
         return .opened(generation: logIn.generation, serial: logIn.serial, hasEvicted: false)
     }
 
-    /// From format 4 on, this gives the log-in a generation of its own.
+    /// Refreshes a log-in from before format 4, which shares its generation with the device's other
+    /// log-ins. With `terms`, the log-in gets a generation of its own.
     private mutating func refreshShared(
         _ use: RefreshUse, _ terms: LogInTerms?, at now: WallTime, in format: ClusterFormat
     ) -> Outcome {
@@ -95,7 +100,7 @@ extension Device {
         logIns?.catchUp(with: WallTime(milliseconds: now.milliseconds &+ 1_000))
     }
 
-    /// The rows of the user's list. The log-in that was used last is the first.
+    /// This device's rows in the user's list of log-ins, the most recently used first.
     var listed: [ListedLogIn] {
         generations.reversed().map { generation in
             var row = ListedLogIn(LogInID(device: id, generation: generation), client: client)

@@ -6,39 +6,42 @@ struct Device: Sendable {
     /// The refresh tokens of one log-in from before format 4, once the first one was used.
     struct RefreshChain: Sendable {
         let id: UInt64
-        /// When the token of the log-in was issued.
+        /// When the log-in's first refresh token was issued.
         let issued: WallTime
-        /// Of the token that is valid now.
+        /// The serial number of the refresh token that is valid now.
         var serial: UInt32
-        /// When the one before was used.
+        /// When the previous refresh token was used.
         var usedAt: WallTime
     }
 
     enum Refresh: Hashable, Sendable {
         /// The serial number of the next token.
         case renewed(UInt32)
-        /// Nothing is known of the token any more.
+        /// The device has no record of the token.
         case unknown
-        /// Somebody else has used it.
+        /// The token was used before, so it may be stolen.
         case reused
     }
 
     let id: DeviceID
     /// A name given by an operator, or empty.
     var label: String
-    /// The log-ins from before format 4 share it. Tokens of earlier generations are revoked.
+    /// The generation that all log-ins from before format 4 share. Tokens of earlier generations
+    /// are revoked.
     private(set) var generation: UInt32 = 0
-    /// Days since 1970, of the last log-in or refresh. 0 if it is not known.
+    /// The day of the last log-in or refresh, in days since 1970; 0 if it is not known.
     var lastSeenDay: UInt32 = 0
     var client: ClientDescription?
     private(set) var push: PushTarget?
-    /// The other device of the user that has registered `push`, if one did.
+    /// Set if another device of the user has registered `push` for this device.
     private(set) var registrar: DeviceID?
-    /// The log index at which `push` was registered, in a group that has some of the partitions.
+    /// The log index at which `push` was registered. It keeps a late cross-partition command from
+    /// removing a newer registration, so it is set only if there are several membership groups.
     var pushTicket = LogIndex.zero
-    /// The one that was refreshed last is the last.
+    /// The most recently refreshed chain is the last.
     private(set) var chains: [RefreshChain] = []
-    /// First tokens that were issued up to then are unknown, unless their log-in is in `chains`.
+    /// Chains that began up to this time may have been dropped from `chains`. So a first refresh
+    /// token that old is refused unless its chain is still there.
     private(set) var forgottenThrough = WallTime(milliseconds: 0)
 
     /// Nil until the device has had a log-in or a refresh of format 4.
@@ -60,10 +63,10 @@ struct Device: Sendable {
             && now.milliseconds / 86_400_000 > Int64(lastSeenDay) + MembershipBounds.logInDays
     }
 
-    /// Whether the log-ins from before format 4 live.
+    /// Whether the log-ins from before format 4 are still valid.
     var hasSharedLogIns: Bool { logIns?.hasShared ?? true }
 
-    /// Those of the living log-ins. The one that was not used for the longest time is the first.
+    /// The generations of the log-ins that have not ended, the least recently used first.
     var generations: [UInt32] {
         (hasSharedLogIns ? [generation] : []) + (logIns?.all.map(\.generation) ?? [])
     }
@@ -81,8 +84,9 @@ struct Device: Sendable {
         set { logIns = newValue }
     }
 
-    /// For the shared generation. A token works once. The one used last is accepted again, because
-    /// its answer may have been lost. Before format 3 that holds only for a while.
+    /// Refreshes a token of the shared generation. A token works once. The token that was used last
+    /// is accepted again, because its answer may have been lost. Before format 3 that holds only
+    /// for ten minutes.
     mutating func refresh(_ use: RefreshUse, at now: WallTime, in format: ClusterFormat) -> Refresh
     {
         guard use.generation == generation, hasSharedLogIns else { return .unknown }
@@ -99,7 +103,8 @@ struct Device: Sendable {
             chains.append(chain)
             return .renewed(chain.serial)
         }
-        // A recovered group may have lost the latest use.
+        // A serial number can be ahead of the state if a recovery has lost the latest refresh. That
+        // is no sign of theft.
         guard use.serial < chain.serial else { return .unknown }
         let (age, overflows) = now.milliseconds.subtractingReportingOverflow(
             chain.usedAt.milliseconds)
@@ -117,7 +122,8 @@ struct Device: Sendable {
         chains.append(chain)
     }
 
-    /// A `LogIn` continues this chain. After that has ended, the chain's tokens count as reused.
+    /// Closes a chain that a `LogIn` takes over. If that log-in ends later, the chain's tokens
+    /// count as reused.
     ///
     /// - Returns: when the chain began.
     mutating func retire(chain id: UInt64) -> WallTime? {
@@ -135,7 +141,7 @@ struct Device: Sendable {
 }
 
 extension Device {
-    /// The part that format 1 has.
+    /// Writes the fields that format 1 has. `encodeRest` writes the others.
     func encodeFirst(into writer: inout ByteWriter) { writer.write(id, label) }
 
     func encodeRest(into writer: inout ByteWriter) {

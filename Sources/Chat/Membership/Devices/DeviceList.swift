@@ -1,13 +1,14 @@
 internal import Base
 internal import MembershipWire
 
-/// The devices of one user. The one that was not used for the longest time is the first.
+/// The devices of one user, the least recently used first.
 struct DeviceList: Sendable {
     private(set) var all: [Device] = []
 
     func index(of device: DeviceID) -> Int? { all.firstIndex { $0.id == device } }
 
-    /// As in format 1: the first device makes room for a new one, and its tokens stay valid.
+    /// Adds a device. If the list is full, the first device is dropped and its tokens stay valid,
+    /// as format 1 requires. Later commands call `makeRoom` first.
     mutating func add(_ id: DeviceID, label: String) {
         if all.count == MembershipBounds.devicesMaximum { all.removeFirst() }
         all.append(Device(id: id, label: label))
@@ -21,8 +22,8 @@ struct DeviceList: Sendable {
         return true
     }
 
-    /// Removes a device if there is no room for another one: first of those without push
-    /// notifications. Returns whether it removed one.
+    /// If the list is full, removes the least recently used device, preferring those without push
+    /// notifications. Returns whether it removed a device.
     mutating func makeRoom() -> Bool {
         guard all.count >= MembershipBounds.devicesMaximum else { return false }
         all.remove(at: all.firstIndex { $0.push == nil } ?? 0)
@@ -49,14 +50,15 @@ struct DeviceList: Sendable {
         index(of: logIn.device).map { all[$0].accepts(logIn.generation) } ?? false
     }
 
-    /// Nil if it has ended, or is from before format 4.
+    /// Nil if the log-in has ended, or is from before format 4.
     func logIn(_ id: LogInID) -> LogIn? {
         index(of: id.device).flatMap {
             all[$0].logIns?.all.first { $0.generation == id.generation }
         }
     }
 
-    /// Those of the living log-ins. Empty if the user has no such device.
+    /// The generations of the device's log-ins that have not ended. Empty if the user has no such
+    /// device.
     func generations(of device: DeviceID) -> [UInt32] {
         index(of: device).map { all[$0].generations } ?? []
     }
@@ -75,8 +77,9 @@ struct DeviceList: Sendable {
         }
     }
 
-    /// All tokens are void, so no list may show their log-ins. Devices from before format 4 stay as
-    /// they are, because earlier releases apply that command too.
+    /// Ends all log-ins after `voidTokens`, so that lists no longer show them. Devices without a
+    /// `LogInList` stay as they are, because nodes of earlier releases apply that command too, and
+    /// must reach the same state.
     mutating func endListedLogIns() {
         for place in all.indices where all[place].logIns != nil {
             all[place].endSharedLogIns()

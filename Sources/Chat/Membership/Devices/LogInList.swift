@@ -1,18 +1,19 @@
 internal import Base
 internal import MembershipWire
 
-/// One log-in since format 4. Its tokens have a generation of their own, so it can end alone.
+/// One log-in since format 4. Its tokens carry a generation number of their own, so it can be
+/// revoked without the device's other log-ins.
 struct LogIn: Sendable {
     let generation: UInt32
     let began: WallTime
-    /// When the user showed who they are. A provider may have asked them long before `began`.
+    /// When the user authenticated. With an identity provider, that can be long before `began`.
     var authenticated: WallTime
-    /// When it began or was refreshed last, and from where.
+    /// When the log-in began or was refreshed last. `ip` is the client's address at that time.
     private(set) var used: WallTime
     private(set) var ip = ""
-    /// When it reaches the age limit; nil without one.
+    /// When the log-in reaches the age limit; nil if there is no limit.
     private(set) var ends: WallTime?
-    /// Of the refresh token that is valid now. 0 until the first refresh.
+    /// The serial number of the refresh token that is valid now. 0 until the first refresh.
     var serial: UInt32 = 0
     /// The `RefreshChain` that it continues, if it began before format 4.
     var chain: UInt64?
@@ -22,7 +23,8 @@ struct LogIn: Sendable {
         authenticated = began
     }
 
-    /// Whether the user has only just shown who they are. Log time can step back a little.
+    /// Whether the user has only just authenticated. The difference counts in both directions,
+    /// because log time can step back a little.
     func isFresh(at now: WallTime) -> Bool {
         serial == 0
             && now.milliseconds(since: authenticated).magnitude < AccessBounds.freshMilliseconds
@@ -30,7 +32,8 @@ struct LogIn: Sendable {
 
     func hasEnded(at now: WallTime) -> Bool { ends.map { $0 <= now } ?? false }
 
-    /// - Parameter terms: nil for a command of an earlier format, which leaves them as they are.
+    /// - Parameter terms: nil for a command of an earlier format, which changes neither `ip` nor
+    ///   `ends`.
     mutating func use(on terms: LogInTerms?, at now: WallTime) {
         used = now
         guard let terms else { return }
@@ -43,19 +46,20 @@ struct LogIn: Sendable {
 
 /// The log-ins of a device since format 4.
 ///
-/// A `Revocation` names the living generations, and one from which on all are valid, because nodes
-/// do not hear of new log-ins. So a generation must never be given twice, and each revocation must
-/// be above all that were given, even those that a recovered group has lost. A counter alone would
-/// go back with such a loss. Therefore generations also keep up with the clock, in seconds.
+/// Nodes do not hear of new log-ins. So a `Revocation` lists the generations that are still valid,
+/// and a bound from which on all generations are valid. A generation must therefore never be given
+/// twice, and the bound must be above all that were given, even those that a recovery has lost. A
+/// plain counter would go back with such a loss. So generations also keep up with the clock, in
+/// seconds.
 struct LogInList: Sendable {
-    /// The one that was not used for the longest time is the first.
+    /// The least recently used log-in is the first.
     var all: [LogIn] = []
     /// The next log-in gets this generation or a later one.
     private(set) var next: UInt32
-    /// Whether the log-ins from before format 4 live, which share `Device.generation`.
+    /// Whether the log-ins from before format 4, which share `Device.generation`, are still valid.
     var hasShared: Bool
-    /// The log-in that has registered the device's push token, on the device of its registrar.
-    /// Nil for the shared generation.
+    /// The generation of the log-in that has registered this device's push token. That log-in is on
+    /// `Device.registrar`, if it is set. Nil for a log-in from before format 4.
     var pushGeneration: UInt32?
     /// The log-in that has stored all of the device's key packages; nil if several may have.
     var packagesGeneration: UInt32?
@@ -64,9 +68,9 @@ struct LogInList: Sendable {
 
     func index(of generation: UInt32) -> Int? { all.firstIndex { $0.generation == generation } }
 
-    /// Returns whether the least recently used log-in had to make room. Its push token and key
-    /// packages stay until a log-in of the device is ended: some released apps log in at each
-    /// start, and register their push token only once.
+    /// Returns whether the least recently used log-in was evicted. Its push token and key packages
+    /// stay until a log-in of the device is ended: some released apps log in at each start, and
+    /// register their push token only once.
     mutating func add(_ logIn: LogIn) -> Bool {
         invariant(logIn.generation >= next, "generation \(logIn.generation) was given before")
         next = logIn.generation + 1
@@ -76,7 +80,7 @@ struct LogInList: Sendable {
         return true
     }
 
-    /// Skips the generations that a lost timeline may have given until now.
+    /// Moves `next` up to the clock, past the generations that a recovery may have lost.
     mutating func catchUp(with now: WallTime) {
         // Seconds since 2020, up to the year 2122. That leaves a billion numbers for the counter.
         let seconds = now.milliseconds / 1_000 - 1_577_836_800

@@ -18,7 +18,8 @@ extension MembershipMachine {
         } ?? .refused(.limitReached)
     }
 
-    /// The caller has checked who logs in. Nil if no id is left for a device.
+    /// Opens a log-in for a user whom the caller has authenticated. Nil if no id is left for a
+    /// device.
     mutating func openLogIn(
         of index: Int, on device: DeviceID?, _ terms: LogInTerms?,
         into effects: inout [MembershipEffect]
@@ -26,8 +27,8 @@ extension MembershipMachine {
         let (now, known) = (applied.time, device.flatMap(users[index].devices.index(of:)))
         var hasMadeRoom = false
         if let known {
-            // The push token of an expired log-in must not come back with the new one. Its other
-            // tokens have expired, so nodes need no revocation.
+            // Remove the push token of an expired log-in, or the new log-in would make it active
+            // again. The access and refresh tokens have expired too, so nodes need no revocation.
             let device = users[index].devices.all[known]
             if device.isExpired(at: now) { endPush(with: device.id, of: index) }
             let ended = device.generations(endedAt: now)
@@ -65,7 +66,8 @@ extension MembershipMachine {
         } ?? .refused(.tokenRevoked)
     }
 
-    /// Makes the device the one that was used last. Nil unless a log-in was opened.
+    /// Completes a log-in or a refresh, and marks the device as the most recently used. Nil unless
+    /// `outcome` is `opened`.
     private mutating func use(
         _ place: Int, of index: Int, for outcome: Device.Outcome, isRevoking: Bool,
         into effects: inout [MembershipEffect]
@@ -79,7 +81,7 @@ extension MembershipMachine {
         return opened
     }
 
-    /// Removes the device if this was its last log-in.
+    /// Ends one log-in, and removes the device if it has no other.
     mutating func end(_ id: LogInID, of index: Int, into effects: inout [MembershipEffect])
         -> MembershipReply
     {
@@ -93,7 +95,8 @@ extension MembershipMachine {
         return revoke(index, into: &effects)
     }
 
-    /// A log-in from before format 4 cannot be kept: a thief's may have the same generation.
+    /// Ends all log-ins except `own`. If `own` is from before format 4, it ends too, because a
+    /// thief's log-in may have the same generation.
     mutating func endLogIns(
         of index: Int, except own: LogInID?, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -106,8 +109,9 @@ extension MembershipMachine {
         return revoke(index, into: &effects)
     }
 
-    /// Ends some generations of a device that stays. A thief may have registered a push token or
-    /// stored key packages, so those stay only if their log-in lives. The caller revokes tokens.
+    /// Ends some log-ins of a device that stays. A thief may have registered a push token or stored
+    /// key packages, so these are removed unless the log-in that added them is still valid. The
+    /// caller revokes the tokens.
     private mutating func end(_ generations: [UInt32], at place: Int, of index: Int) {
         let now = applied.time
         users[index].devices.update(place) { $0.end(generations, at: now) }

@@ -2,9 +2,11 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Push tokens. From format 3 on each has one device, and ends with the log-in that registered it.
+// Push tokens. From format 3 on, each token belongs to one device, and is removed when the log-in
+// that registered it ends.
 extension MembershipMachine {
-    /// - Parameter logIn: the one that asks; nil for a server key on behalf of the user.
+    /// - Parameter logIn: the caller's log-in; nil for a server key that acts on behalf of the
+    ///   user.
     mutating func setPush(
         _ device: DeviceID, _ target: PushTarget?, by logIn: LogInID?, of index: Int
     ) -> MembershipReply {
@@ -18,7 +20,8 @@ extension MembershipMachine {
         if let logIn, !users[index].devices.accepts(logIn) { return .refused(.tokenRevoked) }
         if let target { takeFromOwner(target.identity) }
         let registrar = logIn?.device == device ? nil : logIn?.device
-        // A server key has no log-in, so its token goes with the one that was used last.
+        // A server key has no log-in, so the push token is tied to the device's most recently used
+        // log-in.
         let owner =
             logIn.map(users[index].devices.logIn)
             ?? users[index].devices.all[place].logIns?.all.last
@@ -44,9 +47,10 @@ extension MembershipMachine {
         return .recorded
     }
 
-    /// Removes the tokens that ended log-ins of this device have registered. The device stays.
+    /// Removes the push tokens that ended log-ins of this device have registered. The device stays.
     ///
-    /// - Parameter lives: takes a `LogInList.pushGeneration`. By default all log-ins have ended.
+    /// - Parameter lives: says whether the log-in with a `LogInList.pushGeneration` is still valid.
+    ///   By default all log-ins have ended.
     mutating func endPush(
         with id: DeviceID, of index: Int, unless lives: (UInt32?) -> Bool = { _ in false }
     ) {
@@ -54,7 +58,8 @@ extension MembershipMachine {
         changeDevices(of: index) { devices in
             devices.removePush { device in
                 guard (device.registrar ?? device.id) == id else {
-                    // A token from another device is of no use once this one has no log-in.
+                    // Another device has registered this push token. It is useless once its own
+                    // device has no log-in.
                     return device.id == id && !device.generations.contains(where: lives)
                 }
                 return !lives(device.logIns?.pushGeneration)
@@ -62,7 +67,8 @@ extension MembershipMachine {
         }
     }
 
-    /// All log-ins have ended. Server keys stay valid, and so do their push tokens.
+    /// Removes the push tokens after all log-ins have ended. Server keys stay valid, and so do
+    /// their push tokens.
     mutating func endAllPush() {
         let keys = Set(apps.keys.map(\.key.id))
         for index in 0..<users.count where users[index].devices.hasPush {
@@ -70,7 +76,7 @@ extension MembershipMachine {
         }
     }
 
-    /// The device's token, unless its log-in has expired.
+    /// The device's push token, unless its log-in has expired.
     func push(of device: Device, among devices: DeviceList, at now: WallTime) -> PushTarget? {
         guard restores.isUpgraded else { return device.push }
         return devices.hasPushExpired(of: device, at: now) ? nil : device.push
@@ -78,8 +84,8 @@ extension MembershipMachine {
 
     // MARK: The owners of tokens
 
-    /// Every change that can remove a device or change a token goes through here. That keeps
-    /// `pushOwners` right.
+    /// Every change that can remove a device or change a push token goes through here, which keeps
+    /// `pushOwners` up to date.
     mutating func changeDevices<Result>(
         of index: Int, _ body: (inout DeviceList) -> Result
     ) -> Result {
@@ -117,8 +123,8 @@ extension MembershipMachine {
         if !enqueue(.take(key, pointer)) { handOver(key, to: pointer) }
     }
 
-    /// Runs at the token's partition. The previous owner loses the token, in whichever group that
-    /// account is.
+    /// Records the new owner of a push token, in the token's partition. The previous owner loses
+    /// the token, in whichever membership group that account is.
     mutating func handOver(_ key: UniqueKey, to pointer: Pointer) {
         guard let identity = key.pushIdentity else { return }
         awaitDrops(of: key)
@@ -130,7 +136,9 @@ extension MembershipMachine {
         pointers[key] = isHere ? nil : pointer
     }
 
-    /// A repeated registration finds no other owner, though the last one may not know it yet.
+    /// Makes the caller wait for queued commands that take this push token from an earlier owner. A
+    /// retried registration finds no other owner here, although that owner may not have lost the
+    /// token yet.
     private mutating func awaitDrops(of key: UniqueKey) {
         guard crossPartitionQueue.count > 0 else { return }
         let (sender, start) = (key.partition, CrossPartitionCommand.startOfDrop(of: key))
@@ -143,7 +151,8 @@ extension MembershipMachine {
         }
     }
 
-    /// The token stays if its owner has registered it again since. That note is on its way.
+    /// Takes a push token from its previous owner. The token stays if that owner has registered it
+    /// again since; the token's partition is about to hear of that.
     mutating func dropPush(_ key: UniqueKey, of pointer: Pointer) {
         guard let (index, place) = key.pushIdentity.flatMap({ owner(of: $0) }),
             user(at: index).rawValue == pointer.id,
@@ -152,7 +161,7 @@ extension MembershipMachine {
         removePush(at: place, of: index)
     }
 
-    /// Enters the tokens of a user who was read from a snapshot.
+    /// Adds the push tokens of a user who was read from a snapshot to `pushOwners`.
     mutating func restorePushOwner(_ index: Int) {
         guard restores.isUpgraded else { return }
         for device in users[index].devices.all {

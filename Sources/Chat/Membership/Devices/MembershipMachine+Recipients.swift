@@ -14,7 +14,8 @@ extension MembershipMachine {
         }
     }
 
-    /// Has the badges of the user's devices corrected, if any has push notifications.
+    /// Asks for the unread badge on the user's devices to be recalculated, if any of them has push
+    /// notifications.
     func recount(
         _ subject: CountingChange.Subject, for index: Int, into effects: inout [MembershipEffect]
     ) {

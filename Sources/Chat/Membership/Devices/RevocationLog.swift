@@ -1,15 +1,15 @@
 internal import Base
 
-/// The users whose tokens were revoked lately, in log order. It follows from their accounts, so
-/// snapshots do not contain it.
+/// The users whose tokens were revoked lately, in log order. It can be derived from their accounts,
+/// so snapshots do not contain it.
 struct RevocationLog: Sendable {
     private var entries: [(index: LogIndex, user: UserID)] = []
     private var front = 0
 
-    /// 0 if there is none.
+    /// The log index of the last revocation; 0 if there is none.
     var lastIndex: LogIndex { entries[front...].last?.index ?? .zero }
 
-    /// - Parameter index: above that of all others.
+    /// - Parameter index: must be above the indexes of all earlier entries.
     mutating func append(_ user: UserID, at index: LogIndex) { entries.append((index, user)) }
 
     /// Replaces everything while a snapshot is read.

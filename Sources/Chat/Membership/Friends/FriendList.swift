@@ -1,7 +1,7 @@
 public import Base
 public import MembershipWire
 
-/// The friends of one user, open requests, and whom the user has blocked.
+/// The friends of one user, open friend requests, and whom the user has blocked.
 public struct FriendList: Sendable {
     private static let relationsMaximum =
         MembershipBounds.friendsMaximum + RequestBound.friendships.maximum
@@ -14,11 +14,12 @@ public struct FriendList: Sendable {
 
     var isFull: Bool { relations.count - incomingCount >= MembershipBounds.friendsMaximum }
 
-    /// Whether no relation fits any more. Only calls that overlap in several groups get so far.
+    /// Whether no further relation can be stored. Only concurrent calls in several membership
+    /// groups can get this far beyond the usual limits.
     var isOverfull: Bool { relations.count >= Self.relationsMaximum }
 
-    /// The users in the order in which an answer gives them profiles. If not all profiles fit,
-    /// those of strangers who ask are left out.
+    /// Orders the users for an answer that includes their profiles. If not all profiles fit, the
+    /// senders of friend requests come last, so theirs are left out.
     public static func named(_ users: [UserID], _ relations: [FriendRelation]) -> [UserID] {
         guard users.count > MembershipBounds.peopleMaximum else { return users }
         return zip(users, relations).sorted { $0.1 != .incoming && $1.1 == .incoming }.map(\.0)

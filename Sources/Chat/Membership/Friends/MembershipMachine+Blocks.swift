@@ -2,12 +2,14 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Only the blocker's account records a block. Notes take the right to write from the blocker to the
-// pair, and from there to the direct chat. A new direct chat is decided at the pair too. So a block
-// and a new chat meet in one log, and the later one sees the earlier one.
+// Only the blocker's account records a block. A cross-partition command withdraws the blocked
+// user's right to write. It goes first to the partition of the pair, which is that of the user with
+// the smaller id, and from there to their direct chat. The pair's partition also creates direct
+// chats. So a block and a new chat are ordered by one log, and the later of the two sees the
+// earlier.
 extension MembershipMachine {
-    /// The blocked user can no longer write in the direct chat of the two. That is in force when
-    /// its message group has applied it.
+    /// Blocks `other`, who can then no longer write in the direct chat of the two. That takes
+    /// effect when the chat's message group has applied the change.
     mutating func block(
         _ index: Int, _ other: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -19,8 +21,8 @@ extension MembershipMachine {
                 return .refused(.limitReached)
             }
             send(.endRelation(of: user, with: other, .removed), into: &effects)
-            // The blocker's devices must hear of the friendship's end first. After the block, they
-            // would read that update as the end of the block.
+            // The blocker's devices must hear of the friendship's end first. An unblocking is also
+            // sent as `removed`, so after the block they would take this update for one.
             store(nil, of: user, with: other, as: .removed, into: &effects)
             users[index].friends.block(other)
             tell(index, .friend(other, .blocked), into: &effects)
@@ -47,7 +49,7 @@ extension MembershipMachine {
         users.contains { has(UserBlock(by: $0, user: actor)) }
     }
 
-    /// Whether the user at `index` takes messages of `sender` in their direct chat.
+    /// Whether the user at `index` accepts messages from `sender` in their direct chat.
     /// - Parameter chat: nil if this group knows of no direct chat of the two.
     func takesMessages(_ index: Int, of sender: UserID, in chat: ChatID?) -> Bool {
         !users[index].friends.hasBlocked(sender)
@@ -63,7 +65,7 @@ extension MembershipMachine {
     }
 
     /// Tells the direct chat of two users whether `user` may write in it.
-    /// - Parameter isNew: false for a repeated call, which waits for the same change.
+    /// - Parameter isNew: false for a retry, which waits for the change of the first attempt.
     mutating func passOnRight(
         of user: UserID, inChatWith index: Int, isNew: Bool = true,
         into effects: inout [MembershipEffect]
@@ -89,7 +91,8 @@ extension MembershipMachine {
         let marks: MemberMarks = right.mayWrite ? [] : .unheard
         if right.isNew || isDivided && chats[place].members[member].marks != marks {
             chats[place].setMarks(marks, at: member)
-            // Roles in direct chats never change, so this is the version of the permission.
+            // Roles in direct chats never change, so `roleVersion` is free to record the version of
+            // this change.
             chats[place].setRole(.member, at: member)
             _ = decide(
                 .mayWrite(right.writer, right.mayWrite), by: right.giver, in: place, into: &effects)

@@ -2,7 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Friendships. The pair decides them, in the state of its smaller user. Notes tell both users.
+// Friendships. For each pair of users, the partition of the user with the smaller id decides, in
+// that user's account. Cross-partition commands tell both users.
 extension MembershipMachine {
     mutating func change(
         _ change: AccountCommand.Change, of user: UserID, with other: UserID,
@@ -70,7 +71,8 @@ extension MembershipMachine {
         return chats[direct].reply(version: chats[direct].version, isNew: false)
     }
 
-    /// Ends a friendship or a request, if there is one. Only a request can be declined.
+    /// Ends a friendship or a friend request, if there is one. Only a friend request can be
+    /// declined.
     mutating func endRelation(
         of user: UserID, with other: UserID, as change: FriendChange,
         into effects: inout [MembershipEffect]
@@ -93,7 +95,7 @@ extension MembershipMachine {
         send(.relation(of: other, with: user, relation?.mirrored, told), into: &effects)
     }
 
-    /// Tells a user the relation as the pair has it.
+    /// The command that tells a user's account the relation as the pair's partition has it.
     func statement(to user: UserID, about other: UserID) -> CrossPartitionCommand {
         let relation = relation(of: user, with: other)
         let change: FriendChange =
@@ -117,7 +119,8 @@ extension MembershipMachine {
         guard let index, present != nil || !users[index].friends.isOverfull,
             relation == nil || !users[index].friends.hasBlocked(other)
         else {
-            // The account has changed since its facts were read, so the decision is undone.
+            // Since the call checked the account, it was deleted, has filled its list, or has
+            // blocked the other user. So the decision is undone.
             enqueue(.endRelation(of: user, with: other, .removed))
             return
         }

@@ -3,10 +3,10 @@ internal import ChatTypes
 internal import MembershipWire
 internal import Settings
 
-/// The key packages of one device in one cipher suite.
+/// The MLS key packages of one device in one cipher suite.
 ///
-/// A package that has ended is only passed over. So a clock that is ahead for a while destroys
-/// none.
+/// An expired package is skipped, but not deleted. So a clock that is ahead for a while destroys no
+/// packages.
 struct KeyPackageStock: Hashable, Sendable {
     private struct Package: Hashable, Sendable {
         let bytes: Bytes
@@ -18,18 +18,21 @@ struct KeyPackageStock: Hashable, Sendable {
         }
     }
 
-    /// More than claims can take in three hours. One more replaces the oldest.
+    /// The most hashes in `spent`, which is more than claims can take in three hours. A further
+    /// hash replaces the oldest.
     private static let spentMaximum = 256
 
     let device: DeviceID
-    /// Nil for the packages that name none.
+    /// Nil for packages that were stored without a suite.
     private(set) var suite: UInt16?
     /// The oldest is the first.
     private var oneTime: [Package] = []
     private var lastResort: Package?
-    /// Strangers leave this many: half of what the device had when it last added some.
+    /// Claims by strangers must leave this many packages for contacts. It is half of what the
+    /// device had when it last added packages.
     private var reservedCount: UInt8 = 0
-    /// Hashes of the packages that have left `oneTime`. A repeated request cannot bring them back.
+    /// Hashes of the packages that have left `oneTime`, so that a retried upload cannot bring them
+    /// back.
     private var spent: [UInt64] = []
 
     init(of device: DeviceID, suite: UInt16?) {
@@ -37,7 +40,7 @@ struct KeyPackageStock: Hashable, Sendable {
         self.suite = suite
     }
 
-    /// Whether it has no package, not even one that has ended.
+    /// Whether the stock has no package, not even an expired one.
     var isEmpty: Bool { oneTime.isEmpty && lastResort == nil }
 
     var bytesCount: Int { oneTime.reduce(lastResort?.bytes.count ?? 0) { $0 + $1.bytes.count } }
@@ -63,7 +66,7 @@ struct KeyPackageStock: Hashable, Sendable {
 
     func isLastResort(_ package: Bytes) -> Bool { lastResort?.bytes == package }
 
-    /// A full stock makes room by a package that has ended, or else by its oldest.
+    /// A full stock makes room by dropping an expired package, or else its oldest.
     mutating func add(
         _ packages: [Bytes], lastResort new: Bytes?, until expires: WallTime?, at now: WallTime
     ) {

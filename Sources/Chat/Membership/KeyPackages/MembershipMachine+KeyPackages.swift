@@ -31,7 +31,8 @@ extension MembershipMachine {
         let couldGive = users[index].canGiveKeyPackage(of: device, in: label.suite, at: now)
         let reply = users[index].storeKeyPackages(
             oneTime, lastResort: lastResort, label, by: logIn, at: now)
-        // Claims have passed the device over until now, so members must try again.
+        // Until now, claims got no package for this device. Tell the members of the user's
+        // encrypted chats, so that they try again.
         if format.has(.deviceNotices), !couldGive,
             users[index].canGiveKeyPackage(of: device, in: label.suite, at: now)
         {
@@ -62,7 +63,7 @@ extension MembershipMachine {
         return users[index].standing(of: claim, in: chats, needsConsent: asks, at: applied.time)
     }
 
-    // MARK: Their end
+    // MARK: Dropping packages
 
     mutating func dropKeyPackagesOfRemovedDevices(of index: Int) {
         guard var all = users[index].keyPackages else { return }
@@ -73,12 +74,14 @@ extension MembershipMachine {
         deviceChanges.append((index, DeviceChange(removed: gone)))
     }
 
-    /// A thief of the device's token may have stored them.
+    /// Drops a device's packages when a log-in ends, because a thief of its token may have stored
+    /// them.
     mutating func dropKeyPackages(on device: DeviceID, of index: Int) {
         if users[index].keyPackages != nil { users[index].keyPackages?.dropAll(of: device) }
     }
 
-    /// A lost timeline may have given them out.
+    /// Drops all one-time packages after a restore or a recovery, because the lost log entries may
+    /// have given them out.
     mutating func dropOneTimeKeyPackages() {
         for index in 0..<users.count where users[index].keyPackages != nil {
             users[index].keyPackages?.dropOneTime()
@@ -87,8 +90,9 @@ extension MembershipMachine {
 
     // MARK: Notices to sealed chats
 
-    /// Tells the users' sealed chats of the devices that the command has added or removed. Only a
-    /// chat's own group knows whether it is sealed, so each group chat elsewhere gets a note.
+    /// Tells the users' sealed (end-to-end encrypted) chats of the devices that the command has
+    /// added or removed. Only a chat's own membership group knows whether the chat is sealed. So
+    /// every group chat in another membership group gets a cross-partition command.
     mutating func announceDeviceChanges(into effects: inout [MembershipEffect]) {
         // A deleted account leaves its chats.
         for (index, change) in deviceChanges where !users[index].isDeleted {

@@ -2,7 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-/// What a claimant is to the owner of key packages. Each standing has a rate of its own.
+/// How the user who claims key packages is related to their owner. Each standing has its own rate
+/// limit.
 enum ClaimantStanding: UInt8, Hashable, Sendable, ByteCodable {
     case stranger = 0
     /// The owner of the packages, a friend, or a member of a chat that the owner has accepted.
@@ -35,7 +36,8 @@ struct UserKeyPackages: Hashable, Sendable {
     private var claims: [Claim] = []
     private var notices: Notices?
 
-    /// The count of notices outlasts the devices, or removing all of them would reset it.
+    /// Whether this value can be dropped. The count of notices must outlast the devices, or a user
+    /// could reset it by removing all of them.
     var isUnused: Bool { stocks.isEmpty && notices == nil }
 
     func canGive(of device: DeviceID, in suite: UInt16?, at now: WallTime) -> Bool {
@@ -50,8 +52,9 @@ struct UserKeyPackages: Hashable, Sendable {
         stock(of: device, in: suite).count(at: now)
     }
 
-    /// For each device, the lowest count among its named suites that can give a package. The app
-    /// may no longer use its other stocks, so one of them counts only if there is no such suite.
+    /// One count for each device: the lowest among its named suites that can still give a package.
+    /// The app may no longer use its other stocks, so the first stock is reported only if there is
+    /// no such suite.
     func counts(at now: WallTime) -> [KeyPackageCount] {
         var counts: [KeyPackageCount] = []
         for stock in stocks where counts.last?.device != stock.device {
@@ -127,7 +130,8 @@ struct UserKeyPackages: Hashable, Sendable {
 
     // MARK: Claims
 
-    /// Gives a package of each of these devices. Beyond a rate, it is the one of last resort.
+    /// Gives a package of each of these devices. If a rate limit is exceeded, it gives only
+    /// packages of last resort.
     mutating func give(
         of owner: (user: UserID, devices: [DeviceID]), for claim: KeyPackageClaim,
         as standing: ClaimantStanding, at now: WallTime
@@ -152,8 +156,9 @@ struct UserKeyPackages: Hashable, Sendable {
         return given
     }
 
-    /// The stock that answers a claim. Apps for earlier releases name no suite, so their claims
-    /// take any, and their packages may be of any. Packages with a suite are the newer ones.
+    /// The index of the stock that answers a claim. Apps for earlier releases name no suite. So a
+    /// claim without a suite takes any stock, and prefers one with a suite, which is newer. A claim
+    /// for a suite that the device lacks falls back on the stock without a suite.
     private func place(of device: DeviceID, for suite: UInt16?, at now: WallTime) -> Int? {
         let own = stocks.indices.filter { stocks[$0].device == device }
         guard let suite else { return own.last { stocks[$0].canGive(at: now) } }
@@ -172,14 +177,16 @@ struct UserKeyPackages: Hashable, Sendable {
         notices.map { Self.isWithinHour($0.start, at: now) ? $0.count : 0 } ?? 0
     }
 
-    /// In both directions, because log time goes back after a clock was far ahead.
+    /// `time` may also be later than `now`, because log time goes back when a clock that was far
+    /// ahead is corrected.
     private static func isWithinHour(_ time: WallTime, at now: WallTime) -> Bool {
         let age = now.milliseconds.subtractingReportingOverflow(time.milliseconds)
         return !age.overflow && age.partialValue.magnitude < hourMilliseconds
     }
 }
 
-/// A boolean must follow these bytes, so that the reader can tell it from the tag of `notices`.
+/// The encoding may end with the optional `notices`. The next value in the snapshot must be a
+/// boolean, so that the reader cannot mistake it for their tag.
 extension UserKeyPackages: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.write(stocks, claims)

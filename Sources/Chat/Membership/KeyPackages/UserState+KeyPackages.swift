@@ -31,8 +31,8 @@ extension UserState {
         return .keyPackagesLeft(all.count(of: device, in: label.suite, at: now))
     }
 
-    /// How another user, who is a member of `chats`, stands with this one. Nil if the claimant may
-    /// not reach this user.
+    /// How the claimant, who is a member of `chats`, is related to this user. Nil if the claimant
+    /// may not reach this user.
     func standing(
         of claim: KeyPackageClaim, in chats: [ChatID], needsConsent: Bool, at now: WallTime
     ) -> ClaimantStanding? {
@@ -49,7 +49,7 @@ extension UserState {
         return self.privacy.choices.reach == .everybody && !hasDeclined ? .stranger : nil
     }
 
-    /// One package for each living device but the claimant's own.
+    /// One package for each device that has not expired, except the claimant's own.
     mutating func giveKeyPackages(
         of user: UserID, for claim: KeyPackageClaim, as standing: ClaimantStanding, at now: WallTime
     ) -> [GivenKeyPackage] {

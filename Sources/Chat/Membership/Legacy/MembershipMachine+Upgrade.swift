@@ -17,13 +17,14 @@ extension MembershipMachine {
         }
     }
 
-    /// Gives each token of format 2 one owner, and enters it. That format did not record who
-    /// registered a token last, so the device with the latest log-in or refresh keeps it.
+    /// Gives each push token from format 2 a single owner, and adds it to `pushOwners`. That format
+    /// did not record who registered a token last, so the device with the latest log-in or refresh
+    /// keeps it.
     private mutating func choosePushOwners() {
         for index in 0..<users.count {
             for (place, device) in users[index].devices.all.enumerated() {
                 guard let identity = device.push?.identity else { continue }
-                // Of this user's devices, only the earlier ones are entered.
+                // This user's later devices have not been visited yet, so they are no rivals.
                 let rival = owner(of: identity) { $0 != index || $1 < place }
                 if let rival {
                     let other = users[rival.index].devices.all[rival.place]

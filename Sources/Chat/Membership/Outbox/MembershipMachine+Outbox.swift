@@ -12,8 +12,8 @@ extension MembershipMachine {
         index(of: chat).flatMap { chats[$0].announced }
     }
 
-    /// Adds a change to the chat's outbox, and announces it if no other is waiting there. Returns
-    /// its version.
+    /// Adds a change to the chat's outbox, and returns its version. If no earlier change is
+    /// waiting, it also announces the change, which tells the leader to send it.
     mutating func decide(
         _ action: MembershipChange.Action, by actor: UserID, in index: Int,
         into effects: inout [MembershipEffect]

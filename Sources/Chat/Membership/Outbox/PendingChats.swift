@@ -7,7 +7,7 @@ internal import Base
 struct PendingChats: Sendable {
     private static let idsPerBucket: UInt64 = 1_024
 
-    /// Each is ascending, and none is empty.
+    /// Each array is ascending, and none is empty.
     private var buckets: SortedMap<UInt64, [ChatID]> = SortedMap()
 
     mutating func insert(_ chat: ChatID) {

@@ -4,40 +4,43 @@ internal import MembershipWire
 
 /// What one partition tells another about a decision (see `AccountCall`).
 ///
-/// If both partitions are in one group, the note is applied in the same command. Otherwise it waits
-/// in the sender's `CrossPartitionQueue`. A receiver cannot refuse a note, because the decision is
-/// committed. If a note no longer fits, the receiver sends another one that undoes the decision:
-/// for example, a deleted account leaves the group chat that has just added it.
+/// If both partitions are in one membership group, this command is applied at once, in the same log
+/// entry as the decision. Otherwise it waits in the sender's `CrossPartitionQueue`. The receiver
+/// cannot refuse it, because the decision is committed. If it no longer fits the receiver's state,
+/// the receiver sends back a command that undoes the decision: for example, a deleted account
+/// leaves the group chat that has just added it.
 ///
-/// A "pair" is two users. The partition of the one with the smaller id decides their friendship and
-/// whether they have a direct chat.
+/// A "pair" is two users. The partition of the user with the smaller id decides their friendship
+/// and whether they have a direct chat. A "key" is a `UniqueKey`, such as a name.
 enum CrossPartitionCommand: Hashable, Sendable {
     // From a chat to a member.
 
-    /// `peer` is the other member of a direct chat. With `sender`, the chat may be a request.
+    /// Adds the chat to the user's chat list. `peer` is the other member of a direct chat. If
+    /// `sender` is set, the chat may be a chat request.
     case list(ChatID, for: UserID, peer: UserID?, sender: UserID?)
     case unlist(ChatID, for: UserID)
     /// The message group has applied the member's removal.
     case left(ChatID, by: UserID)
-    /// The member has written or read, which accepts a request.
+    /// The member has written or read, which accepts a chat request.
     case answered(ChatID, by: UserID)
     case askAgain(ChatID, of: UserID, sender: UserID)
 
     // From a user to a chat.
 
     case leave(ChatID, by: UserID)
-    /// The chat is in the user's chat list. The chat's group stores the marks, or answers with
-    /// `unlist` if the user is not a member.
+    /// Reports that the chat is in the user's chat list. The chat's group stores the marks, or
+    /// answers with `unlist` if the user is not a member.
     case listed(ChatID, by: UserID, MemberMarks)
-    /// Only a sealed chat takes it.
+    /// The user's devices have changed. Chats that are not end-to-end encrypted ignore it.
     case devices(ChatID, of: UserID, DeviceChange)
 
     // From a user to a pair.
 
     case right(WritingRight)
-    /// With `declined`, it ends only a friend request that the second user has sent to the first.
+    /// Ends a friendship or a friend request. With `declined`, it ends only a friend request that
+    /// the second user has sent to the first.
     case endRelation(of: UserID, with: UserID, FriendChange)
-    /// Asks for the relation again.
+    /// Asks the pair's partition to send the relation again.
     case checkRelation(of: UserID, with: UserID)
 
     // From a pair to its direct chat, or to one of its users.
@@ -46,24 +49,26 @@ enum CrossPartitionCommand: Hashable, Sendable {
     case relation(of: UserID, with: UserID, FriendRelation?, FriendChange)
     case declined(by: UserID, sender: UserID)
 
-    // From the owner of a key to its partition.
+    // From the user or chat that has a key to the key's partition.
 
     /// Makes the key point to a user or chat, unless it has another owner.
     case point(UniqueKey, Pointer)
     /// Takes a push token from its previous owner.
     case take(UniqueKey, Pointer)
     case release(UniqueKey, by: UInt64)
-    /// `release` and `point` in one step, so that no creation finds the key free. It comes from the
-    /// old chat's partition, and so precedes any `release` by that chat.
+    /// Moves an external id to a new chat in one step, so that no other creation finds it free in
+    /// between. The old chat's partition sends it, so it arrives before any later `release` by that
+    /// chat.
     case move(UniqueKey, from: ChatID, to: ChatID)
-    /// The claim has created nothing.
+    /// Frees a key that was reserved for a command, because that command has created nothing.
     case dropClaim(UniqueKey)
     /// The account was deleted, see `EndedIdentities`.
     case identityEnded(UniqueKey, of: UserID)
 
     // From the partition of a key.
 
-    /// The key is claimed for this command, which goes on where `context.referral` says.
+    /// Forwards a command for which the key is reserved. `context.referral` names the partition
+    /// that must execute it.
     indirect case claimed(MembershipCommand, CallContext)
     /// Another user has registered the push token.
     case dropPush(UniqueKey, Pointer)
@@ -71,16 +76,17 @@ enum CrossPartitionCommand: Hashable, Sendable {
     /// `rival` gets the key.
     case checkKey(UniqueKey, of: UInt64, rival: Pointer?)
 
-    /// Tells the creator of a group chat which chat answers repeats of this `Idempotency-Key`.
+    /// Tells the partition of a group chat's creator which chat to return for retries with this
+    /// `Idempotency-Key`.
     case created(by: UserID, key: Bytes, FoundChat)
     /// Tells the partition of the reports to remove their copies of messages by this user.
     case erased(UserID)
     /// Tells a user that the other member of a direct chat is deleted.
     case peerDeleted(UserID, of: UserID)
 
-    /// Notes from one partition to another keep their order. The sender is nil for a note whose
-    /// order does not matter. The group queues such a note as if its first partition had sent it,
-    /// so it has a number like any other, and is applied only once.
+    /// The two partitions of the command. Commands from one partition to another keep their order.
+    /// The sender is nil if the order does not matter. The group then queues the command as if its
+    /// first partition had sent it, so it has a number like any other, and is applied only once.
     var ends: (sender: PartitionID?, receiver: PartitionID) {
         switch self {
         case .list(let chat, let user, _, _), .unlist(let chat, let user),
@@ -112,12 +118,13 @@ enum CrossPartitionCommand: Hashable, Sendable {
     }
 }
 
-/// Whether `giver` takes the messages of `writer` in their direct chat.
+/// Whether `giver` lets `writer` write in their direct chat. A block, a declined chat request or
+/// the deletion of the giver's account withdraws the right.
 struct WritingRight: Hashable, Sendable {
     let giver: UserID
     let writer: UserID
     let mayWrite: Bool
-    /// False if the chat should know this right already, as for a repeated call.
+    /// False if the chat should know this right already, as after a retry.
     let isNew: Bool
 
     var pair: DirectPair { DirectPair(giver, writer) }

@@ -1,39 +1,43 @@
 internal import Base
 internal import MembershipWire
 
-/// The notes that a group has sent and not removed yet, and how far it has applied those of others.
+/// The cross-partition commands that a group has queued and not removed yet, and how far it has
+/// applied the commands of other groups.
 ///
-/// A leader can fail after it has sent a batch and before it has recorded that, so notes arrive
-/// more than once. Yet each must be applied once, and in order. So a group numbers its notes, and a
-/// batch always begins with the oldest note that waits for the receiving group. The receiver then
-/// needs only the highest applied number of each sending partition to skip repeats. If a batch
-/// began where the previous one ended, it could arrive first or alone. The receiver would then take
-/// the earlier notes for repeats, and they would be lost.
+/// A leader can fail after it has sent a batch and before it has recorded that, so commands arrive
+/// more than once. Yet each must be applied once, and in order. So a group numbers its commands,
+/// and a batch always begins with the oldest command that waits for the receiving group. The
+/// receiver then needs only the highest applied number of each sending partition to skip
+/// duplicates. If a batch began where the previous one ended, it could arrive first or alone. The
+/// receiver would then take the earlier commands for duplicates, and they would be lost.
 ///
 /// Queues and numbers by group would be simpler, but a split replaces the group at either end while
-/// notes wait. Partitions outlive splits. So both ends of a note are partitions, successors go on
-/// with their parent's numbers, and a split only divides the queues.
+/// commands wait. Partitions outlive splits. So both ends of a command are partitions, successors
+/// continue their parent's numbers, and a split only divides the queues.
 struct CrossPartitionQueue: Sendable {
     private static let batchCommandsMaximum = 1_024
-    /// A batch of one note may be larger, because a note can carry a command of nearly full size.
+    /// The size limit of a batch. A batch of a single command may be larger, because `claimed`
+    /// forwards a whole `MembershipCommand`.
     private static let batchBytes = 128 << 10
 
-    /// By receiver. Each is ascending, and none is empty.
+    /// One queue for each receiving partition. Each queue is ascending by number, and none is
+    /// empty.
     private(set) var queues: SortedMap<PartitionID, [SentCrossPartitionCommand]> = SortedMap()
     private(set) var count = 0
     private(set) var lastNumber: UInt64 = 0
-    /// For each sending partition, the highest number among its notes that this group has applied.
-    /// The receiving partition need not be recorded: a batch is for the whole group and leaves out
-    /// no earlier note, so all of that sender's notes to this group with lower numbers are applied
-    /// too.
+    /// For each sending partition, the highest number among its commands that this group has
+    /// applied. The receiving partition need not be recorded: a batch is for the whole group and
+    /// leaves out no earlier command, so all of that sender's commands to this group with lower
+    /// numbers are applied too.
     var applied: SortedMap<PartitionID, UInt64> = SortedMap()
-    /// The highest number that was removed, by sender, with its receiver.
+    /// For each sending partition, the highest number that was removed from the queues, and the
+    /// receiver of that command. The check of a backup needs it.
     private(set) var removed: SortedMap<PartitionID, (receiver: PartitionID, number: UInt64)> =
         SortedMap()
 
     init() {}
 
-    /// Returns the note's number.
+    /// Returns the command's number.
     mutating func append(
         _ command: CrossPartitionCommand, from sender: PartitionID, to receiver: PartitionID
     ) -> UInt64 {
@@ -76,28 +80,28 @@ struct CrossPartitionQueue: Sendable {
         return first..<queues.lowerBound(of: PartitionID(receivers.upperBound))
     }
 
-    /// Forgets which notes were removed for these receivers. They may have lost notes that they had
-    /// applied, and the check of a backup (`CrossPartitionCut`) must not expect those.
+    /// Forgets which commands were removed for these receivers. They may have lost commands that
+    /// they had applied, and the check of a backup (`CrossPartitionCut`) must not expect those.
     mutating func forgetRemoved(for receivers: PartitionRange) {
         for sender in removed.filter({ receivers.contains($0.value.receiver) }).map(\.key) {
             removed[sender] = nil
         }
     }
 
-    /// Moves the numbers ahead after a loss. The lost timeline has used further numbers, and
-    /// receivers would skip new notes with those numbers as repeats.
+    /// Moves the numbers ahead after a recovery or a restore. The lost log entries have used
+    /// further numbers, and receivers would skip new commands with those numbers as duplicates.
     mutating func skip(to number: UInt64) {
         lastNumber = max(min(lastNumber, 1 << 63) + 1 << 32, number)
     }
 
-    /// What a successor with these partitions takes over: the waiting notes that its partitions
+    /// What a successor with these partitions takes over: the waiting commands that its partitions
     /// have sent, the parent's last number, and all applied numbers.
     ///
     /// A call may read facts from the parent, and bring its command to a successor. A block between
-    /// two of the parent's users may have come in between. Its note was applied at once and got no
-    /// number, so `mayMissBlock` would not notice it. Therefore each successor uses up one number,
-    /// and records it as applied for each partition of its sibling. All facts from the parent have
-    /// a lower number, so the call reads them again.
+    /// two of the parent's users may have come in between. Its cross-partition command was applied
+    /// at once and got no number, so `mayMissBlock` would not notice it. Therefore each successor
+    /// uses up one number, and records it as applied for each partition of its sibling. All facts
+    /// from the parent have a lower number, so the call reads them again.
     func kept(by partitions: PartitionRange, of parent: PartitionRange) -> CrossPartitionQueue {
         var kept = CrossPartitionQueue()
         (kept.lastNumber, kept.applied) = (lastNumber &+ 1, applied)
@@ -116,13 +120,13 @@ struct CrossPartitionQueue: Sendable {
     }
 }
 
-/// The numbers of a group's notes at one moment, for the check of a backup.
+/// The numbers of a group's cross-partition commands at one moment, for the check of a backup.
 public struct CrossPartitionCut: Sendable {
     let partitions: PartitionRange
     let queue: CrossPartitionQueue
 
-    /// Whether the two states fit together: this group has sent every note that the receiver has
-    /// applied, and the receiver has applied every note that this group has removed.
+    /// Whether the two states fit together: this group has sent every command that the receiver has
+    /// applied, and the receiver has applied every command that this group has removed.
     public func agrees(with receiver: CrossPartitionCut) -> Bool {
         receiver.queue.applied.allSatisfy {
             !partitions.contains($0.key) || $0.value <= queue.lastNumber

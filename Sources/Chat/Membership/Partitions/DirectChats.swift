@@ -1,6 +1,7 @@
 internal import Base
 
-/// Some of a user's direct chats, by their other member. It takes one word while it is empty.
+/// Some of a user's direct chats, by their other member. While it is empty, it takes only the
+/// memory of one pointer.
 struct DirectChats: Sendable {
     /// Ascending by peer.
     private(set) var all: [(peer: UserID, chat: ChatID)] = []

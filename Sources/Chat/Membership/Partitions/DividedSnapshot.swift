@@ -1,6 +1,7 @@
 internal import Base
 
-/// The state of a group that has some of the partitions.
+/// The snapshot of a membership group that has only some of the partitions. It wraps the ordinary
+/// snapshot with what such a group stores in addition.
 struct DividedSnapshot: MachineSnapshot {
     private let partitions: PartitionRange
     private let ids: (users: Numbering, chats: Numbering)

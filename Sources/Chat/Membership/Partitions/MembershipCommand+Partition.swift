@@ -1,7 +1,7 @@
 public import Base
 public import MembershipWire
 
-// Where a command begins, and which users it must know of.
+// To which partition a call sends a command first, and about which users it must read facts.
 extension MembershipCommand {
     /// The partition at which the command begins. Nil for a command that goes to several groups, or
     /// to a group that its sender names.
@@ -43,7 +43,7 @@ extension MembershipCommand {
         }
     }
 
-    /// Any group can refuse a text that is no name.
+    /// Text that is not a valid name goes to partition 0, since any group can refuse it.
     static func partition(ofName name: String) -> PartitionID {
         AccountName(name).map { UniqueKey($0).partition }
             ?? AppState.user(named: name).map(PartitionID.inAccounts) ?? .moderation
@@ -78,7 +78,8 @@ extension MembershipCommand {
         }
     }
 
-    /// Whether it usually succeeds without facts, because its user is a member of its chat.
+    /// Whether the command usually succeeds without `UserFacts`, because the user whom it affects
+    /// is a member of the chat, and so is known to exist.
     public var seldomNeedsFacts: Bool {
         if case .removeMember = self { return true }
         guard case .group(let command) = self else { return false }
@@ -103,7 +104,7 @@ extension MembershipCommand {
     }
 
     /// The subrequest for the group with these partitions, if the command has no `partition`. Nil
-    /// if nothing in the command concerns that group.
+    /// if nothing in the command is relevant to that group.
     public func subrequest(for partitions: PartitionRange) -> MembershipCommand? {
         switch self {
         case .seen(let list):
@@ -118,7 +119,8 @@ extension MembershipCommand {
 }
 
 extension AccountCommand.Change {
-    /// The other user of a change that the pair decides.
+    /// The other user, if this is a change of a friendship. The partition of the smaller of the two
+    /// ids decides such a change.
     var friend: UserID? {
         switch self {
         case .requestFriend(let other), .acceptFriend(let other), .declineFriend(let other),

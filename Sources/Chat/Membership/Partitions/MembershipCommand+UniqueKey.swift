@@ -1,7 +1,7 @@
 internal import ChatTypes
 internal import MembershipWire
 
-// The keys that commands claim.
+// The unique key, such as an external id, that a command must reserve before it runs.
 
 extension MembershipCommand {
     var uniqueKey: UniqueKey? {
@@ -16,7 +16,7 @@ extension MembershipCommand {
 }
 
 extension AccessChange {
-    /// The key that the account gains.
+    /// The identity or address that the account gains.
     var uniqueKey: UniqueKey? {
         switch self {
         case .link(let external, _, _): UniqueKey(.externalUser, external)
@@ -27,7 +27,8 @@ extension AccessChange {
 }
 
 extension AppCommand {
-    /// The key by which the command finds its user, chat or server key, and which a new one gets.
+    /// The unique key by which the command finds its user, chat or server key. If there is none
+    /// yet, the newly created one gets this key.
     var uniqueKey: UniqueKey? {
         switch self {
         case .logIn(let user, _), .createUser(let user, _, _):

@@ -2,7 +2,8 @@ public import Base
 public import MembershipWire
 internal import Settings
 
-// Sends and applies notes. A group that has all partitions applies each at once, and stores none.
+// Sends and applies cross-partition commands. A group that has all partitions applies each at once,
+// and queues none.
 extension MembershipMachine {
     /// Whether other groups have some of the partitions.
     var isDivided: Bool { partitions.count < Limits.partitionsCount }
@@ -15,13 +16,13 @@ extension MembershipMachine {
         !isDivided || partitions.contains(.inAccounts(chat))
     }
 
-    /// The notes that wait for other groups.
+    /// The number of commands that wait for other groups.
     public var queuedCommandsCount: Int { crossPartitionQueue.count }
 
-    /// The partitions for which notes wait, ascending.
+    /// The partitions for which commands wait, ascending.
     public var crossPartitionReceivers: [PartitionID] { crossPartitionQueue.queues.keys }
 
-    /// The oldest notes for the group that has exactly these partitions; nil if none waits.
+    /// The oldest commands for the group that has exactly these partitions; nil if none waits.
     public func crossPartitionBatch(for receivers: PartitionRange) -> CrossPartitionBatch? {
         crossPartitionQueue.batch(for: receivers)
     }
@@ -30,8 +31,8 @@ extension MembershipMachine {
         CrossPartitionCut(partitions: partitions, queue: crossPartitionQueue)
     }
 
-    /// Applies the note at once and returns its reply if the receiver is in this group. Otherwise
-    /// it queues the note and returns `recorded`.
+    /// Applies the command at once and returns its reply if the receiver is in this group.
+    /// Otherwise it queues the command and returns `recorded`.
     @discardableResult
     mutating func send(_ command: CrossPartitionCommand, into effects: inout [MembershipEffect])
         -> MembershipReply
@@ -39,7 +40,8 @@ extension MembershipMachine {
         enqueue(command) ? .recorded : take(command, into: &effects)
     }
 
-    /// Sends a note only if it is for another group, and returns whether it is.
+    /// Queues the command if its receiver is in another group, and returns whether it did.
+    /// Otherwise it does nothing.
     @discardableResult
     mutating func enqueue(_ command: CrossPartitionCommand) -> Bool {
         guard isDivided else { return false }
@@ -88,7 +90,8 @@ extension MembershipMachine {
         reply = checkingFacts(of: command, reply)
         if crossPartitionQueue.count > 0 { awaitEarlierCommands(of: command, reply) }
         if case .pending(let chat, let version, _) = reply {
-            // The leader holds the reply until this change is in force.
+            // The leader itself holds the reply until this change is in force, so the call need not
+            // poll for it.
             consequences.removeAll { $0 == .change(chat, version: version) }
         }
         let begun = takeConsequences(into: &effects)
@@ -105,7 +108,8 @@ extension MembershipMachine {
         return isInformed ? reply : .partition(.again)
     }
 
-    /// A repeated call sends no notes, so it waits for those that the first one may have left.
+    /// A retry finds its work done and queues no commands. So it waits for those that the first
+    /// attempt may have left in the queue.
     private mutating func awaitEarlierCommands(
         of command: MembershipCommand, _ reply: MembershipReply
     ) {
@@ -128,7 +132,8 @@ extension MembershipMachine {
         }
     }
 
-    /// Merges the notes between the same partitions, and tells the leader of their receivers.
+    /// Returns the consequences, with one item for all commands between the same two partitions. It
+    /// also adds the effects that tell the leader to send these commands.
     mutating func takeConsequences(into effects: inout [MembershipEffect]) -> [Consequence] {
         var merged: [Consequence] = []
         var places: [UInt32: Int] = [:]

@@ -2,13 +2,16 @@ public import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Makes the state of a successor (see `GroupEnd`). A group with all partitions can look up every
-// user and chat. A successor cannot, so it stores copies of what it needs from other groups:
-// pointers, the peers of direct chats, and `MemberMarks`.
+// Makes the state of a successor in a split (see `GroupEnd`). A group with all partitions can look
+// up every user and chat. A successor cannot, so it stores copies of what it needs from other
+// groups: the owners of unique keys (`PointerTable`), the other members of direct chats, and
+// `MemberMarks`.
 extension MembershipMachine {
-    /// Users and chats pass by reference. Only the tables that find them are built anew.
+    /// The successor shares the records of users and chats with its parent, without copying them.
+    /// Only the lookup tables are built anew.
     public func successor(_ share: GroupShare) -> MembershipMachine {
-        // The upgrade to format 3 needs the whole state, and is still due if no command has come.
+        // The upgrade to format 3 needs the whole state. It runs with the first command of that
+        // format, so it may still be due.
         var (upgraded, effects) = (self, [MembershipEffect]())
         upgraded.upgradeIfDue(into: &effects)
         return upgraded.reduced(to: share.partitions, as: share.group)
@@ -28,7 +31,8 @@ extension MembershipMachine {
         }
         next.restores.users = Numbering(in: range, from: user(at: users.count).rawValue)
         next.restores.chats = Numbering(in: range, from: nextChat.rawValue)
-        // Few accounts have a mark, so most members of group chats need no search among all users.
+        // Few accounts are bots or disabled. Collecting them first saves a search among all users
+        // for most members of group chats.
         let marked = Set((0..<users.count).filter { !marks(of: $0).isEmpty }.map(user(at:)))
         for index in 0..<users.count { pass(user: index, to: &next) }
         for index in 0..<chats.count { pass(chat: index, marked: marked, to: &next) }
@@ -80,11 +84,11 @@ extension MembershipMachine {
 
     // MARK: Snapshots
 
-    /// No version of a snapshot has this number.
+    /// The first byte of a divided group's snapshot. It differs from every version byte.
     static let dividedTag: UInt8 = 98
 
-    /// Reads what stands before the state of a divided group, and returns the ids of its users and
-    /// chats. Nil for a group with all partitions.
+    /// Reads the prefix of a `DividedSnapshot`, and returns the ids of its users and chats. Nil for
+    /// a group with all partitions, whose snapshot has no such prefix.
     mutating func restoreDivision(
         from reader: inout ByteReader
     ) throws(DecodeFailure) -> (users: Numbering, chats: Numbering)? {
@@ -99,8 +103,8 @@ extension MembershipMachine {
         return ids
     }
 
-    /// Reads what stands after the state: the chat lists and marks, which a successor cannot derive
-    /// because their chats and users may be in other groups.
+    /// Reads the end of a `DividedSnapshot`: the chat lists and the `MemberMarks`. A divided group
+    /// cannot derive these, because the chats and users may be in other groups.
     mutating func restoreCopies(from reader: inout ByteReader) throws(DecodeFailure) {
         try reader.expect(
             restores.users.hasIDs(for: users.count) && restores.chats.hasIDs(for: chats.count),

@@ -1,8 +1,10 @@
 internal import Base
 internal import MembershipWire
 
-// A command reads the users of this group from the state, and the others from its facts. A user
-// without facts counts as missing, so the command is refused. `apply` then asks for the facts.
+// A command cannot ask another membership group while it is applied. So it reads the users of this
+// group from the state, and all others from the `UserFacts` that it carries. A user without facts
+// counts as missing, so the command is refused. `apply` turns that refusal into `again`, and the
+// call then reads the facts.
 extension MembershipMachine {
     func facts(for question: UserQuestion) -> UserFacts {
         var facts = UserFacts(question.user, lastCommandNumber: crossPartitionQueue.lastNumber)
@@ -39,18 +41,19 @@ extension MembershipMachine {
 
     func isLiving(_ user: UserID) -> Bool { living(user) != nil || isTold(.living, of: user) }
 
-    /// Whether the command says this of a user of another group.
+    /// Whether the command's facts have this mark for a user of another group.
     func isTold(_ mark: UserFacts.Marks, of user: UserID) -> Bool {
         context.facts(of: user)?.marks.contains(mark) == true && !holds(user)
     }
 
-    /// Whether the pair's larger user may have blocked the smaller one since the facts were read.
+    /// Whether the user with the larger id may have blocked the other user since the facts were
+    /// read.
     ///
-    /// Each block sends a note to the pair. If that note arrives after a direct chat was created,
-    /// it finds the chat and ends the right to write. If it arrives between the reading of the
-    /// facts and the command, it finds no chat, and the facts do not show the block. So the facts
-    /// are read again whenever a newer note from the larger user's partition has been applied here.
-    /// That needs no copy of the block in this group.
+    /// Each block sends a cross-partition command to the pair's partition. If it arrives after a
+    /// direct chat was created, it finds the chat and ends the right to write. But if it arrives
+    /// between the reading of the facts and the creation, it finds no chat, and the facts do not
+    /// show the block. So the facts are read again whenever a newer command from the larger user's
+    /// partition has been applied here. That needs no copy of the block in this group.
     func mayMissBlock(in pair: DirectPair) -> Bool {
         guard !holds(pair.larger), let facts = context.facts(of: pair.larger) else { return false }
         return crossPartitionQueue.applied[.inAccounts(pair.larger)] ?? 0 > facts.lastCommandNumber

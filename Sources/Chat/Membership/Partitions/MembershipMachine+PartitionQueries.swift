@@ -20,7 +20,8 @@ extension MembershipMachine {
         }
     }
 
-    /// Replaces the notes that were applied by what they have begun.
+    /// Returns the consequences that are not done yet. A cross-partition command that was applied
+    /// here is replaced by the further work that it has caused.
     private func progress(of consequences: [Consequence]) -> PartitionAnswer {
         var (open, left) = (consequences, [Consequence]())
         var reply: MembershipReply?

@@ -2,7 +2,9 @@ internal import Base
 internal import MembershipWire
 internal import Settings
 
-// Keeps names, external ids, addresses, push tokens and server keys unique across groups.
+// Keeps names, external ids, addresses, push tokens and server keys unique across membership
+// groups. Each such key hashes to one partition, which decides who has it. If that user or chat is
+// in another group, the key's partition stores a `Pointer` to it.
 extension MembershipMachine {
     /// Whether this group decides who has the key.
     func decides(_ key: UniqueKey) -> Bool { !isDivided || partitions.contains(key.partition) }
@@ -39,8 +41,9 @@ extension MembershipMachine {
             ?? .refused(.notFound)
     }
 
-    /// Records who has the key. Only after a loss can it seem to have another owner already. That
-    /// owner is asked, and keeps the key if it still has it.
+    /// Records who has the key. The key can have another owner on record only after a group has
+    /// lost log entries. That owner's group is then asked, and the owner keeps the key if it still
+    /// has it.
     mutating func point(_ key: UniqueKey, to pointer: Pointer) {
         if let present = ownerElsewhere(of: key) {
             if present != pointer.id { enqueue(.checkKey(key, of: present, rival: pointer)) }
@@ -52,8 +55,8 @@ extension MembershipMachine {
         }
     }
 
-    /// Runs in the group of the user or chat to which the key points. If that no longer has the
-    /// key, the pointer is released, and `rival` gets the key.
+    /// Runs in the group of the user or chat to which the key points. If that user or chat no
+    /// longer has the key, the pointer is released, and `rival` gets the key.
     mutating func check(_ key: UniqueKey, of id: UInt64, against rival: Pointer?) {
         guard owner(of: key) == id else {
             enqueue(.release(key, by: id))
@@ -67,10 +70,10 @@ extension MembershipMachine {
         if pointers[key]?.id == id { pointers[key] = nil }
     }
 
-    /// Points an external id from one chat to its successor.
+    /// Moves an external id from the chat `old` to the chat that replaces it.
     ///
-    /// After a split, a later move can overtake an earlier one. Each leads to a higher id, so the
-    /// key may still point to a chat before `old`.
+    /// After a split, a later move can overtake an earlier one. Each move leads to a higher chat
+    /// id, so the key may still point to a chat below `old`.
     mutating func move(_ key: UniqueKey, from old: ChatID, to new: ChatID) {
         if let present = ownerElsewhere(of: key), present <= old.rawValue { pointers[key] = nil }
         point(key, to: Pointer(to: new.rawValue))
@@ -96,14 +99,16 @@ extension MembershipMachine {
 
     // MARK: Claims
 
-    /// A command with a key begins at the partition of that key. If another partition has or must
-    /// create the key's owner, this one claims the key and sends the command there in a note.
+    /// Runs a command with a unique key, which goes to the key's partition first. If another
+    /// partition must execute the command, this one claims the key, which reserves it against other
+    /// calls, and forwards the command there.
     mutating func carryOut(
         _ command: MembershipCommand, under key: UniqueKey, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard owner(of: key) == nil else { return carryOut(keyed: command, into: &effects) }
         guard decides(key) else {
-            // The release is on its way, or a recovery has lost the owner.
+            // A pointer has sent the command here, but the key has no owner here. Either its
+            // release is still on its way, or a recovery has lost the owner.
             if let id = context.referral?.id { enqueue(.release(key, by: id)) }
             return .partition(.again)
         }

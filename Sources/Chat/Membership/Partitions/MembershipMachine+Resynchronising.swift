@@ -1,21 +1,24 @@
 public import Base
 internal import MembershipWire
 
-// A recovered group has forgotten notes that it had applied, and their senders have removed them.
-// It has also forgotten decisions of which it had told others. Neither side knows which ones. So
-// each side restates: it sends a note for every fact that it decides for the other, and asks about
-// every copy that it has from the other. A note that says nothing new changes nothing.
+// Resynchronises two membership groups after a recovery.
+//
+// A recovered group has forgotten cross-partition commands that it had applied, and their senders
+// have removed them. It has also forgotten decisions of which it had told others. Neither side
+// knows which ones. So each side sends a command for every fact that it decides for the other, and
+// asks about every copy that it has from the other. A command that says nothing new changes
+// nothing.
 extension MembershipMachine {
     private enum Table: UInt64 { case users = 1, chats, pointers }
 
-    /// One command stops when it has sent this many notes or read this many rows. It does nothing
-    /// while this many notes wait for the receivers.
+    /// One step stops when it has queued this many cross-partition commands or read this many rows.
+    /// It does nothing while this many commands wait for the receivers.
     private static let resynchronisedMaximum = 4_096
 
-    /// Whether this group must restate its facts to another membership group, which is in the
-    /// timeline `other`. Only a recovery calls for that: a restore takes all groups from one
+    /// Whether this group must resynchronise another membership group, which is in the timeline
+    /// `other`. Only a recovery calls for that, because a restore takes all groups from one
     /// consistent backup. If both groups have the same timeline, it began before the split that
-    /// separated them, so they have nothing to restate.
+    /// separated them, so they still agree.
     public func mustResynchronise(to group: ReplicaGroupID, in other: Timeline) -> Bool {
         guard let own = restores.timeline, own.id != other.id,
             own.cause == .recovery || other.cause == .recovery
@@ -23,9 +26,9 @@ extension MembershipMachine {
         return mustReconcile(with: group, in: other)
     }
 
-    /// Returns the next position; nil at the end. A position names a `Table`, and the number of its
-    /// rows that are left. Rows are read backwards, because the last pointer takes the place of a
-    /// removed one.
+    /// Does one step, and returns the next position; nil at the end. A position names a `Table`,
+    /// and the number of its rows that are left. Rows are read backwards, because removing a
+    /// pointer moves the last row into the gap, where a forward scan would miss it.
     mutating func resynchronise(towards receivers: PartitionRange, from position: UInt64) -> UInt64?
     {
         let waiting = crossPartitionQueue.queues.reduce(0) {
@@ -71,7 +74,8 @@ extension MembershipMachine {
         case .pointers:
             let (key, pointer) = pointers.rows[place]
             guard pointer == .claim else { return [.checkKey(key, of: pointer.id, rival: nil)] }
-            // The note that settles the claim may be lost. If it still comes, the key is free.
+            // The command that would end this reservation may be lost, so the key is freed. If that
+            // command still arrives, it can set the pointer.
             pointers[key] = nil
             return []
         }

@@ -59,8 +59,9 @@ extension MembershipQuery {
         }
     }
 
-    /// The subrequest for some of the users. A group leaves out the users of other groups by
-    /// itself, so this only saves bytes and keeps the bounds.
+    /// The query for those of the users who are in one group. A group would ignore the users of
+    /// other groups anyway, so this only saves bytes and keeps each query within its limit of
+    /// users.
     public func subrequest(for users: [UserID]) -> MembershipQuery {
         switch self {
         case .profiles: .profiles(users)

@@ -1,13 +1,13 @@
 internal import Base
 
-/// Says which user or chat of another group has a key.
+/// Says which user or chat of another membership group has a `UniqueKey`, such as a name.
 struct Pointer: Hashable, Sendable, ByteCodable {
-    /// Another group is creating the owner of the key.
+    /// Reserves a key while another group is creating its owner.
     static let claim = Pointer(to: 0)
 
     let id: UInt64
-    /// For a push token, the log index at which its owner registered it. It keeps a late note from
-    /// removing a newer registration.
+    /// For a push token, the log index at which its owner registered it. It keeps a late
+    /// cross-partition command from removing a newer registration.
     let ticket: LogIndex
 
     init(to id: UInt64, ticket: LogIndex = .zero) {
@@ -74,7 +74,8 @@ struct PointerTable: Sendable {
 extension PointerTable: ByteCodable {
     func encode(into writer: inout ByteWriter) { Self.encode(rows, into: &writer) }
 
-    /// A snapshot keeps only the rows, so that the next change does not copy the index.
+    /// A snapshot holds a reference only to the rows. If it held the whole table, the next change
+    /// would have to copy the hash index.
     static func encode(
         _ rows: ChunkedArray<(key: UniqueKey, pointer: Pointer)>, into writer: inout ByteWriter
     ) {

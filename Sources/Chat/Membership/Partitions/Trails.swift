@@ -1,27 +1,29 @@
 internal import Base
 internal import MembershipWire
 
-/// Remembers for five minutes which further notes and changes each applied note has caused.
+/// Remembers for five minutes what each applied cross-partition command has caused: further such
+/// commands, and changes in the outbox. This record is the command's "trail".
 ///
-/// A note can cause another: a block goes from the user to the pair, and from there to their direct
-/// chat. The caller learns only of the first note. When it asks the receiver about that note, the
-/// trail tells it what to wait for next. Trails belong to the receiver's replicated state, so a new
-/// leader or a successor gives the same answer.
+/// A caller must wait for the whole chain, but learns only of its first command. For example, a
+/// block goes from the blocker's partition to the pair's, and from there to their direct chat. When
+/// the caller asks the receiver about the first command, the trail tells it what to wait for next.
+/// Trails belong to the receiver's replicated state, so a new leader or a successor gives the same
+/// answer.
 struct Trails: Sendable {
     struct Trail: Hashable, Sendable {
         let receiver: PartitionID
         let number: UInt64
-        /// The group's `accountsAge` when it applied the note.
+        /// The group's `accountsAge` when it applied the command.
         let age: UInt64
         let consequences: [Consequence]
-        /// The reply of the command that the note has carried.
+        /// The result of the `MembershipCommand` that a `claimed` has forwarded; otherwise nil.
         var reply: MembershipReply?
     }
 
     /// This is far longer than a call waits, even if the clocks jump.
     private static let keptMilliseconds: UInt64 = 5 * 60_000
 
-    /// By the sender of the note. Each is ascending by number, and none is empty.
+    /// One list for each sending partition. Each list is ascending by number, and none is empty.
     private var trails: SortedMap<PartitionID, [Trail]> = SortedMap()
 
     init() {}
@@ -44,7 +46,8 @@ struct Trails: Sendable {
         for sender in due { keep(of: sender) { $0.age >= oldest } }
     }
 
-    /// A notice has a name and addresses, which must not outlast a deleted account.
+    /// Removes a deleted user's `AccountNotice`s from the stored replies, because they contain the
+    /// name and addresses.
     mutating func dropNotices(of user: UserID) {
         for (sender, all) in trails {
             for (place, trail) in all.enumerated() {

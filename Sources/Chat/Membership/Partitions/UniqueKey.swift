@@ -2,7 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-/// Bytes that belong to one user or chat at most. The key's partition decides to which.
+/// A name, an external id or other bytes that belong to at most one user or chat. The partition to
+/// which the key hashes decides who has it.
 struct UniqueKey: Hashable, Sendable {
     enum Kind: UInt8, Hashable, Sendable, ByteCodable {
         case name = 0

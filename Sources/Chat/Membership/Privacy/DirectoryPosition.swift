@@ -2,10 +2,12 @@ internal import Base
 
 /// Where a search of the directory goes on among several groups.
 struct DirectoryPosition {
-    /// No place in a group with all partitions has this bit.
+    /// This bit tells an encoded position from a plain index of an account, which a group with all
+    /// partitions uses.
     private static let mark: UInt64 = 1 << 63
 
-    /// The first partition of the group, and the one after its last; 0 if that is not known yet.
+    /// `partition` is the first partition of the group that is being read. `end` is the partition
+    /// after its last, or 0 if that is not known yet.
     let partition: PartitionID
     let end: UInt16
     let place: UInt32

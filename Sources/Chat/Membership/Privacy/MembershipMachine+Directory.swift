@@ -5,15 +5,17 @@ internal import MembershipWire
 // Finds people by their names. It reads the candidates of `NameIndex`, and all accounts that the
 // index does not cover yet.
 extension MembershipMachine {
-    /// The work of one query. It is about a millisecond, so that other requests do not wait.
+    /// The most work of one query, in the steps that `NameWords` counts. It takes about a
+    /// millisecond, so that other requests do not wait long.
     private static let directoryStepsMaximum = 16_384
-    /// Enough for a thousand usual names that all match. A contact whom it does not reach is still
-    /// found among the other accounts.
+    /// The most work for matching the viewer's contacts. It is enough for a thousand ordinary names
+    /// that all match. A contact beyond this limit is still found later, among the other accounts.
     private static let contactStepsMaximum = 4 * directoryStepsMaximum
-    /// What it counts to see whether the viewer may find an account that matches.
+    /// The steps that are charged for checking whether the viewer may see a matching account.
     private static let listingSteps = 32
 
-    /// Only searches build the index, so neither a start nor a cluster without a directory pays.
+    /// Only searches build the index, so it costs nothing when a node starts, or in a cluster
+    /// without a directory.
     mutating func extendNameIndex() {
         nameIndex.extend(over: users, stepsMaximum: Self.directoryStepsMaximum)
     }
@@ -39,11 +41,13 @@ extension MembershipMachine {
                 }
                 return .directory(found, next: DirectoryPosition(startOf: 0).rawValue)
             }
-            // After a split the places are others, so the search reads the successor anew.
+            // If the group has split since the last page, the accounts have other indexes. So the
+            // search reads the successor from its start.
             place = reached.end == partitions.upperBound ? Int(reached.place) : 0
         }
         let ranges = matcher.indexRanges
-        // The index has ruled out all other accounts before `narrowedEnd`.
+        // Below `narrowedEnd`, only the `candidates` can match: the index has ruled out the other
+        // accounts.
         var (candidates, narrowedEnd) = (ArraySlice<Int>(), 0)
         while place < users.count, steps < Self.directoryStepsMaximum,
             found.count < MembershipBounds.directoryMatchesMaximum
@@ -65,7 +69,8 @@ extension MembershipMachine {
         return .directory(found, next: nextPosition(place))
     }
 
-    /// Leaves out the users whom she has blocked, and those whose request she has not accepted.
+    /// The user's friends, and the partners of the user's direct chats. It leaves out partners whom
+    /// the user has blocked, and those whose chat request is not accepted.
     func contacts(of index: Int) -> [UserID] {
         let friends = users[index].friends
         let isFriend = { (user: UserID) in friends.relations[user] == .friend }

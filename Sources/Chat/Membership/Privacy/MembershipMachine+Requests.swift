@@ -3,7 +3,9 @@ internal import ChatTypes
 internal import MembershipWire
 internal import Settings
 
-// Requests: without the recipient's consent, a stranger gains no rights and takes none away.
+// Chat requests. A chat that a stranger begins with a user, or adds the user to, is a request until
+// the user accepts it. Until then the stranger cannot see the user's presence, and the chat does
+// not count towards the user's limit.
 extension MembershipMachine {
     mutating func carryOut(
         _ command: PrivacyCommand, into effects: inout [MembershipEffect]
@@ -43,14 +45,14 @@ extension MembershipMachine {
         }
     }
 
-    /// The place of an account that is not deleted.
+    /// The user's index in `users`; nil if this group does not have the account, or it is deleted.
     func living(_ user: UserID) -> Int? {
         index(of: user).flatMap { users[$0].isDeleted ? nil : $0 }
     }
 
     // MARK: Asking
 
-    /// Whether a chat of `sender` is a request to the user. Bots take whatever comes.
+    /// Whether a chat from `sender` is a chat request to the user. Bots accept all chats.
     func needsConsent(_ index: Int, from sender: UserID) -> Bool {
         let user = user(at: index)
         return user != sender && users[index].friends.relations[sender] != .friend
@@ -59,7 +61,7 @@ extension MembershipMachine {
 
     /// Why these users cannot get one more chat; nil if they can.
     ///
-    /// - Parameter sender: nil if the chat is no request.
+    /// - Parameter sender: nil if the chat is not a chat request.
     func refusal(ofChatFor members: [UserID], from sender: UserID?) -> MembershipRefusal? {
         for user in members {
             guard let index = index(of: user) else {
@@ -79,16 +81,19 @@ extension MembershipMachine {
         return nil
     }
 
-    /// A choice and a decline are answered like a block, so the sender cannot tell them apart.
+    /// Why the user does not take a chat request from the sender; nil if the user does. A privacy
+    /// setting and an earlier decline get the same refusal as a block, so the sender cannot tell
+    /// them apart.
     private func refusal(ofRequestTo index: Int, from sender: UserID) -> MembershipRefusal? {
         if users[index].privacy.hasDeclined(sender, at: applied.time) { return .notAllowed }
         return lastingRefusal(ofRequestTo: index, from: sender)
     }
 
-    /// One that time does not end.
+    /// The refusals that do not expire with time, unlike a decline.
     func lastingRefusal(ofRequestTo index: Int, from sender: UserID) -> MembershipRefusal? {
         guard users[index].privacy.choices.reach == .everybody else { return .notAllowed }
-        // No bound is lower than that of one sender, and most users have fewer settings than that.
+        // Skips the counting for most users. Each chat request is stored in a chat's settings, and
+        // no limit is lower than that for one sender.
         guard users[index].settings.count >= RequestBound.chatsOfOneSender.maximum else {
             return nil
         }
@@ -101,7 +106,7 @@ extension MembershipMachine {
     }
 
     /// A sender opens a direct chat that exists. If the other user has declined it, this is a new
-    /// request.
+    /// chat request.
     mutating func askAgain(
         in place: Int, _ user: UserID, from sender: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -147,7 +152,8 @@ extension MembershipMachine {
         return set(nil, for: chat, of: index, into: &effects)
     }
 
-    /// The user's devices see the message or the read mark themselves, so they need no update.
+    /// Accepts the chat requests in which users have written or read. Their devices see the message
+    /// or the read position themselves, so they get no update.
     mutating func accept(
         answered list: [AnsweredChat], into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -175,7 +181,7 @@ extension MembershipMachine {
         }
     }
 
-    /// Chats of friends are no requests.
+    /// Accepts all chat requests from a user who has become a friend.
     mutating func acceptAll(
         of friend: UserID, to index: Int, into effects: inout [MembershipEffect]
     ) {
@@ -204,12 +210,15 @@ extension MembershipMachine {
         return set(declined, for: chat, of: index, into: &effects)
     }
 
-    /// A repeat waits for the same change. Only the chat knows which one that is.
+    /// Declines a chat that is not in the user's list, usually because this is a retry and the user
+    /// has left already. The retry must wait for that same change, which only the chat's group
+    /// knows.
     private mutating func decline(
         unlisted chat: ChatID, by user: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard holds(chat) else { return .referred(to: .inAccounts(chat)) }
-        // The note that lists the chat is still on its way.
+        // If the user is a member, the command that adds the chat to the user's list is still on
+        // its way.
         let isMember = index(of: chat).flatMap { chats[$0].memberIndex(of: user) } != nil
         return isMember
             ? .partition(.again)
@@ -232,14 +241,15 @@ extension MembershipMachine {
         users[index].settings.filter { $0.value.request?.from == sender }.map(\.key)
     }
 
-    /// Changes a request and tells the user's devices. The sender may write unless it is declined.
+    /// Changes a chat request and tells the user's devices. The sender may write unless the request
+    /// is declined.
     private mutating func set(
         _ request: ChatRequest?, for chat: ChatID, of index: Int,
         into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard let before = users[index].settings[chat]?.request else { return .recorded }
         let isDeclined = request?.isDeclined == true
-        // Earlier clients know nothing of requests, but they hide an archived chat.
+        // Earlier clients know nothing of chat requests, but they hide an archived chat.
         if isDeclined != before.isDeclined {
             users[index].settings[chat]?.setArchived(to: isDeclined)
         }
@@ -267,7 +277,8 @@ extension MembershipMachine {
         }
     }
 
-    /// A repeated call waits until the other user's right to write is in force.
+    /// For a retry that finds nothing to change: makes the caller wait until the other user's right
+    /// to write is in force.
     private mutating func awaitDirect(
         _ chat: ChatID, of index: Int, into effects: inout [MembershipEffect]
     ) -> MembershipReply {

@@ -2,14 +2,15 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// What one user may learn of others: profiles and signs of life.
+// What one user may learn of others: profiles, receipts and signals.
 extension MembershipMachine {
     func answer(privacy query: PrivacyQuery) -> MembershipAnswer {
         switch query {
         case .choices(let user):
             guard let index = index(of: user) else { return .refused(.notFound) }
             return .choices(users[index].privacy.choices)
-        // An address finds its account for a log-in, but nobody may ask whose it is.
+        // An address can serve as a name for a log-in, but other users must not learn whose address
+        // it is.
         case .profiles(.account(let name), _) where EmailAddress(name) != nil:
             return .refused(.notFound)
         case .profiles(let query, let viewer): return shown(answer(query.plain), to: viewer)
@@ -54,7 +55,7 @@ extension MembershipMachine {
         return .account(account)
     }
 
-    /// Everybody may see a bot, since its key can write in chats of which it is no member.
+    /// Everybody may see a bot, since its server key can write in chats of which it is no member.
     func shown(_ profile: Profile, to viewer: Viewer) -> Profile? {
         guard apps.isBot(profile.user) || finds(profile.user, viewer) else { return nil }
         var profile = profile
@@ -77,13 +78,13 @@ extension MembershipMachine {
         return users[fewer].chats.contains { users[more].isListed($0) }
     }
 
-    // MARK: Signs of life
+    // MARK: Receipts and signals
 
     func privateReaders(among wanted: [UserID]) -> [UserID] {
         wanted.filter { readsPrivately($0) }
     }
 
-    // It has loops, because a closure that uses `self` would copy the whole machine.
+    // This uses loops, because a closure that captures `self` would copy the whole machine.
     private func withheld(_ signs: [SignOfLife]) -> MembershipAnswer {
         var (lists, readers) = ([[UserID]](), [UserID]())
         lists.reserveCapacity(signs.count)
@@ -101,12 +102,12 @@ extension MembershipMachine {
         return !users[index].sharesReads
     }
 
-    /// Returns the users of the audience who must not get the sign.
+    /// Returns the users of the audience who must not get the receipt or signal.
     private func excluded(from sign: SignOfLife) -> [UserID] {
         guard let index = index(of: sign.user) else {
             guard !holds(sign.user) else { return sign.audience }
-            // The user's own group applies the user's settings. This group knows only which of its
-            // accounts have blocked the user.
+            // The sender is in another membership group, which applies the sender's settings. This
+            // group knows only which of its own accounts have blocked the sender.
             guard sign.kind == .signal else { return [] }
             return sign.audience.filter { has(UserBlock(by: $0, user: sign.user)) }
         }

@@ -1,11 +1,12 @@
 internal import Base
 internal import ChatTypes
 
-/// Finds the accounts whose names may have the words of a search. It has 8 bytes for each word.
+/// Finds the accounts whose names may have the words of a search. It takes 8 bytes for each word.
 ///
-/// It covers the first accounts of a group, in segments, so candidates come in the order of the
-/// accounts and a new name changes only one segment. It may name an account that does not match,
-/// but never leaves out one that does. It is no part of the replicated state.
+/// The index is built step by step, and covers the accounts before `end`. It is divided into
+/// segments, so candidates come in the order of the accounts and a new name changes only one
+/// segment. It may name an account that does not match, but never leaves out one that does. It is
+/// not part of the replicated state.
 struct NameIndex: Sendable {
     /// The first ten letters of a word, 5 bits each, and in the lowest bits the place of its
     /// account in the segment.
@@ -14,16 +15,17 @@ struct NameIndex: Sendable {
     private static let segmentAccounts = 4_096
     private static let letterBits: Row = 5
     private static let lettersMaximum: Row = 10
-    /// Fewer new accounts are cheaper to read than to sort in.
+    /// The index is extended only for at least this many new accounts. Fewer are cheaper to scan
+    /// than to sort in.
     private static let newAccountsMinimum = 16
-    /// A few words narrow a search enough.
+    /// Only this many words of a search are looked up. They narrow the search enough.
     private static let wordsMaximum = 8
-    /// So many rows are read in one step of `NameWords`.
+    /// Reading this many rows counts as one step of work, as in `NameWords`.
     private static let stepRows = 64
 
     /// The rows of each segment ascend.
     private var segments: [[Row]] = []
-    /// The accounts before this place are covered.
+    /// The index covers the accounts before this position in `users`.
     private var end = 0
 
     // MARK: Building
@@ -73,7 +75,7 @@ struct NameIndex: Sendable {
         }
     }
 
-    /// Returns the work, as `NameWords.fold` does.
+    /// Adds a row for each word of the name. Returns the cost, as `NameWords.fold` does.
     private static func add(
         _ name: String, at place: Int, to rows: inout [Row], _ folded: inout FoldedText
     ) -> Int {
@@ -84,12 +86,13 @@ struct NameIndex: Sendable {
 
     private static func place(in row: Row) -> Int { Int(row % Row(segmentAccounts)) }
 
-    /// Calls `body` with the rows of all words that begin with each word.
+    /// For each word, calls `body` with the range of rows in which all words with that prefix lie.
     private static func forEachWord(
         in folded: ArraySlice<UInt8>, _ body: (ClosedRange<Row>) -> Void
     ) {
         var (key, freeBits): (Row, Row) = (0, 64)
-        // The first byte of a longer character says little, and is left out.
+        // The lead byte of a multi-byte UTF-8 character is the same for many letters, so it is left
+        // out.
         for byte in folded where byte < 0xC0 {
             if byte == FoldedText.space {
                 if freeBits < 64 { body(key...key | (1 &<< freeBits - 1)) }
@@ -112,8 +115,8 @@ struct NameIndex: Sendable {
         return ranges
     }
 
-    /// The candidates from `start` to the end of its segment, ascending, and that end. Nil if the
-    /// index does not cover `start`.
+    /// Returns the accounts that may match, from `start` to the end of its segment, ascending. It
+    /// also returns that end. Nil if the index does not cover `start`.
     func candidates(
         for ranges: [ClosedRange<Row>], from start: Int, steps: inout Int
     ) -> (places: [Int], end: Int)? {

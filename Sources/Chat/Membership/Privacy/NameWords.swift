@@ -1,16 +1,18 @@
 internal import Base
 internal import ChatTypes
 
-/// What somebody has typed of a name, without case and accents. Only queries use this, because
-/// Unicode's tables differ between toolchains.
+/// Matches a search text against the names of accounts, ignoring case and accents. Only queries may
+/// use this: Unicode's tables differ between toolchains, so replicas could disagree.
 ///
-/// Each word of the text begins a word of either name, in any order. As in the search of messages,
-/// what is typed without a space stays together, such as "anna-le" or two Chinese characters.
+/// Each word of the text must begin a word of the name or the display name, in any order. As in the
+/// search of messages, what is typed without a space stays together, such as "anna-le" or two
+/// Chinese characters.
 struct NameWords {
-    /// So many bytes of ASCII are folded or compared in one step.
+    /// A search has a budget of steps. Folding or comparing this many bytes of ASCII counts as one
+    /// step.
     static let stepBytes = 64
 
-    /// Each begins with a space, so it fits only the start of a word.
+    /// Each word begins with a space, so it matches only at the start of a word.
     private var words: [[UInt8]] = []
     private var foldedName = FoldedText()
     private var foldedDisplayName = FoldedText()
@@ -41,7 +43,8 @@ struct NameWords {
         return isMatch && !words.isEmpty
     }
 
-    /// Returns the work in bytes of ASCII. Other text takes much longer to fold.
+    /// Removes case and accents. Returns the cost in bytes of ASCII; other text takes much longer
+    /// to fold, and counts 32 times.
     static func fold(_ text: String, into folded: inout FoldedText) -> Int {
         var text = text
         return text.withUTF8 { bytes in

@@ -2,20 +2,22 @@ public import Base
 public import ChatTypes
 internal import MembershipWire
 
-// After a loss, a message group may disagree with this group about the members or settings of a
-// chat. This group is right, whichever of the two has lost entries. The exception is a deletion,
-// which holds if either group has it: the chat's texts may be purged already.
+// After a recovery or a restore, a message group may disagree with this membership group about the
+// members or settings of a chat. The membership group's state wins, whichever of the two has lost
+// log entries. The exception is a deletion, which holds if either group has it, because the chat's
+// texts may be purged already.
 extension MembershipMachine {
-    /// What a chat of a message group needs.
+    /// The result of comparing a chat with its state in the message group.
     public enum Finding: Hashable, Sendable {
         case agrees
-        /// The chat differs, or changes are under way. `TimelineCommand.repair` settles both.
+        /// The chat differs, or has changes in the outbox. `TimelineCommand.repair` handles both
+        /// cases.
         case differs
         /// This group has lost the chat, and will never give its id again.
         case orphan
     }
 
-    /// Whether one of the two groups has lost entries since their chats were compared.
+    /// Whether one of the two groups has lost log entries since their chats were last reconciled.
     public func mustReconcile(with group: ReplicaGroupID, in other: Timeline) -> Bool {
         guard let own = restores.timeline, own.followsLoss || other.followsLoss else {
             return false
@@ -25,7 +27,7 @@ extension MembershipMachine {
 
     public func compare(_ digest: ChatDigest) -> Finding {
         guard let index = index(of: digest.chat) else {
-            // A replica that is behind does not know the newest chats.
+            // An id from `nextChat` on is not lost: this replica may only be behind.
             let isLost = holds(digest.chat) && digest.chat < nextChat
             return isLost && digest.membersCount > 0 ? .orphan : .agrees
         }
@@ -37,13 +39,13 @@ extension MembershipMachine {
         return isSame ? .agrees : .differs
     }
 
-    /// The chat at a place among all, the oldest first; nil after the last.
+    /// The chat at this index among all chats, the oldest first; nil after the last.
     public func chat(at place: Int) -> (id: ChatID, membersCount: Int)? {
         place < chats.count ? (chats[place].chat, chats[place].members.count) : nil
     }
 
-    /// The repair gets a version above all that either group has seen. So no earlier change can
-    /// undo it, and all later ones follow it.
+    /// Puts the whole chat into the outbox, as a repair. The repair gets a version above all that
+    /// either group has seen, so no earlier change can undo it.
     mutating func repair(_ digest: ChatDigest, into effects: inout [MembershipEffect]) {
         guard let index = index(of: digest.chat) else { return }
         if digest.isDeleted, !chats[index].isDeleted {
@@ -53,8 +55,9 @@ extension MembershipMachine {
         let skipped = digest.version - min(digest.version, versions.upperBound)
         guard skipped <= ChatImage.skippedVersionsMaximum else { return }
         if !versions.contains(digest.version) {
-            // The message group would refuse or ignore the pending changes. The repair has them.
-            // Notices of devices are lost, but clients begin a new MLS group after a `reset`.
+            // The message group would refuse or ignore the pending changes, so they are dropped;
+            // the repair includes their results. Pending notices about devices are lost, but
+            // clients begin a new MLS group after a `reset`.
             let seq = chats[index].delivered.last ?? SequenceNumber(1)
             var told: [MembershipEffect] = []
             for version in versions.dropFirst() {

@@ -2,9 +2,9 @@ public import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// What a new timeline means for ids and tokens.
+// What happens to ids and tokens when a new, recovered or restored group begins a `Timeline`.
 extension MembershipMachine {
-    /// Ids jump at least this far, in case the lost timeline gave out more than one each
+    /// Ids jump at least this far, in case the lost log entries gave out more than one id each
     /// millisecond.
     private static let skippedIDsMinimum: UInt64 = 1_000_000
 
@@ -43,7 +43,8 @@ extension MembershipMachine {
         case .repair(let digests):
             for digest in digests { repair(digest, into: &effects) }
         case .agree(let group, let other):
-            // A successor has its parent's timeline. That is no new recovery.
+            // After a split, the successors report their parent's timeline. That does not count as
+            // a new recovery.
             let isKnown = restores.agreements.values.contains { $0.other == other.id }
             if other.cause == .recovery, !isKnown { restores.lastRecovery = applied.index }
             restores.agreements[group] = Restores.Agreement(own: timeline.id, other: other.id)
@@ -87,8 +88,8 @@ extension MembershipMachine {
         apps.audit.skip(to: jump(from: apps.audit.count))
     }
 
-    /// Counts milliseconds from 2020 on, so that the ids of chats stay below 2^40 and leave room
-    /// for threads. Clients need numbers below 2^53.
+    /// Converts a time to an id: the milliseconds since 2020. That keeps chat ids below 2^40, which
+    /// leaves bits for threads within the 2^53 that clients can handle.
     private static func id(at time: WallTime) -> UInt64 {
         let milliseconds = min(UInt64(clamping: time.milliseconds), 1 << 43)
         return milliseconds - min(milliseconds, 1_577_836_800_000)

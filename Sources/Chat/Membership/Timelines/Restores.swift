@@ -1,19 +1,22 @@
 internal import Base
 
-/// What timelines have left in the state. In a snapshot it stands before the version.
+/// What restores and recoveries have left in the state: jumps of the ids, the token epoch, and the
+/// reconciliations that are done. In a snapshot it comes before the version byte.
 struct Restores: Sendable {
-    /// The chats of a message group were compared with those here, in these timelines of the two.
+    /// Records that this group was reconciled with another group while the two were in these
+    /// timelines.
     struct Agreement: Hashable, Sendable {
         let own: TimelineID
         let other: TimelineID
     }
 
-    /// No version of a snapshot has these numbers. Format 2 has only the first.
+    /// A snapshot that has this prefix begins with one of these two tags, which differ from every
+    /// version byte. Format 2 has only `jumpsTag`.
     private static let jumpsTag: UInt8 = 96
     private static let timelineTag: UInt8 = 97
 
-    /// The log index to which a restore of format 2 has jumped, or 0. Lower ones may be of a
-    /// history that was lost.
+    /// The log index to which a restore of format 2 has jumped, or 0. Lower indexes may belong to
+    /// log entries that were lost.
     var index = LogIndex.zero
     var users = Numbering()
     var chats = Numbering()
