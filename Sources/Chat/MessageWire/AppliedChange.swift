@@ -1,26 +1,27 @@
 public import Base
 
 /// The effect of a message command. Every replica reports it, but only the leader delivers it, so
-/// it does not contain the entry. `MessageMachine` adds that where it is needed, see
+/// it does not contain the entry. `MessageMachine` adds the entry where it is needed, see
 /// `DeliveryEvent`.
 public enum AppliedChange: Hashable, Sendable {
     /// The entry at `seq` was added to a chat. `readers` are the members as of that entry, in
     /// order. `removed` can read nothing from this entry on.
     case appended(chat: ChatID, seq: SequenceNumber, readers: [UserID], removed: UserID?)
-    /// A user's positions moved forward to these values, which leave so much unread. Without
-    /// `hasReceipt`, the other members learn of it from the `receipts` of the same command.
+    /// A user's positions moved forward to these values, and `left` is what remains unread. If
+    /// `hasReceipt` is false, the other members learn of the move from the `receipts` of the same
+    /// command.
     case marked(Mark, left: UnreadCounts, hasReceipt: Bool)
     /// All positions that one command has moved in a large chat.
     case receipts(chat: ChatID, [Mark])
     case threadChanged(ThreadUpdate)
-    /// A deletion, an erasure or an edit of mentions may have taken an unread message from these
-    /// members. Their positions have not moved, and nothing is streamed.
-    /// An erasure has no `author`.
+    /// A deletion, an erasure or an edit of mentions may have lowered the unread counts of these
+    /// members. Their positions have not moved, and nothing is streamed. `author` is nil for an
+    /// erasure.
     case retracted([Mark], author: UserID?)
-    /// A member has written in a chat or read a group for the first time. If the chat was a request
-    /// to this user, that accepts it.
+    /// A member has written in a chat or read a group chat for the first time. If the chat was a
+    /// chat request to this user, that accepts it.
     case answered(chat: ChatID, user: UserID, membersVersion: UInt64)
-    /// The chat was deleted with the entry at `seq`, which has no readers. `members` were its
+    /// The chat was deleted by the entry at `seq`, which is delivered to nobody. `members` were its
     /// members until then.
     case deleted(chat: ChatID, seq: SequenceNumber, members: [UserID])
 }

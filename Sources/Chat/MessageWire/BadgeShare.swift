@@ -1,10 +1,12 @@
 public import Base
 
-/// The chats of one message group that its leader has counted in a total for a user's devices.
+/// The chats of one message group that its leader has counted in the unread total on a user's app
+/// icon.
 public struct BadgeShare: Hashable, Sendable {
     public let user: UserID
     public let chats: [ChatID]
-    /// What the total has left out. Both ascend.
+    /// The chats, and the senders in `blocked`, that the total has left out. Both lists are
+    /// ascending.
     public let uncounted: [ChatID]
     public let blocked: [UserID]
 

@@ -14,7 +14,7 @@ public enum DeliveryEvent: Hashable, Sendable {
     /// Positions in one large chat moved forward. `readers` are the members who get receipts, of
     /// `membersCount` in all.
     case receipts([Mark], readers: [UserID], membersCount: UInt16)
-    /// The chat was deleted, and these users have lost it.
+    /// The chat was deleted, and these users were its members.
     case deleted(chat: ChatID, members: [UserID])
 }
 
@@ -71,7 +71,8 @@ extension DeliveryEvent: ByteCodable {
         try self.init(from: &reader, after: [])
     }
 
-    /// Shares its list of readers with the last of `events`, if they are the same.
+    /// Decodes an event. To save an allocation, it shares the array of readers with the last of
+    /// `events` if both have the same readers.
     public init(from reader: inout ByteReader, after events: [DeliveryEvent]) throws(DecodeFailure)
     {
         switch try reader.read(UInt8.self) {

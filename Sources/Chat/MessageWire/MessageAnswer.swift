@@ -7,15 +7,16 @@ public enum MessageAnswer: Hashable, Sendable {
     /// As of log index `index`.
     case heads(index: LogIndex, [ChatHead])
     case members(version: UInt64, [ChatMember])
-    /// Instead of `members`.
+    /// Takes the place of `members` if some members are silenced.
     case silencedMembers(SilencedMembers)
     case positions([MemberPositions])
     case description(ChatDescription)
     case counts(chats: UInt64, entries: UInt64, remembered: UInt64)
     case refused(MessageRefusal)
-    /// As of log index `index`, the newest first. If it is not done, there are more below.
+    /// Rows of a chat list as of log index `index`, the newest first. If `isDone` is false, there
+    /// are older rows.
     case list(index: LogIndex, [ChatHead], isDone: Bool, totals: UnreadTotals = UnreadTotals())
-    /// In order of their chats. If it is not done, there are more above.
+    /// In order of their chats. If `isDone` is false, chats with higher ids have updates too.
     case updates([ChatUpdate], isDone: Bool)
     /// Ascending.
     case recipients([UserID])
@@ -24,14 +25,16 @@ public enum MessageAnswer: Hashable, Sendable {
     /// In the order of the query.
     case totals([UnreadTotals])
     case backlog([ChatSpan])
-    /// In the order of the query. The last ones may be missing.
+    /// In the order of the query. The answer may stop before the end of the query.
     case entries([FoundEntry])
     case unread([UnreadMessage])
     case attachment(AttachmentAnswer)
     case surveyed(SurveyedChats)
-    /// Instead of `list`, for whole rows or where its index is of a timeline that cursors name.
+    /// Like `list`, with the timeline to which `index` belongs. It is used if the query asks for
+    /// whole rows, or if clients' cursors must name the timeline.
     case listIn(TimelineID, index: LogIndex, [ChatHead], isDone: Bool, totals: UnreadTotals)
-    /// In the order of the query; nil where nothing should ring. The last ones may be missing.
+    /// In the order of the query, with nil where no notification is due. The answer may stop before
+    /// the end of the query.
     case notices([NoticeMessage?])
     case reported(ReportedEntry)
     case authored(AuthoredPage)
@@ -39,7 +42,8 @@ public enum MessageAnswer: Hashable, Sendable {
     case welcomes([ReceivedWelcome])
     case threads(FoundThreads)
     case removals(FoundRemovals)
-    /// Nil if the chat would add the post. Otherwise a refusal, or the answer to a repeat.
+    /// Nil if the chat would add the post. Otherwise a refusal or, for a retry, the reply to the
+    /// first attempt.
     indirect case dryRun(MessageReply?)
 }
 

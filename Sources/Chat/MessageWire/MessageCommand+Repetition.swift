@@ -3,14 +3,16 @@ internal import ChatTypes
 extension MessageCommand {
     /// Whether the router may send the command again when its outcome is unknown.
     ///
-    /// Idempotence is not enough. The sequence command, opposite, repeat must end like the first
-    /// two alone, also if the command found nothing to change.
+    /// Idempotence is not enough, because a retry can arrive after a later command. Suppose that a
+    /// user follows a thread and then unfollows it. A late retry of the first command would follow
+    /// the thread again. So a command may be retried only if the retry cannot undo a later one,
+    /// even if the first attempt found nothing to change.
     public var isRepeatable: Bool {
         switch self {
         case .post(let post): post.isRepeatable
         case .attachment(let command): command.isRepeatable
         case .expiry(let command): command.isRepeatable
-        // Versions and source ids identify a repeat.
+        // Versions and source ids identify a retry.
         case .change, .importEntries: true
         // Nothing undoes these.
         case .mark, .moveHook, .erase, .purge: true
@@ -22,9 +24,10 @@ extension MessageCommand {
 extension Post {
     fileprivate var isRepeatable: Bool {
         switch extras?.amendment?.action {
-        // The client id identifies a repeat.
+        // The client id identifies a retry.
         case nil, .edit?, .delete?: true
-        // One that changes nothing stores no client id.
+        // A reaction or pin that changes nothing stores no client id, so its retry would not be
+        // recognised.
         case .react?, .pin?: false
         }
     }
@@ -33,9 +36,10 @@ extension Post {
 extension AttachmentCommand {
     fileprivate var isRepeatable: Bool {
         switch self {
-        // Ids are random, so a repeat brings back at most an empty upload.
+        // Ids are random, so a late retry brings back at most an empty upload.
         case .create, .append, .delete: true
-        // A repeat only keeps a file until the next sweep, and ends no later claim or other hold.
+        // At worst, a late retry keeps an attachment until the leader next checks its claims. It
+        // ends no later claim, and no hold of another call.
         case .claim, .release, .hold, .withdraw: true
         // `turnOn` and `turnOff` undo each other, and so do the steps `copied` and `recopy`.
         case .bucket: false
@@ -47,7 +51,8 @@ extension ExpiryCommand {
     fileprivate var isRepeatable: Bool {
         switch self {
         case .tick, .purge, .purgeExpired, .date, .releaseFiles, .forgetDeletedChats: true
-        // A repeat would accept a later jump, or forget files that a later purge has listed again.
+        // A late retry would accept a later jump of the clocks, or forget attachments that a later
+        // purge has listed again.
         case .acceptTime, .forgetFiles: false
         }
     }

@@ -1,29 +1,31 @@
 public import Base
 public import ChatTypes
 
-/// A command for a message group. Its leader adds seals and `Findings`, with the tags 5, 6
-/// and 97.
+/// A command for a message group. The tags 5, 6 and 97 are reserved for what the leader itself adds
+/// to the log: flushes and `Findings`.
 public enum MessageCommand: Hashable, Sendable {
-    /// A member sends a message, or amends one.
+    /// A member sends a message, an edit, a deletion, a reaction or a pin.
     case post(Post)
-    /// A change from the outbox of `Membership`. A repeat changes nothing.
+    /// A change from the outbox of `Membership`. A retry changes nothing.
     case change(MembershipChange)
     /// Moves positions of several users forward.
     case mark([Mark])
-    /// A reader of a hook is done with these entries. The first such command adds the reader.
+    /// Records that a hook's reader, which consumes the entries of all chats, is done with these
+    /// entries. The first such command registers the reader.
     case moveHook(reader: Bytes, past: [ChatSpan], postponed: [Postponement] = [])
     case importEntries(EntryImport)
     indirect case attachment(AttachmentCommand)
-    /// Withholds all texts of the user from now on, and ends the user's attachments.
+    /// Hides all texts of the user from now on, and deletes the user's attachments.
     case erase(UserID)
-    /// Takes deleted and withheld texts out of the runs.
+    /// Removes deleted and erased texts from the history files.
     case purge
     indirect case expiry(ExpiryCommand)
     case follow(Following)
 }
 
 extension MessageCommand {
-    /// The chat of the command; of the first mark, because all marks of a command go to one group.
+    /// The chat by which the command is routed. For `mark` it is that of the first mark, because
+    /// all marks of a command go to one group.
     public var chat: ChatID? {
         switch self {
         case .post(let post): post.chat

@@ -13,15 +13,17 @@ public enum MessageQuery: Hashable, Sendable {
     case describe(chat: ChatID)
     /// Totals, for operators.
     case counts
-    /// The newest chats of `user` in this group that changed after log index `since`, from `before`
-    /// down. The totals leave out `uncounted`, which ascend.
+    /// The newest chats of `user` in this group that changed after log index `since`, starting
+    /// below `before`. The unread totals leave out the chats in `uncounted`, which must be
+    /// ascending.
     case list(
         user: UserID, since: LogIndex, before: ListPlace?, limit: UInt16, uncounted: [ChatID] = [])
     /// What a device of `user` has missed in this group after log index `since`: the chats above
     /// `after` that have changed.
     case updates(user: UserID, since: LogIndex, after: ChatID)
-    /// The members who get a signal of `user`: those among these users, or all. The caller's time
-    /// can end a silence, because log time stands still while no command arrives.
+    /// The members who get a signal, such as typing, from `user`; with `among`, only those in that
+    /// list. `at` is the caller's time. It can end a silence while log time stands still for lack
+    /// of commands.
     case recipients(
         chat: ChatID, user: UserID, among: [UserID]?, at: WallTime = WallTime(milliseconds: 0))
     /// One chat, answered like `list`.
@@ -30,19 +32,22 @@ public enum MessageQuery: Hashable, Sendable {
     case start(chat: ChatID, user: UserID)
     case search(Search)
     case totals([CountedChats])
-    /// What a reader of a hook has not done yet, beginning with the chats after this one.
+    /// The entries that a hook's reader has not processed yet, beginning with the chats above
+    /// `after`.
     case backlog(reader: Bytes, after: ChatID, except: [ChatID])
     case entries([ChatSpan])
-    /// With a reader, it leaves out what that reader's `Postponement`s call done.
+    /// Asks which members have not read these entries. With a reader, it leaves out the members
+    /// whom that reader is done with (see `Postponement`).
     case unread([ChatSpan], reader: Bytes? = nil)
     case attachment(AttachmentQuery)
     case survey(ChatSurvey)
 
-    /// Like `list`, with whole rows. What the user has cleared does not count as unread.
+    /// Like `list`, but with all details of each row. What the user has cleared does not count as
+    /// unread.
     case shownList(ShownChats, since: LogIndex, before: ListPlace?, limit: UInt16)
-    /// The same for `row`.
+    /// Like `row`, with the differences of `shownList`.
     case shownRow(chat: ChatID, user: UserID, cleared: SequenceNumber, blocked: [UserID] = [])
-    /// The same for `totals`.
+    /// Like `totals`, but what the user has cleared does not count as unread.
     case shownTotals([ShownChats])
     case notices([WantedNotice])
     /// For operators.
@@ -57,14 +62,14 @@ public enum MessageQuery: Hashable, Sendable {
     case threadPositions(chat: ChatID, user: UserID, thread: SequenceNumber)
     /// For operators.
     case reported(WantedReport)
-    /// The answer is `welcomes`.
+    /// Asks for the MLS GroupInfos that the chat keeps. They come in the answer `welcomes`.
     case groupInfos(chat: ChatID, user: UserID)
-    /// Only for admins and keys.
+    /// Only for admins and server keys.
     indirect case removals(WantedRemovals)
-    /// A query about one chat whose user is the bot of a server key. It need not be a member, and
-    /// reads the whole chat. Queries about a member's own state still need a member.
+    /// Wraps a query about one chat whose user is the bot of a server key. The bot need not be a
+    /// member, and can read the whole chat. Queries about a member's own state still need a member.
     indirect case byKey(MessageQuery)
-    /// Whether the chat would add this post now, whatever it follows.
+    /// Asks whether the chat would add this post now. The post's `follows` is not checked.
     indirect case dryRun(Post)
 }
 
@@ -115,10 +120,10 @@ public struct PageFilter: Hashable, Sendable, ByteCodable {
 
 public enum PageAnchor: Hashable, Sendable {
     case newest
-    /// Both exclusive.
+    /// `after` and `before` do not include the named entry.
     case after(SequenceNumber)
     case before(SequenceNumber)
-    /// A page around and including it.
+    /// A page around this entry, which it includes.
     case at(SequenceNumber)
 }
 

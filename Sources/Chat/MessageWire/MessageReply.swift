@@ -1,15 +1,15 @@
 public import Base
 
-/// The bytes of a `MessageOutcome`.
+/// The reply to a `MessageCommand`: what a caller receives of the state machine's `MessageOutcome`.
 public enum MessageReply: Hashable, Sendable {
     case posted(Posted)
-    /// The change is in the chat's log at `seq`. A repeat gets the same reply.
+    /// The change is in the chat's log at `seq`. A retry gets the same reply.
     case changed(seq: SequenceNumber, membersVersion: UInt64)
     case marked
     case refused(MessageRefusal)
-    /// In the order of the import. The last ones may be missing.
+    /// In the order of the import. The results may stop before its last entry.
     case imported([ImportResult], head: SequenceNumber)
-    /// So much of an attachment is stored.
+    /// This many bytes of the attachment are stored.
     case stored(bytesCount: UInt64)
 }
 
@@ -17,8 +17,9 @@ public struct Posted: Hashable, Sendable {
     public var seq: SequenceNumber
     public var ord: UInt64
     public var time: WallTime
-    /// The client id was used before, and this is the first answer. Or an amendment would change
-    /// nothing, and this is the chat's newest entry.
+    /// True if the client id was used before; the other fields are then those of the first answer.
+    /// It is also true for an edit, deletion, reaction or pin that would change nothing; the fields
+    /// then describe the chat's newest entry.
     public var isDuplicate: Bool
     /// Whether the app's check has changed the entry. `MessageReply` encodes it in its tag.
     public var isChanged = false
@@ -42,6 +43,7 @@ public enum MessageRefusal: Hashable, Error {
     /// The chat does not exist, or the user is no member. Users cannot tell these apart.
     case notFound
     case notAllowed
+    /// The time in the client id is too far in the future or, for the next case, in the past.
     /// `time` is the group's log time.
     case clientIDEarly(time: WallTime)
     case clientIDExpired(time: WallTime)
@@ -52,34 +54,36 @@ public enum MessageRefusal: Hashable, Error {
     case outOfOrder(expected: UInt64)
     /// The bytes are no command or query that this version knows.
     case undecodable
-    /// The chat belongs to a partition of another group. Nothing is said about whether it exists.
+    /// The chat belongs to a partition of another group. This refusal does not say whether the chat
+    /// exists.
     case notHere
-    /// The message that this one follows is not in the chat yet.
+    /// The message that the post names in `follows` is not in the chat yet.
     case previousMissing
-    /// No replica that answers has an intact run with the entries.
+    /// No replica that answers has an intact history file with the entries.
     case unreadable
-    /// The message of an amendment does not exist for this user, or is deleted.
+    /// The message to edit, delete, react to or pin does not exist for this user, or is deleted.
     case targetMissing
     case tooManyReactions
     case tooManyPins
     case silenced(until: WallTime)
     /// Only admins and the owner may add messages.
     case adminsOnly
-    /// The group is in slow mode.
+    /// The group chat is in slow mode.
     case tooSoon(afterMilliseconds: UInt32)
-    /// It does not exist, or not for this user.
+    /// The attachment does not exist, or this user may not see it.
     case attachmentMissing
     case quotaExceeded
     case tooManyClaims
-    /// It ends after the attachment.
+    /// The uploaded chunk goes beyond the attachment's declared size.
     case chunkTooLong
     case chunkTooShort
     case tooManyReplies
-    /// A commit names another epoch than this one.
+    /// An MLS commit names the wrong epoch. The chat's epoch is its number of commits.
     case wrongEpoch(commitsCount: UInt64)
-    /// Refuses a new message with `MessageExtras.unseenAttachment`.
+    /// A new message names an attachment that its sender may not see
+    /// (`MessageExtras.unseenAttachment`).
     case attachmentUnseen(AttachmentID)
-    /// `wrongEpoch` for `Ciphertext.inEpoch`.
+    /// Like `wrongEpoch`, for a message whose `Ciphertext.inEpoch` is not the chat's epoch.
     case notInEpoch(commitsCount: UInt64)
 }
 

@@ -1,7 +1,8 @@
 public import Base
 
-/// A reader of notifications is done with a chat up to an entry, except for some members. That
-/// stays true, so it may arrive late or twice.
+/// Records that a reader which sends notifications is done with a chat up to `through`, except for
+/// some members whose notification is postponed. That statement stays true, so it does no harm if
+/// it arrives late or twice.
 public struct Postponement: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var through: SequenceNumber

@@ -1,11 +1,11 @@
 public import Base
 public import ChatTypes
 
-/// The members of a group in which some are silenced.
+/// The members of a group chat in which some are silenced.
 public struct SilencedMembers: Hashable, Sendable {
     public var version: UInt64
     public var members: [ChatMember]
-    /// Some of these times may have passed.
+    /// When each silence ends. Some of these times may have passed.
     public var silences: UserTimes
 
     public init(version: UInt64, members: [ChatMember], silences: UserTimes) {

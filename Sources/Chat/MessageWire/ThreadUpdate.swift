@@ -5,11 +5,12 @@ public import ChatTypes
 public struct ThreadUpdate: Hashable, Sendable, ByteCodable {
     public struct Member: Hashable, Sendable, ByteCodable {
         public var user: UserID
-        /// Her position in the main column.
+        /// The member's read position in the main conversation.
         public var read: SequenceNumber
-        /// What she has unread in the whole chat.
+        /// What the member has unread in the whole chat.
         public var left: UnreadCounts
-        /// Her state in the thread. If the update is about all threads, only `state.read` counts.
+        /// The member's state in the thread. If the update is about all threads, only `state.read`
+        /// counts.
         public var state: ThreadState
 
         public init(user: UserID, read: SequenceNumber, left: UnreadCounts, state: ThreadState) {
@@ -27,9 +28,9 @@ public struct ThreadUpdate: Hashable, Sendable, ByteCodable {
     }
 
     public var chat: ChatID
-    /// The thread's first message; nil after a mark of all threads.
+    /// The thread's first message; nil if all threads were marked as read.
     public var thread: SequenceNumber?
-    /// Whether the members have read something. Otherwise the thread has changed.
+    /// True if the members have read something, and false if the thread itself has changed.
     public var isAfterReading: Bool
     /// Ascending.
     public var members: [Member]

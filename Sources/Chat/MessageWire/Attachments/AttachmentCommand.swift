@@ -2,13 +2,13 @@ public import Base
 
 /// Where an attachment may be in use.
 public enum AttachmentPlace: Hashable, Sendable {
-    /// Keeps it only until it is sent.
+    /// A fresh upload. This place keeps the attachment only until it is used somewhere else.
     case upload
     case messages(of: ChatID)
     case groupPicture(ChatID)
     case userPicture(UserID)
 
-    /// Everybody may see a picture, while the place has it.
+    /// Everybody may see an attachment while it is the picture of a user or a group chat.
     public var isPicture: Bool {
         switch self {
         case .groupPicture, .userPicture: true
@@ -16,7 +16,7 @@ public enum AttachmentPlace: Hashable, Sendable {
         }
     }
 
-    /// Its group knows whether the place has the attachment.
+    /// The chat whose message group knows whether the place still uses the attachment.
     public var chat: ChatID? {
         switch self {
         case .messages(let chat), .groupPicture(let chat): chat
@@ -25,9 +25,10 @@ public enum AttachmentPlace: Hashable, Sendable {
     }
 }
 
-/// Keeps an attachment for a place. It gives nobody a right: the place says who may see it.
+/// A reference that keeps an attachment alive for one place, such as a chat's messages. It grants
+/// no access: the place decides who may see the attachment.
 public struct AttachmentClaim: Hashable, Sendable {
-    /// Claims on one attachment.
+    /// The most claims on one attachment.
     public static let countMaximum = 256
 
     public let attachment: AttachmentID
@@ -39,17 +40,18 @@ public struct AttachmentClaim: Hashable, Sendable {
     }
 }
 
-/// Tells the holds of calls apart. The gateway chooses it at random.
+/// Tells the holds of different calls apart. The gateway chooses it at random.
 public struct HoldTicket: Identifier, ByteCodable {
     public static let symbol = "h"
     public let rawValue: UInt64
     public init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// Keeps an attachment while one call tries to give it to a place. If the call is accepted, the
-/// claim follows. If it is refused, the hold is withdrawn.
+/// A temporary reference that keeps an attachment alive while one call tries to use it, as in a
+/// message. If the call is accepted, the hold becomes a claim. If the call is refused, the hold is
+/// withdrawn.
 public struct AttachmentHold: Hashable, Sendable {
-    /// Holds on one attachment at a time.
+    /// The most holds on one attachment at a time.
     public static let countMaximum = 512
 
     public let claim: AttachmentClaim
@@ -61,7 +63,7 @@ public struct AttachmentHold: Hashable, Sendable {
     }
 }
 
-/// What the owner has said of an attachment.
+/// What the owner has declared about an attachment when the upload began.
 public struct Upload: Hashable, Sendable {
     public let owner: UserID
     public let name: Bytes
@@ -76,17 +78,20 @@ public struct Upload: Hashable, Sendable {
     }
 }
 
-/// Changes the attachments of a message group. Each of these is idempotent.
+/// Changes the attachments of a message group. Each command is idempotent.
 public enum AttachmentCommand: Hashable, Sendable {
     case create(AttachmentID, Upload, quotaBytes: UInt64)
-    /// Ignored unless exactly `offset` bytes are stored. The client's chunk goes on to `chunkEnd`.
+    /// Adds bytes to an upload. It is ignored unless exactly `offset` bytes are stored. One chunk
+    /// from the client can take several commands, and `chunkEnd` is the offset at which that chunk
+    /// ends.
     case append(AttachmentID, by: UserID, offset: UInt64, Bytes, chunkEnd: UInt64)
     case claim(AttachmentClaim)
-    /// Ends those that were last made before this time. An attachment ends with its last claim.
+    /// Removes these claims, except those that were renewed at or after `madeBefore`. An attachment
+    /// is deleted with its last claim.
     case release([AttachmentClaim], madeBefore: WallTime)
     case hold(AttachmentHold)
     case withdraw(AttachmentHold)
-    /// Ends the user's attachment, whatever uses it.
+    /// Deletes the user's attachment, even if messages or pictures use it.
     case delete(AttachmentID, by: UserID)
     case bucket(BucketCommand)
 

@@ -1,20 +1,20 @@
 public import Base
 
 public enum AttachmentQuery: Hashable, Sendable {
-    /// The caller checks who may see the answer, as for `bytes`.
+    /// The group checks no permission for this query or for `bytes`. The caller must do that.
     case describe(AttachmentID)
-    /// Up to `count` bytes, as far as they are in one part.
+    /// Reads up to `count` bytes, but not beyond the end of one attachment part.
     case bytes(AttachmentID, offset: UInt32, count: UInt32)
     /// Whether the user can read a message of the chat that has the attachment.
     case isReadable(AttachmentID, in: ChatID, by: UserID)
-    /// Which of these claims for chats of this group have no use.
+    /// Asks which of these claims, all for chats of this group, are no longer needed.
     case unused([AttachmentClaim])
-    /// Whether one of these places in chats shows the attachment to the user. The group of the
-    /// first one answers for all that it has.
+    /// Asks whether the user can see the attachment in one of these places. The query goes to the
+    /// message group of the first place, which answers for all the places that it stores.
     case isShown(AttachmentID, in: [AttachmentPlace], to: UserID)
     case uploads(of: UserID, before: UploadPlace?)
-    /// Answered like `isShown`, for the owner: a place shows the attachment unless it has expired
-    /// there.
+    /// Like `isShown`, but for the attachment's owner, who need not be a member. A place counts
+    /// unless the attachment has expired there.
     case isUnexpired(AttachmentID, in: [AttachmentPlace])
     indirect case bucket(BucketQuery)
 
@@ -30,7 +30,7 @@ public enum AttachmentQuery: Hashable, Sendable {
 }
 
 extension UserID {
-    /// All attachments of the user lie in the partition of this chat.
+    /// A chat id that serves only for routing: all attachments of the user lie in its partition.
     public var uploadsRoute: ChatID { ChatID(rawValue) }
 }
 
@@ -39,11 +39,13 @@ public enum AttachmentAnswer: Hashable, Sendable {
     case bytes(Bytes)
     case readable
     case unused([AttachmentClaim])
-    /// No place of this group shows it. These belong to other groups.
+    /// No place in this group shows the attachment. The caller can go on with `elsewhere`, the
+    /// places in other groups.
     case notShown(elsewhere: [AttachmentPlace])
     case uploads(UploadList)
     indirect case bucket(BucketAnswer)
-    /// To `bytes`, for a cold part without a file. The node that asked reads it from the bucket.
+    /// Answers `bytes` if the attachment part is only in the bucket. The node that asked reads it
+    /// from there.
     indirect case cold(ColdRange)
 }
 

@@ -1,6 +1,10 @@
 public import Base
 
-/// Changes what a message group knows of the bucket. Each is idempotent.
+/// Changes what a message group has recorded about the S3 bucket for old attachments. Each command
+/// is idempotent.
+///
+/// Each attachment part is one object. A part is first local, then copied, and then cold, which
+/// means that the nodes evict their local files.
 public enum BucketCommand: Hashable, Sendable {
     /// A step ignores the parts to which it does not apply.
     public enum Step: Hashable, Sendable {
@@ -8,28 +12,31 @@ public enum BucketCommand: Hashable, Sendable {
         case claimed
         /// The leader has written these parts and read them back.
         case copied([AttachmentPart])
-        /// The prefix may have been emptied, so the copied parts count as local again.
+        /// The bucket's prefix may have been emptied, so the parts that are copied but not yet cold
+        /// must be copied again.
         case recopy
-        /// Orders a seal, which makes the copied parts cold.
+        /// Orders a flush, at which the copied parts become cold.
         case cool
         /// The leader has deleted these objects for the first time.
         case deleted([AttachmentPart])
-        /// The leader has deleted these objects for the second time.
+        /// The leader has deleted these objects for the second time, a day later, so the group
+        /// forgets them.
         case forget([AttachmentPart])
         /// After `turnOff`, this replica has all cold parts on its disk again.
         case returned(ReplicaID)
-        /// After `turnOff`, orders the seal at which the group forgets the bucket.
+        /// After `turnOff`, orders the flush at which the group forgets the bucket.
         case finish
-        /// Ends the attachments of these cold parts, whose objects are lost.
+        /// Deletes the attachments of these cold parts, whose objects are lost.
         case lose([AttachmentPart])
-        /// Has the leader delete these stray objects.
+        /// Has the leader delete these objects, which belong to no attachment.
         case markForDeletion([AttachmentPart])
     }
 
     /// The most parts that a sender puts into one command, query or answer.
     public static let partsMaximum = 1_024
 
-    /// Refused while the group has another address, or is leaving this one.
+    /// Refused while the group uses a bucket with another address, or is still turning this one
+    /// off.
     case turnOn(address: String)
     case turnOff
     /// Refused unless the group has this `BucketSummary.epoch`.

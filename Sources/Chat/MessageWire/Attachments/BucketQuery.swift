@@ -2,7 +2,8 @@ public import Base
 
 /// What operators ask a message group about the bucket.
 public enum BucketQuery: Hashable, Sendable {
-    /// Attachments that were created by this time count as waiting until they are cold.
+    /// `waitingBytes` in the answer counts the attachments that were created by `dueBy` and are not
+    /// cold yet.
     case summary(dueBy: WallTime)
     case coldParts(from: PartCursor)
     case standings([AttachmentPart])
@@ -30,24 +31,25 @@ public struct PartCursor: Hashable, Sendable {
     }
 }
 
-/// What a group's state says about the object of a part.
+/// What a group's state says about the bucket's object for an attachment part.
 public enum PartStanding: UInt8, Hashable, Sendable, ByteCodable {
-    /// The object must exist.
+    /// The nodes need not keep the part, so the object must exist.
     case cold
     /// The part is on the disks, and may have been copied already.
     case local
-    /// The attachment has ended, and the leader still has to delete the object once or twice.
+    /// The attachment is deleted, and the leader still has to delete the object. It does that
+    /// twice, in case a late upload has recreated it.
     case pendingDeletion
     /// The group has no such part, and can never get it.
     case stray
-    /// The part belongs to a later seal or another group, or the group has no bucket.
+    /// The part belongs to a later flush or another group, or the group has no bucket.
     case unknown
 }
 
 public struct BucketSummary: Hashable, Sendable {
     public let address: String
-    /// Changes each time that a bucket is turned on. The address would not do, because the prefix
-    /// may have been emptied in between.
+    /// Changes each time that a bucket is turned on, so that steps from an earlier use are refused.
+    /// Comparing addresses would not do, because the same prefix may have been emptied in between.
     public let epoch: UInt64
     /// Whether the bucket is being turned off.
     public var isLeaving = false

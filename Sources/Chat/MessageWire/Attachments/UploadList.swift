@@ -1,6 +1,7 @@
 public import Base
 
-/// Where an attachment stands among its owner's. Those of format 2 have the time zero.
+/// An attachment's position in the list of its owner's uploads. Attachments from format 2 have the
+/// time zero.
 public struct UploadPlace: Hashable, Comparable, Sendable {
     public let time: WallTime
     public let attachment: AttachmentID
@@ -36,9 +37,9 @@ public struct UploadList: Hashable, Sendable {
     public static let rowsMaximum = 100
 
     public let rows: [Row]
-    /// What all of the user's attachments count for the quota.
+    /// The bytes that all of the user's attachments count towards the quota.
     public let usedBytes: UInt64
-    /// The next page lies before it; nil after the last page.
+    /// The `before` of the next page; nil after the last page.
     public let next: UploadPlace?
 
     public init(rows: [Row], usedBytes: UInt64, next: UploadPlace?) {

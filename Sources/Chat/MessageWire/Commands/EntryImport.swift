@@ -4,11 +4,13 @@ public import ChatTypes
 /// Entries from another system, with their own times and authors.
 public struct EntryImport: Hashable, Sendable {
     public var chat: ChatID
-    /// Gives the same reply, goes on after refusals, and changes nothing.
+    /// A dry run changes nothing. It gives the same reply as a real import, but does not stop at a
+    /// refused entry.
     public var isDryRun: Bool
     /// The oldest first.
     public var entries: [ImportedEntry]
-    /// Authors who need not be members. `MessageCommand` encodes them.
+    /// Authors who need not be members. This field is encoded by `MessageCommand`, not by this
+    /// type.
     public var formerMembers: [UserID] = []
 
     public init(chat: ChatID, isDryRun: Bool, entries: [ImportedEntry]) {
@@ -43,7 +45,7 @@ public struct ImportedEntry: Hashable, Sendable {
 
 /// What became of one entry.
 public enum ImportResult: Hashable, Sendable {
-    /// It is there, by this import or an earlier one.
+    /// The entry is in the chat, from this import or an earlier one.
     case stored(SequenceNumber)
     case refused(MessageRefusal)
 }

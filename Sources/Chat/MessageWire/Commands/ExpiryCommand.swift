@@ -2,35 +2,37 @@ public import Base
 
 /// What leaders and operators tell a group about expired messages.
 public enum ExpiryCommand: Hashable, Sendable {
-    /// Moves log time, so that a quiet day does not look like a jump of the clocks. The leader's
-    /// lookup makes `date` of it where that is needed.
+    /// Moves log time forward, so that a day without commands does not look like a jump of the
+    /// clocks. If the state lacks the times of some messages, the leader looks them up and proposes
+    /// `date` instead.
     case tick
     /// Like `MessageCommand.purge`, and also destroys expired messages.
     case purge(ExpiryOrder)
-    /// Destroys expired messages, and lets deleted texts wait for their own purge.
+    /// Destroys expired messages, without counting as the purge that deleted texts wait for.
     case purgeExpired(ExpiryOrder)
     /// The operator says that log time is right, although it has jumped.
     case acceptTime
     /// Gives all replicas the times of messages with files from before format 3. The state lacks
     /// these times, and the retention needs them.
     case date([EntryPlace])
-    /// Tells the group that stores the files to release these claims. It answers `tooSoon` while
-    /// one of them remains.
+    /// Tells the group that stores the attachments to release these claims. It answers `tooSoon`
+    /// while one of the claims remains.
     case releaseFiles(ExpiredFiles)
-    /// Tells the group of the files' chats that `releaseFiles` has succeeded for these claims.
+    /// Tells the group of the claims' chats that `releaseFiles` has succeeded for these claims.
     case forgetFiles([AttachmentClaim])
-    /// Tells a group that the membership groups know of its purge with this generation, which has
-    /// covered deleted chats.
+    /// The purge with this generation has covered deleted chats, and the membership groups have
+    /// been told of it. So the group need not tell them again.
     case forgetDeletedChats(generation: UInt64)
 }
 
 /// How far a purge destroys expired messages.
 public struct ExpiryOrder: Hashable, Sendable, ByteCodable {
-    /// The clocks of a majority have reached this time. The purge goes no further, nor beyond log
-    /// time.
+    /// The clocks of a majority of the nodes have reached this time. The purge goes no further, nor
+    /// beyond log time.
     public var through: WallTime
-    /// The purge follows a retention only once it has been in force for this long, so that an
-    /// operator can undo a wrong value. Nil for an operator's order, which follows it at once.
+    /// The purge obeys a retention setting only after it has been in force for this long, so that
+    /// an operator can undo a wrong value. Nil for an operator's order, which obeys the setting at
+    /// once.
     public var graceSeconds: UInt32?
 
     public init(through: WallTime, graceSeconds: UInt32?) {
@@ -39,8 +41,8 @@ public struct ExpiryOrder: Hashable, Sendable, ByteCodable {
     }
 
     public var isByOperator: Bool { graceSeconds == nil }
-    /// Whether it ends the files of deleted chats. A leader's other orders have a grace time of at
-    /// least a second.
+    /// Whether the order releases the attachments of deleted chats. A grace time of 0 marks that,
+    /// since a leader's other orders have at least a second.
     public var isForDeletion: Bool { graceSeconds == 0 }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -50,7 +52,8 @@ public struct ExpiryOrder: Hashable, Sendable, ByteCodable {
     public func encode(into writer: inout ByteWriter) { writer.write(through, graceSeconds) }
 }
 
-/// Claims of chats whose last message with the file a purge has destroyed.
+/// Claims on attachments that are no longer needed, because a purge has destroyed the chat's last
+/// message with the attachment.
 public struct ExpiredFiles: Hashable, Sendable, ByteCodable {
     public var claims: [AttachmentClaim]
     /// The order of the purge that has destroyed these messages.

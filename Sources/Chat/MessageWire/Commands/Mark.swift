@@ -16,7 +16,7 @@ public struct Mark: Hashable, Sendable {
     public var chat: ChatID
     public var user: UserID
     public var delivered: SequenceNumber?
-    /// The position in the main column.
+    /// The read position in the main conversation.
     public var read: SequenceNumber?
     public var threads = Threads.likeRead
 
@@ -50,7 +50,7 @@ public struct Mark: Hashable, Sendable {
         }
     }
 
-    /// Combines this mark with an earlier one of the same member and `thread`.
+    /// Combines this mark with an earlier mark of the same member and `thread`.
     public func merged(with earlier: Mark) -> Mark {
         func later(_ one: SequenceNumber?, _ other: SequenceNumber?) -> SequenceNumber? {
             one.map { max($0, other ?? $0) } ?? other

@@ -1,12 +1,14 @@
 public import Base
 
-// A gateway derives the id of a post from its `Idempotency-Key`. The time in an id must be recent,
-// so a key has one id for each period of a day. These ids differ only in their time.
+// A gateway derives the client id of a post from its `Idempotency-Key`. A client id contains a
+// time, which must be recent. So the same key gives a new id each day, and these ids differ only in
+// their time.
 extension Post {
     public static let derivedIDPeriodMilliseconds: Int64 = 24 * 3_600_000
 
-    /// If `hasDerivedID`, the ids that other attempts of this post can have, and its own. An
-    /// attempt can be overtaken by a later one, so they include that of the next period.
+    /// If `hasDerivedID`, the ids that attempts of this post can have: those of the previous, the
+    /// same and the next day. The next day is included because a later attempt can overtake this
+    /// one.
     public var idsOfAttempts: [ClientMessageID] {
         let period = UInt64(Self.derivedIDPeriodMilliseconds) << 16
         return [clientID.high &- period, clientID.high, clientID.high &+ period].map {

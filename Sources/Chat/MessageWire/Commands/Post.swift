@@ -1,7 +1,7 @@
 public import Base
 public import ChatTypes
 
-/// A message or an amendment to add to a chat.
+/// A message to add to a chat, or an amendment: an edit, a deletion, a reaction or a pin.
 public struct Post: Hashable, Sendable {
     public var chat: ChatID
     public var sender: UserID
@@ -9,14 +9,13 @@ public struct Post: Hashable, Sendable {
     public var body: MessageBody
     /// The highest `seq` that the sending device has displayed. It moves `read` like a `Mark`.
     public var seen: SequenceNumber?
-    /// The sender's previous message, which must be in the chat before this one. `MessageCommand`
-    /// encodes it.
+    /// The sender's previous message, which must be in the chat before this one. This field and the
+    /// next two are encoded by `MessageCommand`, not by this type.
     public var follows: ClientMessageID?
-    /// Whether a gateway has derived `clientID` from an `Idempotency-Key`. It is encoded
-    /// likewise.
+    /// Whether a gateway has derived `clientID` from an `Idempotency-Key`.
     public var hasDerivedID = false
-    /// It is encoded likewise. Of an amendment's `body`, only the text and the
-    /// `editedFields` of an edit count.
+    /// The fields that most messages lack. If they make the post an edit, only the text and the
+    /// `editedFields` of `body` are used. Other amendments ignore `body`.
     @OnHeap public var extras: MessageExtras?
 
     public init(
@@ -30,7 +29,8 @@ public struct Post: Hashable, Sendable {
         self.seen = seen
     }
 
-    /// Whose reaction it removes, if that is another user's.
+    /// The user whose reaction this post removes; nil unless that is somebody other than the
+    /// sender.
     public var reactor: UserID? {
         guard let extras, case .react(_, isOn: false)? = extras.amendment?.action else {
             return nil
@@ -38,10 +38,10 @@ public struct Post: Hashable, Sendable {
         return extras.reactor == sender ? nil : extras.reactor
     }
 
-    /// Whether it deletes a message or removes another user's reaction, as moderators may.
+    /// Whether the post deletes a message or removes another user's reaction, as moderators may.
     public var isRemoval: Bool { extras?.amendment?.action == .delete || reactor != nil }
 
-    /// Whether the sender is the bot of a server key that need not be a member for it.
+    /// Whether the sender is the bot of a server key that may post without being a member.
     public var isByKey: Bool { extras?.key != nil }
 
     public var isHandshake: Bool { extras?.ciphertext?.isHandshake == true }
@@ -49,13 +49,14 @@ public struct Post: Hashable, Sendable {
     /// Whether the app's check has replaced the text or `data` that the sender gave.
     public var isChanged: Bool { extras?.isChanged == true }
 
-    /// The columns in which `seen` counts.
+    /// Where `seen` moves the read position: in the main conversation, in one thread, or in all of
+    /// them.
     public var seenReadScopes: ThreadFilter {
         guard let extras, extras.limitsSeenToColumn else { return .everything }
         return extras.thread.map(ThreadFilter.replies) ?? .withoutReplies
     }
 
-    /// Without its position.
+    /// The entry for this post. Its `seq`, `ord` and `digest` are 0 until the chat sets them.
     public func entry(at time: WallTime) -> ChatEntry {
         var entry = ChatEntry(
             seq: .zero, ord: 0, time: time, from: sender, kind: .message, clientID: clientID,
@@ -73,7 +74,7 @@ public struct Post: Hashable, Sendable {
             entry.details.append(.replaces(extras.editedFields))
         }
         if entry.kind == .message, let first = extras.thread {
-            // Clients that know no threads show a reply to the first message.
+            // Clients that do not know threads show this as a reply to the thread's first message.
             entry.body?.replyTo = body.replyTo ?? first
             entry.details.append(.thread(first))
         }
@@ -83,7 +84,8 @@ public struct Post: Hashable, Sendable {
         }
         if entry.kind.hasBody, extras.isChanged { entry.details.append(.changed) }
         if let reactor {
-            // Clients of format 2 take the reaction away from `from`.
+            // Clients of format 2 remove the reaction of the user in `from`. So `from` names the
+            // reaction's owner, and `by` the moderator.
             entry.from = reactor
             entry.details.append(.by(sender))
         }
@@ -92,7 +94,8 @@ public struct Post: Hashable, Sendable {
 }
 
 extension MessageExtras {
-    /// The earlier message that the index must find: the amended one, or the first of the thread.
+    /// The earlier message that this post refers to: the one that it amends, or the first message
+    /// of its thread.
     public var target: SequenceNumber? { amendment?.target ?? thread }
 }
 
@@ -117,7 +120,7 @@ public struct MessageBody: Hashable, Sendable {
 
     public var hasMentions: Bool { mentionsAll || !mentions.isEmpty }
 
-    /// The text and these fields.
+    /// A copy with only the text and these fields.
     func keeping(_ fields: EditedFields) -> MessageBody {
         var body = MessageBody(text: text)
         if fields.contains(.mentions) { body.mentions = mentions }
@@ -150,14 +153,15 @@ extension Post: ByteCodable {
 }
 
 extension MessageBody: ByteCodable {
-    /// In the count of attachments, so that all other messages keep the bytes of format 1.
+    /// `mentionsAll` is stored as this bit in the count of attachments, so that all other messages
+    /// keep the bytes of format 1.
     private static let mentionsAllBit: UInt32 = 1 << 31
 
     public func encode(into writer: inout ByteWriter) {
         guard !isPlain else {
             return writer.write(atMost: 4 + text.count + 9) { [text] pen in
                 pen.writeCounted(text)
-                // No reply, and the counts of mentions and attachments.
+                // No `replyTo`, no mentions and no attachments.
                 pen.write(UInt8(0))
                 pen.writeLittleEndian(UInt64(0))
             }

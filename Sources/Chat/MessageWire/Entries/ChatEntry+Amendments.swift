@@ -2,7 +2,8 @@ public import Base
 internal import ChatTypes
 
 extension ChatEntry {
-    /// The message to which an amendment refers; for any other entry its own position.
+    /// For an edit, a deletion, a reaction or a pin, the message to which it refers. For any other
+    /// entry, its own position.
     public var message: SequenceNumber { amendment?.target ?? seq }
 
     /// The edit whose text the entry shows in place of its own.
@@ -11,8 +12,9 @@ extension ChatEntry {
         return nil
     }
 
-    /// The entry for a reader who may not see its content. It is not `deleted`, which clients
-    /// would apply to the message. Gateways of format 2 send the hash only beside `edited`.
+    /// A copy without content, for a reader who may not see the content. It is not marked
+    /// `deleted`, because clients would then delete the whole message. It is marked `edited`,
+    /// because gateways of format 2 send the content's hash only for such entries.
     public var withheld: ChatEntry {
         var rest = self
         rest.body = MessageBody(text: Bytes())
@@ -23,7 +25,7 @@ extension ChatEntry {
 }
 
 extension EntryDetail {
-    /// Whether a later edit of the message can change it.
+    /// Whether a later edit of the message can change this detail.
     public var followsEdits: Bool {
         switch self {
         case .data, .ciphertext, .replaces, .changed, .edited, .bodyHash: true

@@ -22,9 +22,9 @@ public struct ChatEntry: Hashable, Sendable {
     public var time: WallTime
     public var from: UserID
     public var kind: Kind
-    /// Only messages and amendments have one.
+    /// Only messages, edits, deletions, reactions and pins have a client id.
     public var clientID: ClientMessageID?
-    /// Only messages and edits have one, unless they are deleted.
+    /// Only messages and edits have a body, and they lose it when they are deleted.
     public var body: MessageBody?
     /// The users who joined, left, or got a role.
     public var users: [UserID]
@@ -53,7 +53,8 @@ public struct ChatEntry: Hashable, Sendable {
 }
 
 extension ChatEntry: ByteCodable {
-    /// In the count of users, so that all other entries keep the bytes of format 1.
+    /// This bit in the count of users says that details follow. Entries without details thus keep
+    /// the bytes of format 1.
     static let detailsBit: UInt32 = 1 << 31
 
     public func encode(into writer: inout ByteWriter) {
@@ -120,8 +121,9 @@ extension ChatEntry: ByteCodable {
         try reader.expect(!details.isEmpty, "an empty list of details")
     }
 
-    // What `encodeContent` writes: the time, the sender, the kind. In a message then a flag and the
-    // id, a flag and the counted text. These functions read only the bytes that they return.
+    // The following functions read single fields of an encoded entry without decoding it.
+    // `encodeContent` writes the time, the sender and the kind. In a message, a flag and the client
+    // id follow, and then a flag and the text with its length.
 
     public static let kindOffset = 16
     public static let textOffset = 39
@@ -167,7 +169,7 @@ extension ChatEntry: ByteCodable {
         return UnsafeRawBufferPointer(rebasing: content[textOffset..<textOffset + Int(count)])
     }
 
-    /// The zeros after the text of a message that has nothing else.
+    /// The number of zero bytes that follow the text of a message without any other fields.
     public static let emptyFieldsBytes = 14
 
     /// Nil unless `bytes` begin like the content of a message with an id and a text. They may end

@@ -1,12 +1,12 @@
 public import Base
 
-/// An entry as the bytes in which memory and answers have it. Pages and lists pass it on without
-/// decoding it.
+/// An entry in the encoded form in which both memory and answers keep it. Pages and chat lists pass
+/// it on without decoding it.
 public struct EncodedEntry: Hashable, Sendable {
     public let seq: SequenceNumber
     public let ord: UInt64
     public let digest: UInt64
-    /// As `ChatEntry.encodeContent` writes it. It always decodes.
+    /// The bytes that `ChatEntry.encodeContent` writes. They are always valid.
     public private(set) var content: Bytes
 
     public init(seq: SequenceNumber, ord: UInt64, digest: UInt64, content: Bytes) {
@@ -20,7 +20,7 @@ public struct EncodedEntry: Hashable, Sendable {
     public var from: UserID { content.withUnsafeBytes(ChatEntry.sender) }
     public var kind: ChatEntry.Kind? { ChatEntry.Kind(rawValue: content[ChatEntry.kindOffset]) }
 
-    /// What `encode(into:)` writes.
+    /// The number of bytes that `encode(into:)` writes.
     public var bytesCount: Int { 24 + content.count }
 
     /// Nil unless readers see nothing of the entry but an id and a text.
@@ -42,7 +42,8 @@ public struct EncodedEntry: Hashable, Sendable {
         }
     }
 
-    /// Lets go of the larger buffer from which the entry came.
+    /// Copies the content, so that the entry no longer keeps alive the larger buffer from which it
+    /// came.
     public mutating func detach() { content = content.detached() }
 }
 
@@ -82,8 +83,8 @@ extension EncodedEntry: ByteCodable {
     }
 }
 
-/// A loop that calls into another module retains and releases each entry's buffer, which costs more
-/// than the rest of these loops.
+/// These loops are in this module for speed. A loop in another module would retain and release each
+/// entry's buffer, which costs more than the work itself.
 extension [EncodedEntry] {
     /// What the entries take when they are encoded.
     public var bytesCount: Int { indices.reduce(0) { $0 + self[$1].bytesCount } }

@@ -15,17 +15,18 @@ public enum EntryDetail: Hashable, Sendable {
     case silencedUntil(WallTime)
     /// The id of an imported entry in the system that it came from.
     case source(Bytes)
-    /// The fields of an edit's body that count. Never empty.
+    /// The fields of the body that an edit replaces besides the text. Never empty.
     case replaces(EditedFields)
     /// The moderator who has removed a reaction.
     case by(UserID)
     /// The first message of a reply's thread.
     case thread(SequenceNumber)
     indirect case ciphertext(Ciphertext)
-    /// The app's check has replaced the text or `data`. No digest covers the mark, and it outlasts
-    /// a purge.
+    /// The app's check has replaced the text or `data` before the entry was added. No digest covers
+    /// this detail, and a purge keeps it.
     case changed
-    /// Only replies have it. As with `lifetime`, the chat adds it, and no digest covers it.
+    /// Only replies in threads have a streak. The chat adds it, like `lifetime`, and no digest
+    /// covers it.
     case streak(ReplyStreak)
     case lifetime(Lifetime)
     /// The devices of the entry's author have changed.
@@ -33,7 +34,8 @@ public enum EntryDetail: Hashable, Sendable {
     /// All members leave, because the chat was deleted.
     case chatDeleted
 
-    // What later entries have made of this one. Only answers have these, and purged entries.
+    // The remaining cases describe what has happened to the entry since it was added. They appear
+    // only in answers, and in entries that a purge has rewritten.
 
     /// The edit whose text a message shows.
     case edited(SequenceNumber)
@@ -180,7 +182,7 @@ extension ChatEntry {
         details.contains { if case .changed = $0 { true } else { false } }
     }
 
-    /// What an edit gives beside the text and `data`.
+    /// The fields that an edit replaces besides the text and `data`.
     public var editedFields: EditedFields {
         for case .replaces(let fields) in details { return fields }
         return []
@@ -192,10 +194,12 @@ extension ChatEntry {
         return nil
     }
 
-    /// Who has sent it under its client id.
+    /// The user to whom the entry's client id belongs: the moderator if one has removed a reaction,
+    /// and otherwise `from`.
     public var sender: UserID { kind == .react ? moderator ?? from : from }
 
-    /// Whether the content is not all that was added.
+    /// Whether the original content was replaced or removed, so that its hash is stored for the
+    /// digest.
     public var hasBodyHash: Bool {
         details.contains { if case .bodyHash = $0 { true } else { false } }
     }
@@ -219,7 +223,7 @@ extension ChatEntry.Kind {
         }
     }
 
-    /// Whether clients add such entries, each with an id.
+    /// Whether entries of this kind come from clients, and so have a client id.
     public var hasClientID: Bool {
         switch self {
         case .message, .edit, .delete, .react, .pin: true

@@ -25,7 +25,8 @@ public enum EntryDigest {
         return digest(of: fields, at: seq, ord: ord, after: previous)
     }
 
-    /// The same for an entry's content, which may be anything. Nil unless it is a plain message.
+    /// The digest of an encoded entry, without decoding it. `content` may be any bytes; the result
+    /// is nil unless they are a message with only a text.
     public static func digest(
         ofPlain content: UnsafeRawBufferPointer, at seq: SequenceNumber, ord: UInt64,
         after previous: UInt64
@@ -90,7 +91,7 @@ public enum EntryDigest {
         return entry.details.isEmpty ? base : hash(of: entry.details, after: base)
     }
 
-    /// The same without a decoded entry.
+    /// The same hash for a plain reply, without decoding its entry.
     public static func bodyHash(of reply: PlainReply) -> UInt64 {
         let first = reply.thread.rawValue
         let body = withUnsafeBytes(of: (first.bigEndian, UInt64(0))) {

@@ -5,11 +5,12 @@ public import Base
 public struct Lifetime: Hashable, Sendable {
     /// The time of the message, from which the operator's retention counts.
     public let start: WallTime
-    /// The end by the chat's setting when the message was sent; nil if there was none. In answers
-    /// it is the earlier of this end and that of the retention.
+    /// When the message expires by the setting that its chat had when it was sent; nil if there was
+    /// none. In answers, it is the earlier of this time and the end of the operator's retention.
     public var end: WallTime?
-    /// Purges up to this seal spare the message. It is 0 unless one of them would cover the message
-    /// although it came later: by an import, or after the clocks were set back.
+    /// Purges up to the flush with this number do not destroy the message. It is normally 0. It is
+    /// set if the message arrives with times that an earlier purge has already covered: by an
+    /// import, or after the clocks were set back.
     public var sparedThrough: UInt64 = 0
 
     public init(start: WallTime, end: WallTime? = nil) {
@@ -19,7 +20,8 @@ public struct Lifetime: Hashable, Sendable {
 }
 
 extension Lifetime: ByteCodable {
-    /// `end` as a small number: 0 for none, else the distance from `start` with its sign.
+    /// `end` as a small number: 0 for none, and otherwise 1 plus its zigzag-encoded distance from
+    /// `start`.
     public var packedEnd: UInt64 {
         guard let end else { return 0 }
         let distance = end.milliseconds &- start.milliseconds
@@ -55,7 +57,7 @@ extension ChatEntry {
         return nil
     }
 
-    /// Nil for the entries that never expire: commits, proposals, and kinds without content.
+    /// Nil for the entries that never expire: MLS commits and proposals, and kinds without content.
     public var lifetime: Lifetime? {
         guard kind.hasBody, !isHandshake else { return nil }
         return storedLifetime
@@ -66,7 +68,8 @@ extension ChatEntry {
         details.contains { if case .expired = $0 { true } else { false } }
     }
 
-    /// What remains of an expired message or its edits, whatever earlier purges have taken.
+    /// What remains of an expired message or edit. The result is the same whether or not earlier
+    /// purges have removed parts of it.
     public var expired: ChatEntry {
         var rest = self
         rest.body = nil

@@ -43,7 +43,7 @@ public struct PlainReply: Sendable {
 }
 
 extension EncodedEntry {
-    /// Nil for all other entries.
+    /// Nil unless the entry is a reply with only a text.
     public var plainReply: PlainReply? {
         guard let layout = content.withUnsafeBytes(PlainReply.Layout.init) else { return nil }
         return PlainReply(

@@ -1,11 +1,13 @@
 public import Base
 
-/// Where the unbroken row of replies begins that ends with this one, whichever threads they are in.
-/// A page without replies passes the whole row in one step.
+/// Each reply in a thread stores where its streak begins: the unbroken sequence of replies, in any
+/// threads, that ends with it. A page of the main conversation can thus skip the whole streak in
+/// one step.
 public struct ReplyStreak: Hashable, Sendable {
-    /// All entries from here on are replies.
+    /// All entries from this position up to the reply are replies.
     public let ofEntries: SequenceNumber
-    /// All messages from here on are replies.
+    /// All messages from this position up to the reply are replies. Other entries, such as
+    /// reactions, may lie between them.
     public let ofMessages: SequenceNumber
 
     public init(ofEntries: SequenceNumber, ofMessages: SequenceNumber) {

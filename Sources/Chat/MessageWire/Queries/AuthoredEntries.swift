@@ -32,7 +32,8 @@ public struct AuthoredPlace: Hashable, Sendable, ByteCodable {
 
 /// The answer to `AuthoredEntries`.
 public struct AuthoredPage: Hashable, Sendable, ByteCodable {
-    /// In their present state. Those that the user can no longer read have no reactions.
+    /// The entries with all later edits and deletions applied. Entries that the user can no longer
+    /// read come without reactions.
     public var entries: [FoundEntry]
     /// Nil on the group's last page. Other pages may be empty.
     public var next: AuthoredPlace?

@@ -2,7 +2,7 @@ public import Base
 
 /// Consecutive entries of one chat.
 public struct ChatSpan: Hashable, Sendable, ByteCodable {
-    /// Spans in a backlog of a hook's reader, and in one move of that reader.
+    /// The most spans in one answer to `backlog`, and in one `moveHook`.
     public static let countMaximum = 2_048
 
     public var chat: ChatID
@@ -24,14 +24,17 @@ public struct ChatSpan: Hashable, Sendable, ByteCodable {
     public func encode(into writer: inout ByteWriter) { writer.write(chat, after, through) }
 }
 
-/// For a member who has not read a span: the newest message of another user, also after the span.
+/// For a member who has not read a span: the newest message from another user. That message may lie
+/// after the span.
 public struct UnreadMessage: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var user: UserID
     public var seq: SequenceNumber
-    /// The newest such message that mentions the member, if one in the span does.
+    /// The newest unread message that mentions the member; nil unless a message in the span
+    /// mentions the member.
     public var mention: SequenceNumber?
-    /// The span has no such message, but the member's join of a group chat, which `seq` then names.
+    /// True if the span has no unread message, but has the member's join of a group chat. `seq`
+    /// then names that join.
     public var isOnlyJoin = false
 
     public init(chat: ChatID, user: UserID, seq: SequenceNumber, mention: SequenceNumber?) {

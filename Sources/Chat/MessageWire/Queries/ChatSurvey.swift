@@ -11,13 +11,13 @@ public enum ChatSurvey: Hashable, Sendable {
 
     /// The most chats in one answer.
     public static let chatsMaximum = 256
-    /// A page ends with the chat that reaches this many members.
+    /// A page ends as soon as its chats have this many members in total.
     public static let membersMaximum = 20_000
 }
 
 /// The answer to a `ChatSurvey`. An empty page is the last one.
 public struct SurveyedChats: Hashable, Sendable {
-    /// Nil while the group follows the first rules.
+    /// Nil until the group has a timeline, which the first version of the rules lacks.
     public var timeline: Timeline?
     public var chats: [ChatDigest]
 

@@ -8,7 +8,7 @@ public struct WantedReport: Hashable, Sendable, ByteCodable {
     public var user: UserID
     /// The position of the reported message, or of one of its edits.
     public var seq: SequenceNumber
-    /// Whether the chat is a request to the user.
+    /// Whether the chat is a chat request to the user.
     public var isRequest: Bool
 
     public init(chat: ChatID, user: UserID, seq: SequenceNumber, isRequest: Bool) {

@@ -1,9 +1,9 @@
 public import Base
 public import ChatTypes
 
-/// What a row of a chat list has beside the fields of `ChatHead`.
+/// What a row of a chat list has besides the fields of `ChatHead`.
 public struct RowDetails: Hashable, Sendable, ByteCodable {
-    /// See `UnreadCounts`.
+    /// The number of unread mentions, as in `UnreadCounts`.
     public var mentions: UInt8
     public var role: ChatRole
     public var membersCount: UInt32
@@ -11,16 +11,19 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
     public var others: [UserID]
     /// Only in the answer about one chat.
     public var pins: [SequenceNumber] = []
-    /// A list has only the avatar, the expiry, `data`, and whether the chat is sealed.
+    /// In a list of chats, the settings have only the avatar, the expiry, `data`, and whether the
+    /// chat is end-to-end encrypted.
     @OnHeap public var settings: GroupSettings?
     public var news: RowNews?
 
-    // Only the answer `listIn` carries these, since nodes of format 2 cannot read them.
+    // Only the answer `listIn` carries the following fields, since nodes of format 2 cannot read
+    // them.
 
     /// The newest message, if it is not the last entry and the user may read it. It has no
     /// reactions.
     @OnHeap public var lastMessage: ChatEntry?
-    /// Whether the user has done in the chat what accepts a request.
+    /// Whether the user has written in the chat or read the group chat, which accepts a chat
+    /// request.
     public var hasAnswered = false
 
     public init(mentions: UInt8, role: ChatRole, membersCount: UInt32, others: [UserID]) {
@@ -43,17 +46,20 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
     }
 }
 
-/// What a row of a chat list says of the messages that concern its user, besides two counts.
+/// What a row of a chat list says about the messages that are relevant to its user, besides
+/// `ChatHead.unread` and `RowDetails.mentions`.
 public struct RowNews: Hashable, Sendable, ByteCodable {
     /// The time by which the list is ordered.
     public var active: WallTime
-    /// When the first counted message expires.
+    /// When the first of the unread messages expires, so that the client should fetch the counts
+    /// again.
     public var recount: WallTime?
     /// `UnreadCounts` explains the next three fields.
     public var replies: UInt32 = 0
     public var repliesMentions: UInt8 = 0
     public var hasMore = false
-    /// Whether the row's newest message is the one to show. Otherwise that is `preview`, or none.
+    /// Whether the row's newest message serves as its preview. Otherwise `preview` does, and nil
+    /// means that the row has none.
     public var showsNewest = true
     @OnHeap public var preview: ChatEntry?
 

@@ -91,12 +91,13 @@ public struct SearchPage: Hashable, Sendable, ByteCodable {
 
     public func encode(into writer: inout ByteWriter) { writer.write(hits, reached) }
 
-    /// The hits of two groups, as far down as both have looked.
+    /// Merges the pages of two message groups. It keeps only the hits down to the point that both
+    /// groups have searched, so that the next page misses none.
     public func merged(with other: SearchPage) -> SearchPage {
         if other.hits.isEmpty, other.reached == nil { return self }
         if hits.isEmpty, reached == nil { return other }
         let end = [reached, other.reached].compactMap { $0 }.max()
-        // Places are sorted, not entries, which are costly to move.
+        // Sorts the places instead of the entries, which are costly to move.
         let places = hits.map { $0.place } + other.hits.map { $0.place }
         let order = places.indices.filter { places[$0] >= end ?? places[$0] }
             .sorted { places[$1] < places[$0] }

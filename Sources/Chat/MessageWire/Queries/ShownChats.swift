@@ -3,13 +3,14 @@ public import ChatTypes
 
 /// The chats of a user as the chat list and the unread totals show them.
 public struct ShownChats: Hashable, Sendable, ByteCodable {
-    /// A bit in the count of cleared chats, so that users without blocks keep format 3's bytes.
+    /// This bit in the encoded count of cleared chats says that `blocked` follows. A user without
+    /// blocks thus keeps the bytes of format 3.
     private static let blockedBit: UInt32 = 1 << 31
 
     public var counted: CountedChats
     /// Ascending.
     public var cleared: [ClearedChat]
-    /// The users whose messages do not concern her, ascending.
+    /// The users whom this user has blocked, ascending.
     public var blocked: [UserID]
 
     public init(_ counted: CountedChats, cleared: [ClearedChat] = [], blocked: [UserID] = []) {
@@ -36,8 +37,8 @@ public struct ShownChats: Hashable, Sendable, ByteCodable {
     }
 }
 
-/// The messages of one chat that a member has cleared, or whose senders she has blocked. Only her
-/// membership group knows this, so it comes with each query.
+/// The messages of one chat that a member has cleared, or whose senders the member has blocked.
+/// Only the member's membership group knows this, so it comes with each query.
 public struct HiddenMessages: Hashable, Sendable, ByteCodable {
     public var cleared: SequenceNumber
     /// Ascending.

@@ -1,11 +1,11 @@
 public import Base
 public import ChatTypes
 
-/// Asks for the threads in which replies have concerned a user, the one with the newest reply
+/// Asks for the threads that have replies relevant to a user, the thread with the newest such reply
 /// first.
 public struct ThreadQuery: Hashable, Sendable, ByteCodable {
     public var shown: ShownChats
-    /// Nil for all chats but those that `shown` excepts.
+    /// Nil for all chats except those that `shown` leaves out.
     public var chat: ChatID?
     public var isUnreadOnly: Bool
     /// Nil for the first page.
@@ -33,7 +33,8 @@ public struct ThreadQuery: Hashable, Sendable, ByteCodable {
 }
 
 public struct FoundThread: Hashable, Sendable, ByteCodable {
-    /// The time of the newest reply that has concerned the user, and the thread's first message.
+    /// The time of the newest reply that is relevant to the user, and the position of the thread's
+    /// first message.
     public var place: EntryPlace
     /// The first message; nil if the user may not read it or has cleared it.
     public var first: ChatEntry?
@@ -72,7 +73,8 @@ public struct FoundThreads: Hashable, Sendable, ByteCodable {
 
     public func encode(into writer: inout ByteWriter) { writer.write(threads, reached) }
 
-    /// The threads of two groups, as far down as both have looked.
+    /// Merges the pages of two message groups. It keeps only the threads down to the point that
+    /// both groups have read, so that the next page misses none.
     public func merged(with other: FoundThreads) -> FoundThreads {
         let end = [reached, other.reached].compactMap(\.self).max()
         let both = (threads + other.threads).filter { $0.place >= end ?? $0.place }

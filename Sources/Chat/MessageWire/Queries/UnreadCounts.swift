@@ -3,14 +3,17 @@ public import ChatTypes
 
 /// What a member has not read of one chat.
 public struct UnreadCounts: Hashable, Sendable, ByteCodable {
-    /// A bit in the byte of `mentions`, so that other counts keep the bytes of format 2.
+    /// This bit in the byte of `mentions` says that the fields from `replies` on follow. Counts
+    /// without them keep the bytes of format 2.
     private static let repliesBit: UInt8 = 0x80
 
-    /// The unread messages after her position in the main column, replies included.
+    /// The unread messages after the member's read position in the main conversation, including
+    /// replies in threads.
     public var messages: UInt32
     /// How many of `messages` mention the member; 64 means 64 or more.
     public var mentions: UInt8
-    /// The unread replies up to that position, and their mentions.
+    /// The unread replies in threads at or before that position. `repliesMentions` counts those
+    /// that mention the member.
     public var replies: UInt32 = 0
     public var repliesMentions: UInt8 = 0
     /// Whether more may be unread than these counts say.
@@ -63,9 +66,9 @@ public struct UnreadTotals: Hashable, Sendable, ByteCodable {
 /// The chats that make the `UnreadTotals` of a user.
 public struct CountedChats: Hashable, Sendable, ByteCodable {
     public var user: UserID
-    /// Ascending.
+    /// The chats that are left out, ascending.
     public var except: [ChatID]
-    /// Further chats that are left out, unless they have been active since. Ascending.
+    /// Archived chats, which are left out unless they have had a new message since. Ascending.
     public var archived: [ArchivedChat]
 
     public init(user: UserID, except: [ChatID], archived: [ArchivedChat] = []) {

@@ -1,28 +1,29 @@
 public import Base
 
-/// Asks for the message that a member's devices should show: her newest unread one after `after`.
+/// Asks for the message that a notification should show: the member's newest unread message after
+/// `after`.
 public struct WantedNotice: Hashable, Sendable, ByteCodable {
-    /// How a chat rings that is a request to the member.
+    /// How a chat notifies while it is a chat request to the member.
     public enum Request: UInt8, Hashable, Sendable, ByteCodable {
-        /// The chat rings only if no message that may have rung lies between the member's join and
-        /// `after`.
+        /// The chat notifies only once: not if a message between the member's join and `after` may
+        /// have caused a notification already.
         case ringsOnce = 0
         case silent = 1
     }
 
-    /// Members have this long to read a message before it rings.
+    /// Members have this long to read a message before it causes a notification.
     public static let readingMilliseconds: Int64 = 2_000
 
     public var chat: ChatID
     public var user: UserID
     public var after: SequenceNumber
     public var isMentionsOnly: Bool
-    /// Ascending.
+    /// The users whom the member has blocked, ascending.
     public var blocked: [UserID]
-    /// Nil unless the chat is a request to the member.
+    /// Nil unless the chat is a chat request to the member.
     public var request: Request?
-    /// Whether the member's join of a group chat rings if it lies after `after`, and no message
-    /// does. A request then rings only with its join.
+    /// Whether the member's join of a group chat causes a notification, if the join lies after
+    /// `after` and no message does. A chat request then notifies only with its join.
     public var wantsJoin = false
 
     public init(
@@ -56,10 +57,10 @@ public struct NoticeMessage: Hashable, Sendable, ByteCodable {
     public var entry: ChatEntry
     /// Empty for a direct chat.
     public var chatTitle: String
-    /// Whether the chat is a request that the member has not answered. `MessageAnswer` encodes it,
-    /// so that other answers keep their bytes.
+    /// Whether the chat is a chat request that the member has not answered. This flag and the next
+    /// are encoded by `MessageAnswer`, so that answers without them keep the bytes of earlier
+    /// formats.
     public var isRequest = false
-    /// `MessageAnswer` encodes it too.
     public var isUntitledGroup: Bool = false
 
     public init(_ entry: ChatEntry, chatTitle: String, isRequest: Bool = false) {
