@@ -1,7 +1,7 @@
 import Base
 import ChatTypes
 
-/// What a node must know before it sends a command.
+/// What a node must know about a command before it sends it.
 extension MembershipCommand {
     public var deletesChat: Bool {
         if case .group(let command) = self { command.change == .delete } else { false }

@@ -29,7 +29,7 @@ public struct RefusedCommand: Sendable {
 
     /// The limit of every command. The node checks it before the command is proposed.
     public static let sizeLimit = ReachedLimit(of: .request, Limits.commandBytesMaximum, "bytes")
-    /// The limit behind `tooLarge`.
+    /// The limit that causes the refusal `tooLarge`.
     public static let valueLimit = ReachedLimit(
         of: .request, MembershipBounds.valueBytesMaximum, "bytes of a value")
 
@@ -169,7 +169,7 @@ public struct RefusedCommand: Sendable {
     private static let removalRule =
         "in a group, the owner may remove anybody, and admins may remove members"
 
-    /// The rule behind `invalidField`.
+    /// The rule that a field has broken, for the refusal `invalidField`.
     public func rule(of field: String) -> String {
         if case .group(let group) = command, case .edit(let edit) = group.change,
             let invalid = edit.invalidField
@@ -179,8 +179,8 @@ public struct RefusedCommand: Sendable {
         return FieldRules.rule(of: field)
     }
 
-    /// The rule behind `notAllowed`. Nil where a block may be the cause, which the caller must not
-    /// learn.
+    /// The rule that causes the refusal `notAllowed`. Nil where a block may be the cause, which the
+    /// caller must not learn.
     public var permission: String? {
         switch command {
         case .removeMember: return Self.removalRule

@@ -11,13 +11,15 @@ public enum AccessChange: Hashable, Sendable {
 
     /// Also ends all log-ins except the caller's.
     case setPassword(hash: Bytes, replacing: PasswordMark)
-    /// The node has checked a reset code against this password and `AccessStatus.codesEnded`.
+    /// Sets the password with a mailed reset code. The node has checked the code against the
+    /// present password's hash and `AccessStatus.codesEnded`, so neither may have changed since.
     case resetPassword(hash: Bytes, replacing: PasswordMark, codesEnded: UInt64)
     case removePassword
 
     /// An empty text removes the address.
     case setEmail(String)
-    /// The node has checked a code for this address and `AccessStatus.codesEnded`.
+    /// Confirms an address with a mailed code. The node has checked the code against this address
+    /// and `AccessStatus.codesEnded`.
     case confirmEmail(String, codesEnded: UInt64)
 
     /// Stores a TOTP secret. The second factor stays off until `enableFactor` brings a valid code

@@ -34,7 +34,7 @@ public struct AssertedUser: Hashable, Sendable {
     public var user: AppUser
     /// The issuer's name in the configuration. Empty for an app with a shared secret.
     public var issuer = ""
-    /// The claim `iat`.
+    /// When the assertion was issued: its claim `iat`.
     public var issued: WallTime?
     /// Identifies an assertion that opens only one log-in. Empty for one that may be used again.
     public var fingerprint = Bytes()

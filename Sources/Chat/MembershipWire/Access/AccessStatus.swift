@@ -1,7 +1,8 @@
 public import Base
 public import ChatTypes
 
-/// The ways into an account besides its password, without their secrets.
+/// What an account has for logging in besides its password, without the secrets: the recovery
+/// address, the second factor and outside identities.
 public struct AccessStatus: Hashable, Sendable {
     /// Rises with each `AccountEvent`.
     public var version: UInt64 = 0
@@ -17,7 +18,8 @@ public struct AccessStatus: Hashable, Sendable {
     public init(recovery: RecoveryAddress) { self.recovery = recovery }
 }
 
-/// The name of a user at an app or an issuer. An assertion for it logs in to the account.
+/// A user's id at an app or at an issuer, such as an OpenID Connect provider. A signed assertion
+/// for this id logs in to the account.
 public struct OutsideIdentity: Hashable, Sendable {
     /// The ids from an issuer consist of this prefix and a SHA-256 in hexadecimal. An issuer that
     /// is configured to share the app's users gives the app's ids instead.

@@ -70,7 +70,8 @@ public struct RefreshUse: Hashable, Sendable {
     public var generation: UInt32
     /// The log-in from which the token comes.
     public var logIn: UInt64
-    /// 0 for the token of the log-in, 1 for the one that it was exchanged for, and so on.
+    /// 0 for the log-in's first refresh token, 1 for the token that this was exchanged for, and so
+    /// on.
     public var serial: UInt32
     public var issued: WallTime
 

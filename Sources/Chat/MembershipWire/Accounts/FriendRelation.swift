@@ -1,6 +1,6 @@
 public import Base
 
-/// How two users stand to each other.
+/// The state of a friendship, as one of its two users sees it.
 public enum FriendRelation: UInt8, Hashable, Sendable, ByteCodable {
     case friend = 0
     /// The other user has sent a friend request.

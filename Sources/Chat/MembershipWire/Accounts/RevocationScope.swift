@@ -27,7 +27,8 @@ extension RevocationScope: ByteCodable {
 }
 
 extension MembershipAnswer {
-    /// No `MembershipReply` has this tag, so a leader can find the answer among all its results.
+    /// No `MembershipReply` has this tag. So a leader can recognise this answer by its first byte,
+    /// among all the replies and answers that it sends.
     static let revokedAtTag: UInt8 = 250
 
     /// The index in an encoded `revokedAt`; nil for every other answer or reply.

@@ -15,7 +15,8 @@ public enum AppBounds {
 
     static let reasonBytesMaximum = 64
     static let reportTextBytesMaximum = 1_024
-    /// The size of the copy of a reported message. Pushed entries are smaller.
+    /// The largest copy of a reported message. An entry as it is pushed to clients is always
+    /// smaller.
     static let reportedEntryBytesMaximum = 64 << 10
     /// The most reports by one user within `reportMilliseconds`. A further report is refused.
     public static let userReportsMaximum = 20

@@ -21,7 +21,7 @@ public struct ServerKey: Hashable, Sendable {
     }
 }
 
-/// The state of the account on whose behalf a key wants to act.
+/// The state of the account on whose behalf a server key wants to act.
 public enum KeySubject: UInt8, Hashable, Sendable, ByteCodable {
     case active = 0
     case disabled = 1

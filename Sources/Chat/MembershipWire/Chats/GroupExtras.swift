@@ -55,7 +55,7 @@ public struct GroupExtras: Sendable {
         invites.firstIndex { $0.secret == secret && $0.terms.hold(at: now) }
     }
 
-    /// Why a user who is no member cannot use invites; nil if they can.
+    /// Why a user who is not a member cannot use invites; nil if they can.
     public func refusal(of user: UserID, at now: WallTime) -> MembershipRefusal? {
         if bans[user] != nil { return .banned }
         // Otherwise leaving and joining again would end a silence.

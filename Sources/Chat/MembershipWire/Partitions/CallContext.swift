@@ -53,8 +53,8 @@ public struct FoundChat: Hashable, Sendable {
 /// What a call has found when it searched other membership groups for a group chat with exactly the
 /// wanted members.
 public struct GroupSearch: Hashable, Sendable {
-    /// Identifies the chats that were searched. If the candidates have changed since, the deciding
-    /// group asks for another search.
+    /// A hash of the ids of the chats that were searched. If the candidates have changed since, the
+    /// deciding group asks for another search.
     public let candidatesHash: UInt64
     public let oldest: FoundChat?
 

@@ -12,7 +12,8 @@ public enum PartitionCommand: Hashable, Sendable {
     case resynchronise(towards: PartitionRange, from: UInt64)
     /// A command together with what its call has learned from other groups.
     case informed(MembershipCommand, CallContext)
-    /// Changes nothing. The reply names this change, so that its caller waits for it.
+    /// Changes nothing. The reply names this version of the chat, so the caller waits until the
+    /// message group has applied it.
     case awaitChange(FoundChat)
     /// Records that an account was erased, or that a deleted chat was purged. Every membership
     /// group gets this command, because any of them may have had the name, a push token or the

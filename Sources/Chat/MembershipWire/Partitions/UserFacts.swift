@@ -61,7 +61,8 @@ public struct UserFacts: Hashable, Sendable, ByteCodable {
         hasDeclined(at: now) ? .notAllowed : refusalOfRequest
     }
 
-    /// Why the user cannot get one more chat; nil if the user can.
+    /// Why the user cannot get one more chat; nil if the user can. `isAsked` says whether the chat
+    /// may be a chat request.
     public func refusal(asked isAsked: Bool, at now: WallTime) -> MembershipRefusal? {
         if isAsked, needsConsent { return refusalOfRequest(at: now) }
         return marks.contains(.fullOfChats) ? .limitReached : nil

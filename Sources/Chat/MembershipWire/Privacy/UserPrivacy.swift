@@ -133,7 +133,8 @@ public struct UserPrivacy: Hashable, Sendable {
 }
 
 extension UserTimes {
-    /// Also forgets the times that no longer count, and the oldest one if there is no room.
+    /// Stores the user's time. It drops the times that are more than a day away, and the oldest if
+    /// there is no room.
     fileprivate mutating func record(_ user: UserID, at now: WallTime, keeping maximum: Int) {
         removeAll { !UserPrivacy.counts($1, at: now) }
         if count >= maximum, let oldest = all.min(by: { $0.time < $1.time }) {
@@ -145,7 +146,8 @@ extension UserTimes {
 
 extension UserPrivacy: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        // No `Reach`, with which the choices begin, has the byte of the addition's tag.
+        // `write(addition:)` writes an optional value behind a tag. The choices begin with a
+        // `Reach`, whose byte never equals that tag, so the reader can tell the two apart.
         writer.write(addition: asked.isEmpty && askedForFriendship.isEmpty ? nil : asked)
         writer.write(addition: askedForFriendship.isEmpty ? nil : askedForFriendship)
         writer.write(choices, declined)
