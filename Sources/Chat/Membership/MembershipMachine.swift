@@ -51,8 +51,9 @@ public struct MembershipMachine: ReplicatedMachine {
     var accessOwners = LookupTable<UniqueKey>()
     var apps = AppState()
     var revocations = RevocationLog()
-    /// Milliseconds of log time since the first `AccountCommand`, without jumps: clocks that were
-    /// far ahead for a while must not end a revocation.
+    /// Milliseconds of log time since the first `AccountCommand`, with large jumps left out.
+    /// Revocations expire by this clock, so that clocks which were far ahead for a while cannot end
+    /// one early.
     private(set) var accountsAge: UInt64 = 0
     /// The highest log time of any command about accounts. No token was issued later.
     private(set) var latestTime = WallTime(milliseconds: .min)

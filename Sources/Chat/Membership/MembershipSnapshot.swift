@@ -2,7 +2,8 @@ internal import Base
 
 /// The state of the membership group at one log index, as references to its users and chats.
 struct MembershipSnapshot: MachineSnapshot {
-    /// As long as no command of format 2 was applied, the bytes are those of format 1.
+    /// A state keeps this version, and so the bytes of format 1, until a command of a later format
+    /// is applied.
     static let firstVersion: UInt8 = 1
     static let accountsVersion: UInt8 = 2
 

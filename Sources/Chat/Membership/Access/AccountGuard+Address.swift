@@ -2,7 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Changes the profile's `email`, and the recovery address that follows it.
+// Changes the profile's `email` and, if the caller has proof such as the password, the recovery
+// address.
 
 extension AccountGuard {
     /// A caller without proof changes only the profile's `email`, and not the recovery address.

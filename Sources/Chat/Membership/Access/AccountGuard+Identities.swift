@@ -22,7 +22,8 @@ extension AccountGuard {
     /// Otherwise it returns a refusal or, for a retry, the log-in of the first attempt.
     func replyToUsed(_ asserted: AssertedUser) -> MembershipReply? {
         guard !asserted.fingerprint.isEmpty else { return nil }
-        // Log time decides when a use is forgotten, so it must also decide when the token expires.
+        // Used tokens are forgotten by log time. So expiry must go by log time too, or a forgotten
+        // token could be used again.
         guard now < asserted.expires else { return .refused(.access(.assertionUsed)) }
         let used = access.usedAssertions.filter { now < $0.expires }
         guard let id = used.first(where: { $0.fingerprint == asserted.fingerprint })?.logIn else {

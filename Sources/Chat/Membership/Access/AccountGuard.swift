@@ -29,7 +29,7 @@ struct AccountGuard: Sendable {
     var hash: Bytes
     var email: String
     var displayName: String
-    /// Its `external` is the identity that has created the account, if that is still linked.
+    /// `app.external` is the identity that has created the account, if that is still linked.
     var app: AppProfile
 
     var directives: [Directive] = []

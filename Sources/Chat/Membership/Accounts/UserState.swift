@@ -156,7 +156,7 @@ extension [ChatID] {
 }
 
 extension UserState {
-    /// - Parameter isFirst: writes what format 1 has and nothing else.
+    /// - Parameter isFirst: whether to write only the fields of format 1.
     func encode(into writer: inout ByteWriter, isFirst: Bool) {
         writer.write(name, displayName, email, hash)
         devices.encodeFirst(into: &writer)

@@ -105,7 +105,7 @@ struct ChatRecord: Sendable {
         delivered += repeatElement(seq, count: versionsCount)
     }
 
-    /// The version of the pending change by which `user`, who is no member now, left.
+    /// The version of the pending change by which `user`, who is not a member now, left.
     func pendingLeave(of user: UserID) -> UInt64? {
         for (offset, change) in pending.enumerated().reversed() {
             if change.action.leaver == user { return UInt64(delivered.count + offset + 1) }

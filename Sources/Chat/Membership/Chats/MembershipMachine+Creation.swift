@@ -24,8 +24,8 @@ extension MembershipMachine {
         chat.addMember(pair.larger, role: .member)
         guard isLiving(other) else { return .refused(.notFound) }
         guard !mayMissBlock(in: pair) else { return .partition(.again) }
-        // The blocker cannot start a chat either. The blocked user could write in it before the
-        // right to write is withdrawn.
+        // The blocker cannot start a chat either, because the blocked user could write in it before
+        // the right to write is withdrawn.
         guard !isBlocked(actor, byAnyOf: [other]), !isBlocked(other, byAnyOf: [actor]) else {
             return .refused(.notAllowed)
         }

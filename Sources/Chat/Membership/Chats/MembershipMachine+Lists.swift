@@ -114,7 +114,7 @@ extension MembershipMachine {
         return here + elsewhere.map(\.peer)
     }
 
-    // MARK: What a chat knows of its members
+    // MARK: Marks: whether a member is a bot, is disabled or may not write
 
     func marks(of index: Int) -> MemberMarks {
         let disabled: MemberMarks = users[index].isDisabled ? .disabled : []

@@ -14,7 +14,8 @@ struct DeviceList: Sendable {
         all.append(Device(id: id, label: label))
     }
 
-    /// Records another log-in. Returns false if the user has no such device.
+    /// Records a further log-in on a known device, with a new label. Returns false if the user has
+    /// no such device.
     mutating func rename(_ id: DeviceID, label: String) -> Bool {
         guard let place = index(of: id) else { return false }
         all[place].label = label
@@ -69,8 +70,9 @@ struct DeviceList: Sendable {
         return opened
     }
 
-    /// The asking node leaves out the rows that have ended by its own clock. Log-ins from before
-    /// format 4 have no times for that, so they are left out here when their device has expired.
+    /// The user's list of log-ins. The node that asks leaves out those that have ended, by its own
+    /// clock. Log-ins from before format 4 have no times for that, so they are left out here once
+    /// their device has expired.
     func listedLogIns(at now: WallTime) -> [ListedLogIn] {
         all.reversed().flatMap { device in
             device.listed.filter { $0.began != nil || !device.isExpired(at: now) }
@@ -104,13 +106,13 @@ struct DeviceList: Sendable {
         }
     }
 
-    /// For `Revocation.valid`.
+    /// For each device, the generation from which on all log-ins are valid.
     var valid: [LogInID] {
         all.map { LogInID(device: $0.id, generation: $0.logIns?.next ?? $0.generation) }
             .sorted { $0.device < $1.device }
     }
 
-    /// For `Revocation.living`.
+    /// The log-ins below the generations in `valid` that have not ended.
     var living: [LogInID] {
         all.filter { $0.logIns != nil }.flatMap { device in
             device.generations.map { LogInID(device: device.id, generation: $0) }

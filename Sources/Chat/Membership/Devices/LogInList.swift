@@ -15,7 +15,7 @@ struct LogIn: Sendable {
     private(set) var ends: WallTime?
     /// The serial number of the refresh token that is valid now. 0 until the first refresh.
     var serial: UInt32 = 0
-    /// The `RefreshChain` that it continues, if it began before format 4.
+    /// The `RefreshChain` that this log-in continues, if it began before format 4.
     var chain: UInt64?
 
     init(generation: UInt32, began: WallTime) {

@@ -43,7 +43,8 @@ extension MembershipMachine {
 
     // MARK: Revocation
 
-    /// From now on, only tokens of the user's present log-ins are valid.
+    /// Tells all nodes that only tokens of the user's remaining log-ins, and of later ones, are
+    /// valid.
     mutating func revoke(
         _ index: Int, into effects: inout [MembershipEffect]
     ) -> MembershipReply {

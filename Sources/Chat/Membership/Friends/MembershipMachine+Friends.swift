@@ -66,7 +66,8 @@ extension MembershipMachine {
         let direct = index(of: DirectPair(user, other))
         let version = direct.map { chats[$0].version }
         setRelation(of: user, with: other, to: .friend, as: .accepted, into: &effects)
-        // If their direct chat was declined, both can write in it when the call is answered.
+        // A friendship also accepts their direct chat if that was declined. The call then waits
+        // until both can write in it.
         guard let direct, chats[direct].version != version else { return .recorded }
         return chats[direct].reply(version: chats[direct].version, isNew: false)
     }

@@ -3,7 +3,8 @@ internal import ChatTypes
 internal import MembershipWire
 internal import Settings
 
-// Who may store and claim key packages, when they end, and which chats hear of their devices.
+// MLS key packages: who may store and claim them, when they are dropped, and which end-to-end
+// encrypted chats are told that a device has come or gone.
 extension MembershipMachine {
     mutating func carryOut(_ command: KeyPackageCommand) -> MembershipReply {
         version = MembershipSnapshot.accountsVersion
@@ -94,7 +95,7 @@ extension MembershipMachine {
     /// added or removed. Only a chat's own membership group knows whether the chat is sealed. So
     /// every group chat in another membership group gets a cross-partition command.
     mutating func announceDeviceChanges(into effects: inout [MembershipEffect]) {
-        // A deleted account leaves its chats.
+        // A deleted account leaves its chats, so they need no notice about its devices.
         for (index, change) in deviceChanges where !users[index].isDeleted {
             let direct = Set(users[index].directsElsewhere.all.map(\.chat))
             let told = users[index].chats.filter { chat in

@@ -31,7 +31,7 @@ struct UserKeyPackages: Hashable, Sendable {
     /// The most claims in one hour by one claimant.
     private static let claimsMaximum = 5
 
-    /// Of the devices that have stored packages. Ascending by device, and then by suite.
+    /// The stocks of the devices that have stored packages, ascending by device and then by suite.
     private var stocks: [KeyPackageStock] = []
     private var claims: [Claim] = []
     private var notices: Notices?

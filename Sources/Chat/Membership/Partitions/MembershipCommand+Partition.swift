@@ -3,8 +3,8 @@ public import MembershipWire
 
 // To which partition a call sends a command first, and about which users it must read facts.
 extension MembershipCommand {
-    /// The partition at which the command begins. Nil for a command that goes to several groups, or
-    /// to a group that its sender names.
+    /// The partition to which the command goes first. Nil for a command that goes to several
+    /// groups, or to a group that its sender names.
     public var partition: PartitionID? {
         switch self {
         case .register(let name, _, _, _), .access(.register(let name, _, _, _)):

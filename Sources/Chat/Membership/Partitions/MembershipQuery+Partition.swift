@@ -81,8 +81,8 @@ extension MembershipQuery {
         }
     }
 
-    /// The viewer, if the viewer may find only users who share a chat with them and the query does
-    /// not have the viewer's chats yet.
+    /// The user whose chats the call must first read and add to this query; nil if it need not.
+    /// That is necessary if the viewer may find only users who share a chat with them.
     public var viewerWithoutChats: UserID? {
         switch self {
         case .privacy(.profiles(_, let viewer)), .privacy(.directoryMatches(_, _, let viewer)),

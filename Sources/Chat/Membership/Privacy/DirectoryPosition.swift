@@ -1,6 +1,6 @@
 internal import Base
 
-/// Where a search of the directory goes on among several groups.
+/// Where a search of the user directory continues, if there are several membership groups.
 struct DirectoryPosition {
     /// This bit tells an encoded position from a plain index of an account, which a group with all
     /// partitions uses.

@@ -55,7 +55,8 @@ extension MembershipMachine {
         return .account(account)
     }
 
-    /// Everybody may see a bot, since its server key can write in chats of which it is no member.
+    /// Everybody may see a bot, since its server key can write in chats of which it is not a
+    /// member.
     func shown(_ profile: Profile, to viewer: Viewer) -> Profile? {
         guard apps.isBot(profile.user) || finds(profile.user, viewer) else { return nil }
         var profile = profile

@@ -43,7 +43,7 @@ struct NameIndex: Sendable {
             end += 1
         }
         rows.sort()
-        // The copy has no spare capacity.
+        // `map` makes a copy without spare capacity.
         segments.append(rows.map { $0 })
     }
 

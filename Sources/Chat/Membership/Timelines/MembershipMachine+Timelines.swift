@@ -73,7 +73,8 @@ extension MembershipMachine {
     /// - Parameter latest: the time of the state.
     private mutating func skipLostIDs(since latest: WallTime, at now: WallTime) {
         let (then, now) = (Self.id(at: latest), Self.id(at: now))
-        // A clock that is behind the state must not lead to the same ids twice either.
+        // If the clock is behind the state, the difference is added too, so that two restores of
+        // one backup still get different ids.
         let passed = now >= then ? now - then : (then - now) % (1 << 32)
         // The fewer partitions a group has, the further apart its ids lie.
         let least = Self.skippedIDsMinimum * UInt64(Int(Limits.partitionsCount) / partitions.count)
