@@ -26,7 +26,7 @@ extension [DeliveryEvent] {
 }
 
 extension DeliveryEvent {
-    // Not inlined, because a match on an array's element copies the whole entry.
+    // Not inlined, because pattern matching on an array's element would copy the whole entry.
     @inline(never) var entryReaders: [UserID] {
         if case .appended(_, _, let readers, _) = self { readers } else { [] }
     }

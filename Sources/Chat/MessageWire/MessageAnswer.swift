@@ -4,7 +4,7 @@ public import ChatTypes
 /// The answer to a `MessageQuery`.
 public enum MessageAnswer: Hashable, Sendable {
     case page(entries: [EncodedEntry], head: SequenceNumber)
-    /// As of log index `index`.
+    /// Answers `heads`, as of log index `index`.
     case heads(index: LogIndex, [ChatHead])
     case members(version: UInt64, [ChatMember])
     /// Takes the place of `members` if some members are silenced.

@@ -14,7 +14,7 @@ extension MessageCommand {
         case .expiry(let command): command.isRepeatable
         // Versions and source ids identify a retry.
         case .change, .importEntries: true
-        // Nothing undoes these.
+        // No command undoes these.
         case .mark, .moveHook, .erase, .purge: true
         case .follow: false
         }

@@ -9,7 +9,7 @@ public enum MessageQuery: Hashable, Sendable {
     case members(chat: ChatID, user: UserID)
     /// How far the other members have received and read the chat.
     case positions(chat: ChatID, user: UserID)
-    /// All about a chat, for operators.
+    /// A chat's members and counters, for operators.
     case describe(chat: ChatID)
     /// Totals, for operators.
     case counts
@@ -26,7 +26,7 @@ public enum MessageQuery: Hashable, Sendable {
     /// of commands.
     case recipients(
         chat: ChatID, user: UserID, among: [UserID]?, at: WallTime = WallTime(milliseconds: 0))
-    /// One chat, answered like `list`.
+    /// The row of one chat. The answer is `list`.
     case row(chat: ChatID, user: UserID)
     /// Where the part of the chat begins that `user` may read.
     case start(chat: ChatID, user: UserID)

@@ -40,7 +40,7 @@ public struct Posted: Hashable, Sendable {
 
 /// Why a command or a query was refused.
 public enum MessageRefusal: Hashable, Error {
-    /// The chat does not exist, or the user is no member. Users cannot tell these apart.
+    /// The chat does not exist, or the user is not a member. Users cannot tell these apart.
     case notFound
     case notAllowed
     /// The time in the client id is too far in the future or, for the next case, in the past.
@@ -52,7 +52,7 @@ public enum MessageRefusal: Hashable, Error {
     case invalidField(String)
     /// An earlier change of the members has not arrived yet. The outbox dispatcher tries again.
     case outOfOrder(expected: UInt64)
-    /// The bytes are no command or query that this version knows.
+    /// The bytes are not a command or query that this version knows.
     case undecodable
     /// The chat belongs to a partition of another group. This refusal does not say whether the chat
     /// exists.

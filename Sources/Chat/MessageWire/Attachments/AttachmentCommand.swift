@@ -147,7 +147,8 @@ extension Upload: ByteCodable {
         writer.write(owner, name, type, bytesCount)
     }
 
-    /// Copies the texts, which must not keep a command or a snapshot alive.
+    /// Copies the texts out of the reader's buffer, so that they do not keep a whole command or
+    /// snapshot in memory.
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(
             owner: try reader.read(), name: try reader.readCounted().detached(),

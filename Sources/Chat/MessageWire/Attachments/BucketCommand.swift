@@ -8,7 +8,7 @@ public import Base
 public enum BucketCommand: Hashable, Sendable {
     /// A step ignores the parts to which it does not apply.
     public enum Step: Hashable, Sendable {
-        /// The restored cluster has become the owner of its prefix.
+        /// After a restore, the new cluster has taken ownership of the bucket's prefix.
         case claimed
         /// The leader has written these parts and read them back.
         case copied([AttachmentPart])

@@ -40,7 +40,7 @@ public enum PartStanding: UInt8, Hashable, Sendable, ByteCodable {
     /// The attachment is deleted, and the leader still has to delete the object. It does that
     /// twice, in case a late upload has recreated it.
     case pendingDeletion
-    /// The group has no such part, and can never get it.
+    /// The object belongs to no attachment part of the group, and never will.
     case stray
     /// The part belongs to a later flush or another group, or the group has no bucket.
     case unknown
@@ -53,7 +53,7 @@ public struct BucketSummary: Hashable, Sendable {
     public let epoch: UInt64
     /// Whether the bucket is being turned off.
     public var isLeaving = false
-    /// False from a restore until the new cluster owns the prefix.
+    /// False from a restore until the new cluster has taken ownership of the bucket's prefix.
     public var isClaimed = true
     public var coldBytes = 0
     public var localBytes = 0

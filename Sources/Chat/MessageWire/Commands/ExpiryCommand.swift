@@ -12,8 +12,8 @@ public enum ExpiryCommand: Hashable, Sendable {
     case purgeExpired(ExpiryOrder)
     /// The operator says that log time is right, although it has jumped.
     case acceptTime
-    /// Gives all replicas the times of messages with files from before format 3. The state lacks
-    /// these times, and the retention needs them.
+    /// Gives all replicas the times of messages with attachments from before format 3. The state
+    /// lacks these times, and the retention needs them.
     case date([EntryPlace])
     /// Tells the group that stores the attachments to release these claims. It answers `tooSoon`
     /// while one of the claims remains.

@@ -9,7 +9,7 @@ public struct Mark: Hashable, Sendable {
         case likeRead
         case unchanged
         case all(through: SequenceNumber)
-        /// The thread of this first message.
+        /// Only the thread with this first message is read.
         case one(SequenceNumber, through: SequenceNumber)
     }
 
@@ -20,7 +20,8 @@ public struct Mark: Hashable, Sendable {
     public var read: SequenceNumber?
     public var threads = Threads.likeRead
 
-    /// - Parameter readScopes: where the user has read up to `read`.
+    /// - Parameter readScopes: what the user has read up to `read`: the main conversation, one
+    ///   thread, or everything.
     public init(
         chat: ChatID, user: UserID, delivered: SequenceNumber? = nil, read: SequenceNumber? = nil,
         in readScopes: ThreadFilter = .everything

@@ -46,7 +46,8 @@ public struct Post: Hashable, Sendable {
 
     public var isHandshake: Bool { extras?.ciphertext?.isHandshake == true }
 
-    /// Whether the app's check has replaced the text or `data` that the sender gave.
+    /// Whether the app's server, which can check each message before it is added, has replaced the
+    /// text or `data`.
     public var isChanged: Bool { extras?.isChanged == true }
 
     /// Where `seen` moves the read position: in the main conversation, in one thread, or in all of

@@ -86,7 +86,7 @@ extension EncodedEntry: ByteCodable {
 /// These loops are in this module for speed. A loop in another module would retain and release each
 /// entry's buffer, which costs more than the work itself.
 extension [EncodedEntry] {
-    /// What the entries take when they are encoded.
+    /// The encoded size of all entries.
     public var bytesCount: Int { indices.reduce(0) { $0 + self[$1].bytesCount } }
 
     /// Whether each entry has a `plainMessage`.

@@ -40,7 +40,7 @@ public enum EntryDetail: Hashable, Sendable {
     /// The edit whose text a message shows.
     case edited(SequenceNumber)
     case deleted
-    /// Only together with `deleted`.
+    /// The message has expired. It appears only together with `deleted`.
     case expired
     case replies(Replies)
     case reactions([Reaction])

@@ -41,7 +41,7 @@ public enum EntryDigest {
         return digest(of: fields, at: seq, ord: ord, after: previous)
     }
 
-    /// What the header has of an entry besides its position.
+    /// The fields of an entry that go into the hashed header, besides its position.
     public struct Fields {
         public let time: WallTime
         public let from: UserID

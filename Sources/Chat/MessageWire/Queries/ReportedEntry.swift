@@ -27,7 +27,8 @@ public struct WantedReport: Hashable, Sendable, ByteCodable {
 
 /// The answer to a `WantedReport`.
 public struct ReportedEntry: Hashable, Sendable, ByteCodable {
-    /// These two limits keep a report small enough, also if JSON takes 6 bytes for each character.
+    /// These two limits keep a report within its size, even if JSON takes 6 bytes for each
+    /// character.
     public static let earlierTextsMaximum = 6
     public static let earlierScalarsMaximum = 1_024
 

@@ -63,7 +63,7 @@ public struct UnreadTotals: Hashable, Sendable, ByteCodable {
     }
 }
 
-/// The chats that make the `UnreadTotals` of a user.
+/// The chats that count towards the `UnreadTotals` of a user.
 public struct CountedChats: Hashable, Sendable, ByteCodable {
     public var user: UserID
     /// The chats that are left out, ascending.
