@@ -1,15 +1,16 @@
 internal import Base
 
-/// What follows from a chat's entries up to some position. It is enough to add the next one.
+/// The counters of a chat at some position in its log. They are enough to add the next entry
+/// without reading earlier ones.
 struct ChatPosition: Hashable, Sendable {
     var head = SequenceNumber.zero
     var ord: UInt64 = 0
     var digest: UInt64 = 0
-    /// Of the entry at `head`.
+    /// The time of the entry at `head`.
     var time = WallTime(milliseconds: .min)
-    /// The last entry that is no message.
+    /// The last entry that is not a message.
     var lastOther = SequenceNumber.zero
-    /// The last seal with entries of the chat; 0 before the first.
+    /// The last flush with entries of the chat; 0 before the first.
     var flush: UInt64 = 0
     var amendments = AmendmentPosition()
 

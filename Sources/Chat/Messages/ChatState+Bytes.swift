@@ -2,7 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// A chat with all its entries, in a snapshot of a group without seals.
+/// The encoding of a chat with all its entries, for the snapshots of a group that has never
+/// flushed.
 extension ChatState {
     func encode(into writer: inout ByteWriter) {
         writer.write(chat, kind, history, title)
@@ -12,7 +13,8 @@ extension ChatState {
         for member in members { member.encode(into: &writer) }
     }
 
-    /// Programs of format 1 keep the ids from this minute on.
+    /// A field of the snapshot that only nodes of format 1 use: they keep the client ids from this
+    /// minute on.
     private var firstMinuteOfIDs: Int64 {
         guard entries.ord > 0 else { return 0 }
         let last = (1..<entries.count + 1).lowerBound {
@@ -28,7 +30,8 @@ extension ChatState {
         128 + title.utf8.count + entries.bytesCount + changes.count * 8 + members.count * 128
     }
 
-    /// What a row has besides is calculated from the entries. The stored digest must agree.
+    /// The fields that are not stored are calculated from the entries. The stored digest must agree
+    /// with them.
     init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(
             chat: try reader.read(), kind: try reader.read(), history: try reader.read(),
@@ -37,7 +40,7 @@ extension ChatState {
         _ = try reader.read(Int64.self)
         let entriesCount = try reader.read(UInt32.self)
         var mentioning: [SequenceNumber] = []
-        // Only used for look-ups.
+        // Used only for lookups, so its order does not matter.
         var newestIDs: [UserID: WallTime] = [:]
         var present: Set<UserID> = []
         for _ in 0..<entriesCount {

@@ -3,8 +3,9 @@ internal import ChatTypes
 internal import MessageWire
 
 extension ChatState {
-    /// Applies a change from the outbox once, in order of versions. A repeat returns the first
-    /// `seq`; for a change that the row has forgotten, that of a later one.
+    /// Applies a change from the membership group's outbox once, in order of versions. A retry
+    /// returns the `seq` of the first attempt. If the chat no longer remembers that, it returns the
+    /// `seq` of a later change.
     mutating func change(
         _ change: MembershipChange, at position: AppliedPosition, under rules: MessageRules,
         into effects: inout [AppliedChange]
@@ -20,7 +21,8 @@ extension ChatState {
         }
         // A membership group that has lost the deletion in a recovery may decide further changes.
         guard !isDeleted else { return recordChange() }
-        // `entryTime` raises an import's time to that of the last entry.
+        // An import may ask for an earlier time. `entryTime` keeps it from going before the last
+        // entry.
         var position = position
         position.time = min(change.importTime ?? position.time, position.time)
         switch change.action {
@@ -32,7 +34,7 @@ extension ChatState {
             settings.isSealed = isSealed
             let details: [EntryDetail] = settings == GroupSettings() ? [] : [.settings(settings)]
             return join(members, with: details, by: change.actor, at: start, into: &effects)
-        // The state machine turns it into other changes.
+        // `MessageMachine` turns a repair into other changes, so none should arrive here.
         case .repair: return .refused(.invalidField("action"))
         case .join(let members):
             recordJoinAsActivity(by: change.actor, at: position.time, under: rules)
@@ -61,7 +63,8 @@ extension ChatState {
             if storedRare != nil {
                 rare.commits.forgetWelcomes(for: change.actor, on: devices.removed)
             }
-            // Released clients know no further kind, and read this as settings that change nothing.
+            // Released clients accept no new kind of entry, so this is a `settings` entry that
+            // changes no setting.
             var entry = entry(.settings, by: change.actor, users: [], at: position)
             entry.details = [.devices(devices)]
             return append(entry, removed: nil, at: position, into: &effects)
@@ -120,7 +123,7 @@ extension ChatState {
         return append(entry, removed: removed, at: position, into: &effects)
     }
 
-    /// All members leave with one entry, which only hooks get.
+    /// Deletes the chat. All members leave with one entry, which only hooks get.
     private mutating func delete(
         by actor: UserID, at position: AppliedPosition, into effects: inout [AppliedChange]
     ) -> MessageReply {

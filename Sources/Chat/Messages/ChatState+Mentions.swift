@@ -3,12 +3,12 @@ internal import ChatTypes
 internal import MessageWire
 
 extension ChatState {
-    /// - Parameter blockers: those who have blocked the sender.
+    /// - Parameter blockers: the users who have blocked the sender. Mentions of them do not count.
     mutating func recordMentions(
         in body: MessageBody, of message: RecentMessage, except blockers: [UserID],
         under rules: MessageRules
     ) {
-        // Only used for look-ups.
+        // Used only for lookups, so its order does not matter.
         let spared = Set(blockers + [message.author])
         let mentioned =
             body.mentionsAll
@@ -26,7 +26,7 @@ extension ChatState {
 
     /// Ends the mentions that the message no longer has, and counts those that the edit gives.
     ///
-    /// - Parameter state: of the message after the edit.
+    /// - Parameter state: the state of the message after the edit.
     mutating func followMentions(
         inEdit edit: ChatEntry, as amending: Amending, to state: AmendedState,
         except blockers: [UserID], under rules: MessageRules
@@ -48,7 +48,7 @@ extension ChatState {
         authors.record(target, by: edit.from)
     }
 
-    /// Nil if the entry is sealed.
+    /// Nil if the entry is flushed.
     func openBody(at seq: SequenceNumber) -> MessageBody? {
         entries.contains(seq) ? entries.entry(at: seq).body : nil
     }

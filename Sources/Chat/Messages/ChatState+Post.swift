@@ -4,11 +4,27 @@ internal import MessageWire
 internal import Settings
 
 extension ChatState {
-    /// The reply to a message names its recipients only in chats with up to this many members.
+    /// The acknowledgement of a message lists its recipients only in chats with up to this many
+    /// members.
     static let recipientsMembersMaximum = 100
 
-    /// Adds a member's or a key's message. Checks the sender first, then the client id, then the
-    /// content.
+    /// Adds a message from a member or a server key, exactly once.
+    ///
+    /// A sender who gets no answer cannot tell whether the message was stored, and must send it
+    /// again. That must not add the message twice, even if another replica leads by then.
+    ///
+    /// So each message has a client id, which its sender chooses and its entry stores. If the chat
+    /// has an entry with the same sender and id, the post adds nothing and gets the first answer.
+    /// With other content, it is refused as `clientIDConflict`. An id contains its time, and is
+    /// refused after 7 days, which bounds the search. `index` finds the ids since the last flush,
+    /// and the leader looks up older ones and passes them in `findings`.
+    ///
+    /// For example, Anna's "hello" becomes entry 42, but the leader crashes before it answers. Her
+    /// app sends the same id again. The new leader finds entry 42, and answers with `seq` 42 and
+    /// `isDuplicate`.
+    ///
+    /// The checks run in this order: the sender, the client id, the content. So the retry gets that
+    /// answer even if Anna was silenced in the meantime.
     mutating func post(
         _ post: Post, at position: AppliedPosition, under rules: MessageRules,
         knowing findings: Findings, into effects: inout [AppliedChange]
@@ -46,8 +62,8 @@ extension ChatState {
         return outcome
     }
 
-    /// Notes whom the newest message concerns. Returns these members and its sender, if it is a
-    /// reply.
+    /// Records the newest message for unread counts and mentions. If it is a reply in a thread, it
+    /// returns the indexes of its sender and of the members to whom it is relevant.
     private mutating func recordRecipients(
         of post: Post, lasting lifetime: Lifetime, in thread: OpenThread?, _ rules: MessageRules
     ) -> [Int] {
@@ -67,18 +83,20 @@ extension ChatState {
 
     /// Checks a message with a new id. Returns its thread, if it is a reply.
     ///
-    /// - Parameter member: nil for a key, which no rule of the group restricts.
+    /// - Parameter member: nil for a server key, which the rules of the group chat do not restrict.
     func check(
         _ post: Post, by member: Int?, at now: WallTime, under rules: MessageRules,
         knowing findings: Findings
     ) throws(MessageRefusal) -> OpenThread? {
-        // Members who may not write must still renew their keys, and be able to leave.
+        // In an encrypted chat, members who may not write must still send MLS commits and
+        // proposals, to renew their keys or to leave.
         if let member, !post.isHandshake,
             let ban = refusalToWrite(by: member, at: now, isMessage: true)
         {
             throw ban
         }
-        // It comes before `replyTo`, in which clients may repeat the thread.
+        // The thread is checked before `replyTo`, because clients may name the thread's first
+        // message there too.
         let thread = try openThread(
             of: post.extras?.thread, from: lowestReadable(by: member),
             knowing: (findings.target, findings.amendments), under: rules)
@@ -90,7 +108,7 @@ extension ChatState {
         return thread
     }
 
-    /// Adds a checked message. Returns its lifetime; nil for a commit or a proposal.
+    /// Adds a checked message. Returns its lifetime; nil for an MLS commit or proposal.
     @discardableResult
     mutating func append(message: ChatEntry, to thread: OpenThread?, _ expiry: Expiry) -> Lifetime?
     {
@@ -106,8 +124,8 @@ extension ChatState {
         return lifetime
     }
 
-    /// Adds a plain message that is new, breaks no rule and is stored as it is. Otherwise it
-    /// returns nil and changes nothing.
+    /// The fast path for a message with only a text. It adds the message if that is new, breaks no
+    /// rule and needs no further fields. Otherwise it returns nil and changes nothing.
     mutating func post(
         _ post: PlainPost, at position: AppliedPosition, under rules: MessageRules,
         into effects: inout [AppliedChange]
@@ -144,7 +162,7 @@ extension ChatState {
             by: key.sender, as: member, seen: seen, at: position.index, rules, into: &effects)
     }
 
-    /// The effects and the reply of the newest entry, which is a message of this sender.
+    /// Makes the effects and the reply for the newest entry, which is a message of this sender.
     @inline(__always)
     private mutating func announceMessage(
         by sender: UserID, as member: Int?, seen: Mark?, at index: LogIndex, _ rules: MessageRules,
@@ -159,14 +177,15 @@ extension ChatState {
             to: members.count <= Self.recipientsMembersMaximum ? readers : [])
     }
 
-    /// The refusal of the post's id, or the answer to a repeat. Nil for a new id, unless the post
-    /// may only be a repeat.
+    /// Checks the post's client id. Returns the first answer for a retry, a refusal, or nil if the
+    /// post may go on. A post with an `unseenAttachment` succeeds only as a retry.
     @inline(__always)
     func outcome(ofIDIn post: Post, at now: WallTime, knowing findings: Findings) -> MessageOutcome?
     {
         let refusal = post.clientID.refusal(at: now)
         switch refusal {
-        // An id may have been accepted while log time was ahead: the first answer still holds.
+        // An id that now seems too early may have been accepted while log time was ahead. The first
+        // answer then still holds.
         case nil, .clientIDEarly?:
             if isPlanted(.repeatAppendedAgain) { break }
             if let original = findings.original ?? original(of: post, at: now) {
@@ -178,7 +197,8 @@ extension ChatState {
         return post.extras?.unseenAttachment.map { .refused(.attachmentUnseen($0)) }
     }
 
-    /// Whether the message that the post follows is not in the chat, and could still be added.
+    /// Whether the post has overtaken the message that it `follows`: that message is not in the
+    /// chat, and could still be added.
     @inline(__always)
     func isEarly(_ post: Post, at now: WallTime, knowing findings: Findings) -> Bool {
         guard let id = post.follows, !findings.hasPrevious else { return false }
@@ -186,9 +206,10 @@ extension ChatState {
         return index.position(of: MessageKey(sender: post.sender, id: id), in: entries) == nil
     }
 
-    /// Notes who adds an entry. Call it before, so that `seen` stays below that entry.
+    /// Records the sender's client id, and applies the post's `seen`. Call it before adding the
+    /// entry, so that `seen` cannot cover the new entry.
     ///
-    /// - Parameter member: nil for a key whose bot is no member.
+    /// - Parameter member: nil for a server key whose bot is not a member.
     /// - Returns: how `seen` has moved the member's positions.
     @inline(__always)
     mutating func recordSender(
@@ -217,13 +238,13 @@ extension ChatState {
         members[member].newestID = max(members[member].newestID, key.id.time)
     }
 
-    /// The open entry that `post` repeats.
+    /// The entry of an earlier attempt of `post`, if it was added since the last flush.
     private func original(of post: Post, at now: WallTime) -> Findings.Original? {
         func position(of id: ClientMessageID) -> SequenceNumber? {
             index.position(of: MessageKey(sender: post.sender, id: id), in: entries)
         }
-        // A lookup passes over expired ids and chooses the oldest entry as well, so the answer does
-        // not depend on the seals.
+        // Skip expired ids and choose the oldest entry, as the leader's lookup in flushed entries
+        // does. The answer then does not depend on when the group has flushed.
         let found =
             post.hasDerivedID
             ? post.idsOfAttempts.filter { !$0.isExpired(at: now) }.compactMap(position).min()
@@ -233,7 +254,7 @@ extension ChatState {
         return Findings.Original(entries.entry(at: seq), repeatedBy: post)
     }
 
-    /// The first answer, if this is the same message.
+    /// The answer to the first attempt, or a conflict if the content differs.
     private func answer(_ original: Findings.Original) -> MessageOutcome {
         guard original.match != .different else { return .refused(.clientIDConflict) }
         var posted = Posted(
@@ -243,7 +264,7 @@ extension ChatState {
         return MessageOutcome(.posted(posted))
     }
 
-    /// - Parameter member: nil for a key.
+    /// - Parameter member: nil for a server key.
     func refusal(
         of body: MessageBody, by member: Int?, under rules: MessageRules
     ) -> MessageRefusal? {

@@ -8,13 +8,14 @@ extension ChatState {
     /// nobody if the chat is too large.
     var audience: [UserID] { readers.count <= ReceiptLimits.audienceMaximum ? readers : [] }
 
-    /// The first entry that a member may read, or a key if `member` is nil.
+    /// The first entry that a member may read, or a server key if `member` is nil.
     func lowestReadable(by member: Int?) -> SequenceNumber {
         guard let member else { return SequenceNumber(1) }
         return history.lowestReadable(joined: members[member].joined)
     }
 
-    /// The member's row without counts, and without `last` if this state does not have that entry.
+    /// The member's row in the chat list, without unread counts. It lacks `last` if that entry is
+    /// not in `entries`.
     func head(for member: Int) -> ChatHead {
         var row = ChatHead(
             chat: chat, kind: kind, title: title, head: head, ord: entries.ord,
@@ -48,7 +49,7 @@ extension ChatState {
         return row
     }
 
-    /// As the answer about one chat shows them.
+    /// The settings as the answer about a single chat shows them.
     var shownSettings: GroupSettings? {
         guard kind == .group else { return groupRules?.read { $0.settings } }
         var settings = groupRules?.read { $0.settings } ?? GroupSettings()
@@ -56,7 +57,7 @@ extension ChatState {
         return settings
     }
 
-    /// The members who get a signal of `member`: those among `users`, or all.
+    /// The members who get a signal, such as typing, from `member`: those among `users`, or all.
     func recipients(of member: Int, among users: [UserID]?, at time: WallTime) -> MessageAnswer {
         if let refusal = refusalToWrite(by: member, at: time, isMessage: false) {
             return .refused(refusal)
@@ -75,10 +76,10 @@ extension ChatState {
             SilencedMembers(version: membersVersion, members: memberList, silences: silences))
     }
 
-    /// The receipts of all members but `user`.
+    /// How far all members except `user` have received and read the chat.
     ///
-    /// - Parameter thread: the first message of the thread in which they have read; nil for the
-    ///   main column.
+    /// - Parameter thread: the first message of the thread whose read positions are wanted; nil for
+    ///   the main conversation.
     func positions(except user: UserID, in thread: SequenceNumber? = nil) -> [MemberPositions] {
         members.compactMap { member in
             guard member.user != user else { return nil }
@@ -96,8 +97,9 @@ extension ChatState {
 }
 
 extension MemberState {
-    /// What others are told of a position. It starts at the member's join, which would look like a
-    /// receipt for all earlier messages. The chat's first entry has no messages before it.
+    /// The position as other members see it. A position starts at the member's join, which would
+    /// look like a receipt for all earlier messages, so it is shown as 0 until it moves. That is
+    /// needless for the chat's first members, whose join has no messages before it.
     fileprivate func receipt(for position: SequenceNumber) -> SequenceNumber {
         if isPlanted(.joinCountsAsReceipt) { return position }
         return position > joined || joined == SequenceNumber(1) ? position : .zero
@@ -105,7 +107,7 @@ extension MemberState {
 }
 
 extension HistoryAccess {
-    /// The first entry that a member may read who has joined with this one.
+    /// The first entry that a member may read whose join is the entry `joined`.
     func lowestReadable(joined: SequenceNumber) -> SequenceNumber {
         switch self {
         case .all: SequenceNumber(1)

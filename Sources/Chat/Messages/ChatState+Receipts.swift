@@ -2,8 +2,8 @@ internal import Base
 internal import MessageWire
 
 extension ChatState {
-    /// Whether each mark is streamed with its own list of readers. The lists of a large chat would
-    /// grow with the square of its members.
+    /// Whether each moved position is streamed with its own list of readers. Large chats batch
+    /// their receipts, because these lists would together grow with the square of the members.
     func streamsReceiptsSingly(under rules: MessageRules) -> Bool {
         members.count <= ReceiptLimits.smallChatMaximum || !rules.has(.batchedReceipts)
     }
@@ -18,7 +18,8 @@ extension ChatState {
 }
 
 extension [AppliedChange] {
-    /// Adds one `receipts` for each chat whose marks from index `start` on have no receipt.
+    /// Collects the `marked` effects from index `start` on that carry no receipt of their own, and
+    /// adds one `receipts` effect for each of their chats.
     mutating func addReceipts(from start: Int) {
         var byChat = SortedMap<ChatID, [Mark]>()
         for index in start..<count {

@@ -2,9 +2,11 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// One chat: its row, and its entries since the last seal.
+/// One chat: its members and settings, and its entries since the last flush. Everything but the
+/// entries is called the chat's "row", and is packed into bytes at a flush.
 struct ChatState: Sendable {
-    /// The outbox sends one change of a chat at a time, so only the last ones are repeated.
+    /// How many `changes` a flush keeps. The outbox sends one change of a chat at a time, so only
+    /// the last few can be retried.
     static let changesKept = 4
     static let formerMembersMaximum = 1_024
 
@@ -17,13 +19,13 @@ struct ChatState: Sendable {
     /// Nil while a chat has never had settings or silences.
     var groupRules: Boxed<GroupRules>?
     var entries = EntryLog()
-    /// Of `entries`.
+    /// Finds the messages in `entries` by their client ids.
     var index = MessageIndex()
     /// Ascending by user.
     var members: [MemberState] = []
     /// The members' ids, kept because the effect of every entry names them.
     private(set) var readers: [UserID] = []
-    /// Users who have left and are no members now, the latest last.
+    /// Users who have left and not rejoined, the most recent last.
     var formerMembers: [UserID] = []
     var endedMemberships = EndedMemberships()
     /// The pinned messages, ascending.
@@ -34,11 +36,14 @@ struct ChatState: Sendable {
     /// Nil until the chat's first command in format 4.
     var recent: RecentMessages?
     var membersVersion: UInt64 = 0
-    /// The `seq` of the changes up to `membersVersion`: all of them until the first seal.
+    /// The `seq` of each of the last changes up to `membersVersion`. Until the first flush it has
+    /// all changes.
     var changes: [SequenceNumber] = []
-    /// The most by which the time in an id was ahead of its entry's.
+    /// The most by which the time in a client id was ahead of its entry's time. It bounds how far
+    /// back a search for an id must go.
     var aheadMilliseconds: Int64 = 0
-    /// The newest time in the ids of members who have left since, and of bots that are no members.
+    /// The newest time in the client ids of former members, and of bots that have posted without
+    /// being members.
     var newestFormerID = WallTime.zero
     /// The index in the group's log at which the chat got its newest entry.
     var changedAt: LogIndex = .zero
@@ -52,13 +57,13 @@ struct ChatState: Sendable {
 
     var head: SequenceNumber { entries.head }
 
-    /// Whether its entries are not enough to restore it.
+    /// Whether a snapshot must store the chat's row, because it cannot be derived from the entries.
     var needsRow: Bool {
         recent != nil || entries.end.amendments.hasTree || !authors.isEmpty || storedRare != nil
             || !endedMemberships.isEmpty || isDeleted
     }
 
-    /// About what it takes in memory without its entries.
+    /// Roughly its size in memory, without its entries.
     var bytesEstimate: Int {
         let threadsCount = members.reduce(0) { $0 + $1.threads.count }
         return 832 + MemoryLayout<MemberState>.stride * members.count
@@ -81,7 +86,7 @@ struct ChatState: Sendable {
     /// The time of an entry that is added at log time `now`. It never decreases within a chat.
     func entryTime(at now: WallTime) -> WallTime { max(entries.end.time, now) }
 
-    /// Adds an entry, and notes what later commands must know of it.
+    /// Adds an entry, and records its client id and its effect on pins.
     mutating func append(_ entry: borrowing ChatEntry) {
         entries.append(entry)
         if entry.kind != .message, let amendment = entry.amendment { recordPins(in: amendment) }
@@ -104,14 +109,14 @@ struct ChatState: Sendable {
         formerMembers.removeFirst(max(0, formerMembers.count - Self.formerMembersMaximum))
     }
 
-    // MARK: Sealed ids
+    // MARK: Client ids of flushed messages
 
-    /// All entries so far are sealed.
+    /// Call it for the first command after a flush, when all of the chat's entries are flushed.
     mutating func reopen() {
         for member in members.indices { members[member].newestFlushedID = members[member].newestID }
     }
 
-    /// No sealed message of the user has an id with a later time.
+    /// No flushed message of the user has a client id with a later time than this.
     func newestFlushedID(of user: UserID, isOpen: Bool) -> WallTime {
         guard let member = memberIndex(of: user) else { return newestFormerID }
         return max(

@@ -1,16 +1,17 @@
 internal import Base
 
-/// Which chats of this group users have left, so that devices that missed it can be told.
+/// Which chats of this group users have left, so that devices that were offline can be told.
 ///
-/// It follows from the log, so snapshots do not contain it. After a restore, a departure counts as
-/// made with the chat's newest entry: a device may be told twice, but never not at all.
+/// Snapshots do not contain it. A restore rebuilds it from each chat's former members, and dates
+/// each departure to the chat's newest entry. So a device may be told twice, but misses no
+/// departure because of that.
 struct Departures: Sendable {
     private struct Departure: Sendable {
         let chat: ChatID
         let index: LogIndex
     }
 
-    /// Of each user. Older ones are forgotten.
+    /// The most departures that are kept for one user. Older ones are forgotten.
     static let chatsMaximum = 256
 
     /// The oldest first.
@@ -22,7 +23,7 @@ struct Departures: Sendable {
         if byUser[user]?.count ?? 0 > Self.chatsMaximum { byUser[user]?.removeFirst() }
     }
 
-    /// The user is a member again.
+    /// Call it when the user is a member again.
     mutating func remove(_ chat: ChatID, of user: UserID) {
         guard let known = byUser[user], known.contains(where: { $0.chat == chat }) else { return }
         let left = known.filter { $0.chat != chat }

@@ -2,8 +2,9 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// Finds out what `apply` would answer to a post, and changes nothing. A gateway asks this before
-/// it shows the post to the app's check.
+/// Finds out what `apply` would answer to a post, and changes nothing. An app's server can check
+/// each message before it is added. A gateway does this dry run first, so that the app is asked
+/// only about posts that the chat would accept.
 struct DryRun: EntryReading {
     fileprivate let post: Post
     fileprivate let chat: ChatState
@@ -35,7 +36,7 @@ struct DryRun: EntryReading {
         }
     }
 
-    /// The same for `ChatState.amend`.
+    /// The checks of `ChatState.amend`, in their order. Nil if the amendment passes.
     private func replyToAmendment(knowing findings: Findings) -> MessageReply? {
         guard let member = chat.memberIndex(of: post.sender),
             var amending = chat.amending(post, by: member, under: rules, knowing: findings)
@@ -55,9 +56,10 @@ extension MessageMachine {
     func dryRun(of post: Post) -> DryRun? {
         guard let chat = chats.asOpened(post.chat) else { return nil }
         var (post, rules, lookup) = (post, rules, Lookup(command: Bytes()))
-        // `seen` never causes a refusal, and the previous message may still wait for its check.
+        // `seen` never causes a refusal. `follows` is dropped, because the app may still be
+        // checking the previous message.
         (post.follows, post.seen) = (nil, nil)
-        // Likewise, the commit that begins the post's epoch may still be on its way.
+        // Likewise, the MLS commit that begins the post's epoch may still be on its way.
         if let epoch = post.extras?.ciphertext?.inEpoch {
             post.extras?.ciphertext?.inEpoch = min(epoch, chat.rare.commits.count)
         }

@@ -1,12 +1,13 @@
 internal import Base
 internal import MessageWire
 
-/// One chat's entries between two seals, as the bytes that a snapshot contains.
+/// One chat's entries between two flushes, as the bytes that a snapshot contains.
 ///
-/// An entry takes its bytes and 16 more. It is no object of its own, so a million entries are
-/// added, kept and encoded by copying memory. They are stored in pieces: the first change after a
-/// copy of the log copies one piece and the list of pieces, not all entries. `seq`, `ord` and
-/// `digest` follow from the entries before and are stored beside the bytes.
+/// An entry takes its encoded bytes and 16 more. It is not a separate object, so a million entries
+/// are added, kept and encoded by copying memory. The bytes are stored in pieces. So after a
+/// snapshot has shared the log, the next change copies one piece and the list of pieces, and not
+/// all entries. `seq`, `ord` and `digest` are not in the encoded bytes, because they follow from
+/// the earlier entries.
 struct EntryLog: Sendable {
     private struct Place: Sendable {
         let digest: UInt64
@@ -19,7 +20,7 @@ struct EntryLog: Sendable {
     private struct Piece: Sendable {
         /// The number of entries in the pieces before.
         let first: Int
-        /// It takes no more entries than fit into so many bytes.
+        /// The piece takes no further entry that would make it larger than this many bytes.
         let limit: Int
         var places: [Place] = []
         var content: ByteWriter
@@ -38,15 +39,15 @@ struct EntryLog: Sendable {
     private(set) var count = 0
     /// The size of all entries.
     private(set) var bytesCount = 0
-    /// Of these entries, the oldest first.
+    /// The edits, deletions, reactions and pins among these entries, the oldest first.
     private(set) var amendments = ChunkedArray<AmendmentRecord>()
     /// Boxed, so that a log without amendments stays small.
     private var boxedTree: Boxed<AmendmentTree>?
-    /// About what it takes.
+    /// Roughly the memory of the tree.
     private var treeBytes = 0
-    /// Before the first entry.
+    /// The chat's position before the first entry of this log.
     let base: ChatPosition
-    /// At the last entry.
+    /// The chat's position at the last entry.
     private(set) var end: ChatPosition
 
     init(after base: ChatPosition = ChatPosition()) {
@@ -58,7 +59,7 @@ struct EntryLog: Sendable {
     var ord: UInt64 { end.ord }
     var digest: UInt64 { end.digest }
 
-    /// What the entries take, with their places and their index.
+    /// The memory of the entries, their `Place`s and the tree of amendments.
     var memoryBytes: Int { bytesCount + MemoryLayout<Place>.stride * count + treeBytes }
 
     func contains(_ seq: SequenceNumber) -> Bool { seq > base.head && seq <= end.head }
@@ -80,7 +81,7 @@ struct EntryLog: Sendable {
         recordContent(from: start, in: piece)
     }
 
-    /// The same for the entry of a plain message.
+    /// Adds the entry of a message with only a text, without decoding it.
     mutating func append(_ post: PlainPost, at time: WallTime) {
         (end.head, end.ord, end.time) = (end.head.next, end.ord + 1, time)
         let fields = EntryDigest.Fields(
@@ -93,7 +94,7 @@ struct EntryLog: Sendable {
         recordContent(from: start, in: piece)
     }
 
-    /// The bytes of the piece from `start` on are the entry at `end`.
+    /// Registers the newest entry, whose bytes were written to the piece from `start` on.
     @inline(__always) private mutating func recordContent(from start: Int, in piece: Int) {
         let stop = pieces[piece].content.count
         count += 1
@@ -123,18 +124,18 @@ struct EntryLog: Sendable {
 
     // MARK: The index of amendments
 
-    /// The nodes of the chat's index that these entries have changed.
+    /// The nodes of the chat's tree of amendments that these entries have changed.
     var tree: AmendmentTree? { boxedTree?.read { $0 } }
 
-    /// Of the chat's tree at `end`; nil if it has none.
+    /// The root of the chat's tree of amendments at `end`; nil if the chat has no tree.
     var root: AmendmentTree? {
         tree ?? (base.amendments.hasTree ? AmendmentTree(number: base.amendments.count) : nil)
     }
 
-    /// Call it before each amendment that `index` follows.
+    /// Call it before adding an amendment that will go into the tree.
     mutating func beginTree() { end.amendments.beginTree() }
 
-    /// Notes what the last amendment has made of its message.
+    /// Stores the summary of a message in the tree, under the number of the last amendment.
     mutating func index(
         _ summary: AmendmentSummary, of target: SequenceNumber, knowing flushed: FlushedAmendments?
     ) {
@@ -144,8 +145,8 @@ struct EntryLog: Sendable {
             boxedTree?.call { $0.set(summary, of: target, at: place, knowing: flushed) } ?? 0
     }
 
-    /// Notes what the last entry has made of a thread. That gets a number like an amendment, since
-    /// each number names one path of the tree.
+    /// Stores the summary of a thread's first message after the last entry has changed the thread.
+    /// The change gets a number like an amendment, since each number names one path of the tree.
     mutating func indexThread(
         _ summary: AmendmentSummary, of first: SequenceNumber, knowing flushed: FlushedAmendments?
     ) {
@@ -155,7 +156,7 @@ struct EntryLog: Sendable {
         index(summary, of: first, knowing: flushed)
     }
 
-    /// Whether these entries add to the chat's index.
+    /// Whether these entries add to the chat's index of amendments.
     var hasIndex: Bool { end.amendments.count > base.amendments.count }
 
     /// Writes nothing without a tree.
@@ -170,7 +171,8 @@ struct EntryLog: Sendable {
         at stored: AmendmentPosition, from reader: inout ByteReader
     ) throws(DecodeFailure) {
         guard stored.hasTree, stored.count > base.amendments.count else { return }
-        // The entries alone do not say which deletions have changed a thread.
+        // The count cannot be derived from the entries, because they do not say which deletions
+        // have changed a thread.
         try reader.expect(
             (stored.recordedCount...stored.count).contains(end.amendments.count)
                 && stored.last >= end.amendments.last, "the end of an index")
@@ -207,7 +209,7 @@ struct EntryLog: Sendable {
 
     var last: EncodedEntry? { count == 0 ? nil : encoded(at: head) }
 
-    /// Also at the base, like `ord(at:)`.
+    /// `seq` may also be `base.head`, as for `ord(at:)`.
     func digest(at seq: SequenceNumber) -> UInt64 {
         if seq == base.head { return base.digest }
         let (piece, offset) = find(seq)
@@ -233,7 +235,8 @@ struct EntryLog: Sendable {
         guard let last = own.last else { return nil }
         for piece in pieces[...find(SequenceNumber(last)).piece].reversed() {
             let first = base.head.rawValue + 1 + UInt64(piece.first)
-            // The processor does not foresee a way backwards through entries of many sizes.
+            // The processor's own prefetching does not follow a backward scan over entries of
+            // varying size.
             if own.contains(first + UInt64(piece.places.count) - 1) { piece.content.prefetch() }
             let found = piece.content.withUnsafeBytes { bytes in
                 own.clamped(to: first..<first + UInt64(piece.places.count)).last { seq in
@@ -256,7 +259,8 @@ struct EntryLog: Sendable {
     func isEntry(at seq: SequenceNumber, of sender: UserID, under id: ClientMessageID) -> Bool {
         withContent(at: seq) {
             guard ChatEntry.hasClientID($0), ChatEntry.clientID(in: $0) == id else { return false }
-            // A moderator's removal of a reaction is from another user than its sender.
+            // If a moderator has removed a reaction, `from` is the reaction's owner and not the
+            // sender. So reactions must be decoded.
             let isReaction = $0[ChatEntry.kindOffset] == ChatEntry.Kind.react.rawValue
             return (isReaction ? entry(at: seq).sender : ChatEntry.sender(in: $0)) == sender
         }

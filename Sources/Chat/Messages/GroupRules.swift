@@ -2,8 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// The settings of a group chat, and what they need to be enforced. It follows from the entries
-/// alone, so a snapshot with all entries does not contain it.
+/// The settings of a group chat, and the state that is needed to enforce them. It can be derived
+/// from the entries, so a snapshot with all entries does not contain it.
 struct GroupRules: Sendable {
     private(set) var settings = GroupSettings()
     /// Until when members are silenced. Times that have passed stay until the member leaves.
@@ -39,7 +39,8 @@ struct GroupRules: Sendable {
         guard settings.posting != .admins else { return .adminsOnly }
         guard let last = lastMessages[user] else { return nil }
         let next = last.advanced(byMilliseconds: slowMilliseconds)
-        // A message from far ahead, before log time was set back, must not lock its sender out.
+        // If log time was set back, the last message may lie far in the future. That must not lock
+        // its sender out.
         guard now < next, last < now.advanced(byMilliseconds: slowMilliseconds) else { return nil }
         return .tooSoon(afterMilliseconds: UInt32(clamping: next.milliseconds - now.milliseconds))
     }
@@ -56,8 +57,8 @@ extension GroupRules: ByteCodable {
 extension ChatState {
     /// Why a member cannot write at log time `time`; nil if they can.
     ///
-    /// - Parameter isMessage: false for amendments and signals, which only a block or a silence
-    ///   stops.
+    /// - Parameter isMessage: false for edits, reactions, pins and signals, which only a block or a
+    ///   silence stops.
     @inline(__always)
     func refusalToWrite(by member: Int, at time: WallTime, isMessage: Bool) -> MessageRefusal? {
         guard members[member].mayWrite else { return .notAllowed }
@@ -70,7 +71,7 @@ extension ChatState {
         }
     }
 
-    /// Slow mode counts from the newest entry, which is a message of `user`.
+    /// Starts the user's wait in slow mode. The newest entry must be the user's message.
     mutating func recordMessage(by user: UserID) {
         guard groupRules?.read({ $0.isSlow }) == true else { return }
         let time: WallTime = entries.end.time

@@ -2,38 +2,43 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// One member of a chat, with the positions of the member.
+/// One member of a chat, with how far the member has received and read it.
 struct MemberState: Sendable {
     struct OwnMessage: Sendable {
         let seq: SequenceNumber
         let ord: UInt64
     }
 
-    /// The maximum length of `own`. Before format 4, one more message moves `read` forward.
+    /// The maximum length of `own`. Before format 4, a further message moves `read` forward.
     static let ownMessagesMaximum = 64
 
     let user: UserID
     var role: ChatRole
-    /// False in a direct chat if the other one has blocked this user.
+    /// False in a direct chat if the other member has blocked this user, has declined the chat, or
+    /// is deleted.
     var mayWrite = true
     /// The `seq` of the latest join.
     let joined: SequenceNumber
-    /// Her position in the main column. Only `raiseRead` may move it.
+    /// The read position in the main conversation. Only `raiseRead` may move it.
     var main: ReadPosition
     /// The `ord` at `read`.
     private(set) var readOrd: UInt64
     private(set) var delivered: SequenceNumber
-    /// Own messages after `read` from before format 4, ascending.
+    /// The member's own messages after `read`, ascending. Only the rules before format 4 add to it.
     var own: [OwnMessage] = []
-    /// She has read all threads up to here. It is never after `read`, and equal before format 4.
+    /// The member has read all threads up to here. It is never after `read`, and equals `read`
+    /// before format 4.
     var threadsRead: SequenceNumber
-    /// Ascending by first message. Their positions are never before `threadsRead`.
+    /// The threads in which the member has a separate position, ascending by first message. These
+    /// positions are never before `threadsRead`.
     var threads: [MemberThread] = []
-    /// The index in the group's log at which she last read something or chose to follow a thread.
+    /// The index in the group's log at which the member last read something, or followed or
+    /// unfollowed a thread.
     var changedAt: LogIndex
-    /// The newest time in the ids of own messages since the join.
+    /// The newest time in the client ids of the member's messages since the join.
     var newestID = WallTime.zero
-    /// At least that of the sealed ones. It only saves lookups, so it is no replicated state.
+    /// No flushed message of the member has a client id with a later time. It only saves lookups,
+    /// so it is not replicated state.
     var newestFlushedID = WallTime.zero
 
     /// A new member, for whom everything up to the join at `seq` counts as read.
@@ -65,8 +70,8 @@ struct MemberState: Sendable {
         raiseDelivered(to: seq)
     }
 
-    /// Lowers the older messages of the main column to the number that can lie between `seq` and
-    /// the recent ones.
+    /// Lowers the count of older unread messages in the main conversation to the number of messages
+    /// that can lie between `seq` and the start of `recent`.
     ///
     /// - Parameter ord: that of the entry at `seq`.
     mutating func limitOlder(after seq: SequenceNumber, ord: UInt64, in recent: RecentMessages) {
@@ -75,9 +80,10 @@ struct MemberState: Sendable {
     }
 }
 
-/// In a snapshot of a group without seals.
+/// The encoding in the snapshot of a group that has never flushed.
 extension MemberState {
-    /// In the byte of the role. Format 1 has no users who may not write.
+    /// This bit in the byte of the role says that `mayWrite` is false. Format 1 has no such
+    /// members, so its bytes stay the same.
     private static let silentBit: UInt8 = 0x80
 
     private var roleByte: UInt8 { role.rawValue | (mayWrite ? 0 : Self.silentBit) }
@@ -124,9 +130,10 @@ extension MemberState {
     }
 }
 
-/// In a row, after the user. Positions are distances from the one before.
+/// The encoding in a packed chat, where it follows the user's id. Each position is written as its
+/// distance from the previous one.
 extension MemberState {
-    /// Between the role and the two lists.
+    /// The number of varints between the role and the two lists, of own messages and of mentions.
     private static let packedNumbersCount = 6
     /// These bits in the byte of the role say which fields of format 4 follow the two lists.
     private static let threadsReadBit: UInt8 = 0x40
@@ -143,10 +150,12 @@ extension MemberState {
         writer.writeVarint(delivered.rawValue - read.rawValue)
         writer.writeVarint(read.rawValue - readOrd)
         writer.writeVarint(changedAt.rawValue)
-        // Most members have never written, or near the chat's last entry.
+        // `newestID` is written as its distance from the chat's last entry, or as 0 if the member
+        // has never written. Both are short for most members.
         let distance = newestID.milliseconds &- end.time.milliseconds
         writer.writeVarint(signed: newestID == .zero ? 0 : distance < 0 ? distance : distance &+ 1)
-        // Nearly always only messages lie between two own ones, and the lowest bit is 0.
+        // Nearly always, only messages lie between two of the member's own. So the number of other
+        // entries is written only if the lowest bit says that there are some.
         writer.writeVarint(count: own.count)
         var previous = OwnMessage(seq: read, ord: readOrd)
         for message in own {

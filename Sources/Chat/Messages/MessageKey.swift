@@ -1,7 +1,8 @@
 internal import Base
 internal import MessageWire
 
-/// Identifies a message within its chat.
+/// Identifies a message within its chat by its sender and client id, so that a retry can be
+/// recognised.
 struct MessageKey: Sendable {
     /// How far the time in an id may be ahead of log time.
     static let aheadMilliseconds: Int64 = 60_000
@@ -37,14 +38,15 @@ extension ClientMessageID {
     }
 }
 
-/// Finds the messages of an `EntryLog` by their ids. A short log is searched instead.
+/// Finds the messages of an `EntryLog` by their client ids. A short log has no hash index, and is
+/// scanned instead.
 struct MessageIndex: Sendable {
     private static let searchedEntriesMaximum = 16
 
-    /// Offsets from the log's base.
+    /// The entries, as offsets from the log's base.
     private var offsets = HashIndex()
 
-    /// The key's hash; nil if a log with so many entries is searched without it.
+    /// The key's hash; nil if a log with `count` entries is scanned, and so needs none.
     static func hash(of key: MessageKey, amongCount count: Int) -> UInt32? {
         count > searchedEntriesMaximum ? key.hash : nil
     }
@@ -65,7 +67,7 @@ struct MessageIndex: Sendable {
         return offset.map { SequenceNumber(base + UInt64($0) + 1) }
     }
 
-    /// Call it after each entry. `key` is nil unless that has a client id.
+    /// Call it after each entry is added. `key` is nil if the entry has no client id.
     mutating func recordLast(of entries: borrowing EntryLog, key: MessageKey?, hash: UInt32? = nil)
     {
         guard entries.count > Self.searchedEntriesMaximum else { return }
@@ -85,7 +87,7 @@ struct MessageIndex: Sendable {
 extension WallTime {
     static let zero = WallTime(milliseconds: 0)
 
-    /// The time plus `shift`; the end of the range where this would overflow.
+    /// The time plus `shift`. The result saturates instead of overflowing.
     func advanced(byMilliseconds shift: Int64) -> WallTime {
         let (sum, overflows) = milliseconds.addingReportingOverflow(shift)
         return WallTime(milliseconds: overflows ? (shift < 0 ? .min : .max) : sum)

@@ -2,15 +2,15 @@ public import Base
 internal import ChatTypes
 public import MessageWire
 
-// Whatever reads entries does so through an `EntryReading`. The rights of the user are checked when
-// it is made.
+// Answers queries. A query that reads entries becomes an `EntryReading`, which a worker can run.
+// The user's rights are checked when that reading is made.
 extension MessageMachine {
     enum Response {
         case now(MessageAnswer)
         case reading(any EntryReading)
     }
 
-    /// Bounds `badges` on a node without hooks or push services, which never takes them.
+    /// Bounds `badges` on a node without hooks or push services, where nothing calls `takeBadges`.
     private static let badgesMaximum = 16_384
 
     public mutating func serve(_ query: Bytes) -> MachineResponse {
@@ -38,7 +38,8 @@ extension MessageMachine {
         }
     }
 
-    /// Only notifications ask for these totals, so they become badges.
+    /// Only notifications ask for these totals, and put them on the app's icon. So the counted
+    /// chats are recorded in `badges`, for later corrections.
     private mutating func serve(totalsOf users: [ShownChats]) -> MachineResponse {
         let reading = totals(of: users)
         for (shown, totals) in zip(users, reading.users) where badges.count < Self.badgesMaximum {
@@ -64,10 +65,10 @@ extension MessageMachine {
         }
     }
 
-    /// Refuses a query that needs a run.
+    /// Answers from memory. A query that needs a history file is refused.
     public func answer(_ query: Bytes) -> Bytes { answer(to: Self.decode(query)).encoded() }
 
-    /// The same without encoding, for callers on this node.
+    /// Answers from memory without encoding, for callers on this node.
     public func answer(_ query: MessageQuery) -> MessageAnswer { answer(to: .success(query)) }
 
     private func answer(to query: Result<MessageQuery, DecodeFailure>) -> MessageAnswer {
@@ -87,7 +88,7 @@ extension MessageMachine {
         return response(to: decoded) ?? .now(.refused(.notFound))
     }
 
-    /// Nil if the chat does not exist, or the user is no member. Users cannot tell these apart.
+    /// Nil if the chat does not exist, or the user is not a member. Users cannot tell these apart.
     private func response(to query: MessageQuery) -> Response? {
         switch query {
         case .page, .filtered, .start, .search, .members, .positions, .threadPositions, .removals,
@@ -138,7 +139,7 @@ extension MessageMachine {
         }
     }
 
-    /// Answers the queries that members and keys share. Nil for all others.
+    /// Answers the queries that members and server keys share. Nil for all others.
     private func response(to query: MessageQuery, isByKey: Bool) -> Response? {
         switch query {
         case .page(let chat, let user, let anchor, let limit):
@@ -186,7 +187,7 @@ extension MessageMachine {
         var reading = PageReading(
             history: source.history, first: source.first, user: user, anchor: anchor, limit: limit)
         (reading.isOnlyMessages, reading.threads) = (filter.isOnlyMessages, filter.threads)
-        // A chat without an index has no threads.
+        // Threads are stored in the tree of amendments, so a chat without that tree has none.
         if source.history.end.amendments.hasTree,
             let concerns = chats.concerns(of: user, in: chat, without: filter.uncounted)
         {
@@ -208,7 +209,8 @@ extension MessageMachine {
         }
     }
 
-    /// Lends a chat. Nil if it does not exist, or `user` is no member.
+    /// Calls `body` with the chat and the member's index. Nil if the chat does not exist, or `user`
+    /// is not a member.
     @discardableResult
     func withChat<Result>(
         _ chat: ChatID, of user: UserID, _ body: (borrowing ChatState, _ member: Int) -> Result?

@@ -7,23 +7,24 @@ extension MessageMachine {
         chats.withChat(chat) { state, _ in state.membersVersion } ?? 0
     }
 
-    /// The entries of all seals without a run, the oldest first. Only the first of them can pack
-    /// its rows, because each seal's rows build on those of the seal before.
+    /// The flushes whose history file is not written yet, the oldest first. Only the first of them
+    /// can pack its chats, because each flush builds on the packed chats of the previous one.
     public var unwrittenFlushes: [any PendingFlush] {
         chats.unwritten.map { PendingMessageFlush($0, over: chats.packedPartitions) }
     }
 
-    /// Nil unless the part is in memory, because it is no file yet.
+    /// The bytes of an attachment part whose file is not written yet; nil for any other part.
     public func unwrittenBytes(of part: AttachmentPart) -> Bytes? { attachments.unwritten[part] }
 
-    /// Shows the claims on this group's attachments. Each hold has one.
+    /// Visits the claims on this group's attachments. That covers holds too, since each hold has a
+    /// claim.
     public func forEachClaim(_ body: (AttachmentClaim) -> Void) {
         attachments.records.visitAll { id, record in
             for claim in record.claims { body(AttachmentClaim(id, for: claim.place)) }
         }
     }
 
-    /// Shows the claims that this group's messages need, once for each message.
+    /// Visits the claims that this group's messages need, once for each message.
     public func forEachNeededClaim(_ body: (AttachmentClaim) -> Void) {
         uses.visitAll { id, chat in body(AttachmentClaim(id, for: .messages(of: chat))) }
     }

@@ -2,13 +2,14 @@ public import Base
 internal import ChatTypes
 public import MessageWire
 
-// What a leader streams. It makes an event when it sends it, so an entry has its state of then.
+// The events that a leader streams to the readers' nodes. The leader makes each event when it sends
+// it, so an entry includes the edits and deletions up to that moment.
 extension MessageMachine {
     /// Changes up to this log index have no events any more: their entries have left memory.
     public var forgottenThrough: LogIndex { chats.forgottenThrough }
 
-    /// Adds the events for those readers for whom `isHere` holds. There are two if only some of
-    /// them may see an entry's content.
+    /// Adds the events for those readers for whom `isHere` holds. A change becomes two events if
+    /// only some of these readers may see the entry's content.
     public func addEvents(
         of change: AppliedChange, where isHere: (UserID) -> Bool, to events: inout [DeliveryEvent]
     ) {
@@ -50,7 +51,8 @@ extension MessageMachine {
         }
     }
 
-    /// Usually these are all readers, or those of the event before. Then nothing is copied.
+    /// The readers for whom `isHere` holds. Usually these are all readers, or the same as for the
+    /// previous event, and the existing array is then reused.
     private static func readers(
         among all: [UserID], where isHere: (UserID) -> Bool, after events: [DeliveryEvent]
     ) -> [UserID] {
@@ -65,7 +67,8 @@ extension MessageMachine {
         return sharedCount == count && earlier.count == count ? earlier : all.filter(isHere)
     }
 
-    /// Writes the bytes of the same events, and returns their number. It decodes no plain entry.
+    /// Writes the events of `addEvents` as bytes, and returns their number. It does not decode an
+    /// entry that can be pushed as it is stored.
     public func encodeEvents(
         of change: AppliedChange, where isHere: (UserID) -> Bool, into writer: inout ByteWriter
     ) -> Int {
@@ -113,8 +116,8 @@ extension MessageMachine {
         return .marked(mark, left: left, others: others, membersCount: UInt16(audience.count))
     }
 
-    /// Whether the chat's newest log shows that the entry is its own present state for everybody.
-    /// Gateways check its lifetime when they send it.
+    /// Whether the stored entry can be pushed unchanged to every reader, because no later amendment
+    /// or erasure can affect it. Gateways check its lifetime when they send it.
     private static func isPushedAsStored(
         _ seq: SequenceNumber, of log: borrowing EntryLog, _ erased: SortedMap<UserID, UInt64>
     ) -> Bool {
@@ -146,7 +149,8 @@ extension MessageMachine {
         else { return [.appended(chat: chat, entry: entry, readers: readers, removed: removed)] }
         var (seeing, others) = ([UserID](), [UserID]())
         for user in readers {
-            // A user who has left gets no later text, and the chat forgets when that user joined.
+            // A user who has left must not get a text from a later edit. The chat also no longer
+            // knows when that user joined, and so which messages the user could read.
             let maySee =
                 if let member = state.memberIndex(of: user) {
                     state.lowestReadable(by: member) <= entry.message
@@ -155,7 +159,7 @@ extension MessageMachine {
                 }
             if maySee { seeing.append(user) } else { others.append(user) }
         }
-        // Only a `leave` removes a user.
+        // `removed` is nil here, because only a `leave` removes a user, and that has no body.
         return [(entry, seeing), (entry.withheld, others)].filter { !$0.1.isEmpty }.map {
             .appended(chat: chat, entry: $0.0, readers: $0.1, removed: nil)
         }

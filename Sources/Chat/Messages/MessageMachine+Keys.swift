@@ -2,11 +2,11 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-// Server keys that manage all chats read and post without being members. Since format 4.
+// Since format 4, server keys that manage all chats can read and post without being members.
 
 extension ChatTable {
-    /// Lends a chat for a query. Nil if it does not exist or is deleted, or the user is neither a
-    /// member nor a key.
+    /// Calls `body` with the chat. Nil if the chat does not exist or is deleted, or if the user is
+    /// neither a member nor a server key.
     func withChat<Result>(
         _ chat: ChatID, for user: UserID, isByKey: Bool, _ body: (borrowing ChatState) -> Result?
     ) -> Result? {
@@ -18,7 +18,7 @@ extension ChatTable {
         }
     }
 
-    /// A key reads a chat from its first entry on, also if its bot has joined later.
+    /// A server key reads a chat from its first entry on, even if its bot has joined later.
     func readable(_ chat: ChatID, by user: UserID, isByKey: Bool) -> ReadableChat? {
         guard isByKey else { return readable(chat, by: user) }
         return withChat(chat, for: user, isByKey: true) {
@@ -28,7 +28,8 @@ extension ChatTable {
 }
 
 extension MessageMachine {
-    /// One chat as a key sees it. If its bot is no member, nothing is unread and `read` is 0.
+    /// The row of one chat as a server key sees it. If the key's bot is not a member, nothing is
+    /// unread and `read` is 0.
     func row(of chat: ChatID, forKeyOf bot: UserID, without hidden: HiddenMessages) -> HeadsReading?
     {
         chats.withChat(chat, for: bot, isByKey: true) { stored in
@@ -37,7 +38,7 @@ extension MessageMachine {
             let isOutsider = state.memberIndex(of: bot) == nil
             state.history = .all
             if isOutsider {
-                // All parts of a row are made for a member, so the bot joins this copy.
+                // The code that makes a row needs a member, so the bot joins this copy of the chat.
                 let joined = MemberState(
                     ChatMember(user: bot, role: .member), joined: state.head,
                     ord: state.entries.ord, at: .zero)
@@ -54,20 +55,22 @@ extension MessageMachine {
 }
 
 extension ChatState {
-    /// Whether the post has an admin's rights because it is a key's. A key removes in every chat.
-    /// It adds only to groups, since direct chats show no senders' names, and it cannot encrypt for
-    /// a sealed one.
+    /// Whether the post has an admin's rights because it comes from a server key. Such a key can
+    /// delete messages and reactions in every chat. It can add entries only to group chats, since
+    /// direct chats show no senders' names. End-to-end encrypted chats are excluded, because the
+    /// key cannot encrypt for them.
     func admitsKey(with post: Post) -> Bool {
         guard post.isByKey else { return false }
         return post.isRemoval || recent != nil && kind == .group && !takesOnlyCiphertext
     }
 
-    /// For a sender who is no member, and whom the chat does not admit as a key.
+    /// The refusal for a sender who is not a member, and whom the chat does not admit as a server
+    /// key.
     func refusalOfOutsider(with post: Post) -> MessageRefusal {
         post.isByKey && recent != nil ? .notAllowed : .notFound
     }
 
-    /// Notes that a key adds an entry although its bot is no member.
+    /// Records that a server key adds an entry although its bot is not a member.
     mutating func recordOutsider(with post: Post) {
         newestFormerID = max(newestFormerID, post.clientID.time)
         if !post.isRemoval { recordFormerAuthor(post.sender) }

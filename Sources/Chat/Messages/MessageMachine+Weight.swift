@@ -1,12 +1,13 @@
 public import Base
 
 extension MessageMachine {
-    /// What a group with some of the partitions would have.
+    /// How large a group with only some of the partitions would be.
     public struct Weight: Sendable {
-        /// The size of its snapshot without unsealed entries and parts, which need no split to go.
+        /// The size of its snapshot. Unflushed entries and attachment parts are left out, because a
+        /// flush removes them from the state without a split.
         public let stateBytes: Int
         public let entriesCount: Int
-        /// The attachments on its disks.
+        /// The size of the attachments on its disks.
         public let attachmentBytes: Int
     }
 

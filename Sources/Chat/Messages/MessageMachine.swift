@@ -4,15 +4,32 @@ public import MessageWire
 import Placement
 internal import Settings
 
-/// The state machine of a message group: for each chat its members with their positions, and
-/// its entries since the last seal.
+/// The state machine of a message group: for each chat its members, how far they have read, and its
+/// entries since the last flush.
+///
+/// All devices must see a chat's messages in the same order, and a removed member must get none
+/// that follow the removal. So each chat is one log of entries, numbered by `seq`, and joins and
+/// leaves are entries in that log too. Who may read an entry follows from the entries before it.
+///
+/// History grows without bound, but this state must fit in memory, and `apply` cannot wait for a
+/// disk. So a flush command moves the entries out of the state into an immutable history file, as
+/// in an LSM tree. Only a small packed record of each chat stays, its "row". If a command depends
+/// on flushed entries, the leader reads them first, and puts its `Findings` into the log with the
+/// command.
+///
+/// For example, chat 17 has 120 entries when the group flushes. Anna's next message becomes entry
+/// 121, which needs only the row. If Ben then reacts to entry 80, the leader reads that entry from
+/// the history file. Every replica applies the reaction as entry 122 without reading a file.
+///
+/// An "open" chat is one that commands have touched since the last flush, and open entries are
+/// those that are not flushed yet.
 public struct MessageMachine: ReplicatedMachine {
     public typealias Effect = AppliedChange
 
     struct Totals: Equatable, Sendable {
         var chats = 0
         var entries = 0
-        /// Since the last seal.
+        /// The messages since the last flush, and the memory of all entries since then.
         var openMessages = 0
         var openBytes = 0
 
@@ -25,16 +42,17 @@ public struct MessageMachine: ReplicatedMachine {
         }
     }
 
-    /// A command that begins with it is a seal, and has the seal's stamp.
+    /// A command that begins with this tag is a flush. The rest of it is the flush's stamp, a
+    /// number that the leader has chosen.
     static let flushTag: UInt8 = 5
 
     public let group: ReplicaGroupID
     private(set) var rules = MessageRules()
-    /// The partitions of this group: all, as long as the rules do not say how many groups share
-    /// them.
+    /// The partitions of this group. It has all of them until the rules in its log say how the
+    /// partitions are divided.
     private var ownPartitions = 0..<Limits.partitionsCount
     private(set) var hasLoggedRules = false
-    /// As the rules say; nil before their second version.
+    /// The timeline that the log's rules name; nil before their second version.
     private(set) var timeline: Timeline?
     private var descent: Descent?
     var chats = ChatTable()
@@ -44,18 +62,20 @@ public struct MessageMachine: ReplicatedMachine {
     private(set) var userChats = UserChats()
     private(set) var departures = Departures()
     private(set) var hooks = HookPositions()
-    /// Of the last command. The index never decreases.
+    /// The log index and the log time of the last command. The index never decreases.
     private(set) var applied: AppliedPosition
     private(set) var totals = Totals()
     private(set) var recentIDs: RecentClientIDs = RecentClientIDs()
-    /// At least the newest time in the ids of all sealed messages. It only saves lookups, so it is
-    /// no replicated state.
+    /// No flushed message has a client id with a later time. It only saves lookups, so it is not
+    /// replicated state.
     private(set) var newestFlushedID = WallTime.zero
-    /// Of all chats.
+    /// The time of the newest entry in any chat.
     private(set) var newestEntryTime = WallTime.distantPast
-    /// Since the last seal. Only leaders count, so it is no replicated state.
+    /// How much searches have scanned since the last flush. Only leaders count this, so it is not
+    /// replicated state.
     var openScans = OpenScans()
-    /// What this leader has counted since the node last took them. It is no replicated state.
+    /// The unread totals that this leader has calculated for notifications since the last
+    /// `takeBadges`. They are not replicated state.
     var badges: [BadgeShare] = []
 
     public init(group: ReplicaGroupID) {
@@ -82,9 +102,9 @@ public struct MessageMachine: ReplicatedMachine {
         newestFlushedID = recentIDs.newestID
     }
 
-    /// Collects what follows from a restored chat.
+    /// Adds a chat that was read from a snapshot to the totals and the derived tables.
     private mutating func record(_ chat: ChatState) {
-        // A sealed chat is restored without entries, so it adds nothing to the open totals.
+        // A flushed chat is restored without entries, so it adds nothing to the open totals.
         totals.add(chat, isOpen: true)
         newestEntryTime = max(newestEntryTime, chat.entries.end.time)
         recentIDs.assumeAll(
@@ -117,7 +137,7 @@ public struct MessageMachine: ReplicatedMachine {
 
     public mutating func follow(_ rules: MachineRules) {
         timeline = rules.timelines.current
-        // A leader needs it for lookups before it has applied a command.
+        // A leader needs the format for its lookups even before it has applied a command.
         follow(rules.format)
         chats.retentionSeconds = rules.limits.retentionSeconds
         descent = rules.descent
@@ -160,19 +180,20 @@ public struct MessageMachine: ReplicatedMachine {
         Appendix(attachments: attachments, uses: uses, erasures: chats.erasures, stamps: stamps)
     }
 
-    // MARK: Seals
+    // MARK: Flushes
 
     public static var keepsHistory: Bool { true }
 
     public var lastFlush: HistoryFlush { chats.lastFlush }
 
-    /// Chats count a quarter: a seal that frees little but rows costs as much as any other.
+    /// The size by which a flush becomes due. The open chats' own memory counts only a quarter,
+    /// because a flush that frees few entries costs as much as any other.
     public var openBytes: Int {
         max(totals.openBytes + attachments.openBytes, chats.openChatsBytes / 4)
     }
 
     public var wantsFlush: Bool {
-        // A leader makes no lookups before the first seal.
+        // `needsDates` calls for a lookup, and a leader makes none before the first flush.
         chats.erasures.wantsFlush || isRemovalDue(at: applied.time)
             || lastFlush.number == 0 && needsDates || openScans.justifyFlush
             || attachments.bucket?.isFlushOrdered == true
@@ -191,7 +212,7 @@ public struct MessageMachine: ReplicatedMachine {
     /// The memory of the packed rows.
     public var rowBytes: Int { chats.rowBytes }
 
-    /// About the memory of the chat lists that `serve` has kept.
+    /// Roughly the memory of the chat lists that `serve` has cached.
     public var keptListBytes: Int { chats.lists.bytesCount }
 
     public func flushCommand(stamp: UInt64) -> Bytes {
@@ -248,13 +269,14 @@ public struct MessageMachine: ReplicatedMachine {
         let plain = command.withUnsafeBytes { bytes in
             PlainPost(bytes).flatMap { carryOut($0, into: &effects) }
         }
-        // The only effect of most messages is their entry.
+        // Most messages have no effect but their entry, so there are no receipts to collect.
         if let plain, effects.count == start + 1 { return plain }
         defer { effects.addReceipts(from: start) }
         return plain ?? outcome(decoding: command, into: &effects)
     }
 
-    /// Nil unless the message is added: repeats and refusals take the general path.
+    /// The fast path for a message with only a text. Nil unless the message is added: retries and
+    /// refusals take the general path.
     private mutating func carryOut(
         _ post: PlainPost, into effects: inout [AppliedChange]
     ) -> MessageOutcome? {
@@ -327,7 +349,8 @@ public struct MessageMachine: ReplicatedMachine {
             }
             return MessageOutcome(repair(change, to: image, into: &effects))
         case .mark(let marks):
-            // The members' marks count in any case. A refusal says that some other mark did not.
+            // All marks of members are applied. A refusal says only that some other mark was
+            // ignored.
             var isRefused = marks.isEmpty
             for mark in marks where !carryOut(mark, knowing: findings, into: &effects) {
                 isRefused = true
@@ -403,7 +426,7 @@ public struct MessageMachine: ReplicatedMachine {
         return reply
     }
 
-    /// Returns whether the chat has one more entry.
+    /// Updates the totals after a command. Returns whether the chat has got a new entry.
     @discardableResult
     private mutating func recordGrowth(from bytes: Int, _ partition: Int, _ slot: Int) -> Bool {
         let growth = chats.open[partition].chats[slot].entries.memoryBytes - bytes
@@ -433,7 +456,7 @@ public struct MessageMachine: ReplicatedMachine {
         recordGrowth(from: before, partition, slot)
         for case .deleted(let chat, _, let members) in effects[earlier...] {
             recordDeletion(of: chat, avatar: avatar)
-            // After a loss, the members here may be others than those that the change names.
+            // After a recovery, the members here may differ from those that the change names.
             change.action = .delete(members: members)
         }
         list(change, in: partition, slot)
@@ -441,7 +464,8 @@ public struct MessageMachine: ReplicatedMachine {
         return reply
     }
 
-    /// Notes who has come or gone by a change that was applied, now or earlier.
+    /// Updates `userChats` and `departures` for the users whom a change adds or removes. The change
+    /// may be a retry that was applied earlier.
     private mutating func list(_ change: MembershipChange, in partition: Int, _ slot: Int) {
         if isPlanted(.joinNotListed), change.version > 1 { return }
         for user in change.action.users {
@@ -476,7 +500,7 @@ public struct MessageMachine: ReplicatedMachine {
         return reply
     }
 
-    /// Returns false and changes nothing if the user is no member of the chat.
+    /// Returns false and changes nothing if the user is not a member of the chat.
     private mutating func carryOut(
         _ mark: Mark, knowing findings: Findings, into effects: inout [AppliedChange]
     ) -> Bool {
@@ -510,7 +534,7 @@ public struct MessageMachine: ReplicatedMachine {
 }
 
 extension MembershipChange.Action {
-    /// The users who may come or go by it.
+    /// The users whom the change may add or remove.
     fileprivate var users: [UserID] {
         switch self {
         case .create(_, _, _, let members, _, _, _), .join(let members): members.map(\.user)

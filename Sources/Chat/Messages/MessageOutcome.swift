@@ -26,7 +26,8 @@ public struct MessageOutcome: MachineReply {
         MessageOutcome(.refused(refusal))
     }
 
-    /// Slower than `encoded`, because it copies the recipients.
+    /// The outcome as a `MessageReply`. This is slower than `encoded`, because it copies the
+    /// recipients.
     var reply: MessageReply {
         switch form {
         case .added(var posted, let sender):
@@ -36,14 +37,14 @@ public struct MessageOutcome: MachineReply {
         }
     }
 
-    /// The same outcome of a post that the app's check has changed.
+    /// This outcome, marked to say that the app's check has changed the post.
     var markedAsChanged: MessageOutcome {
         guard case .posted(var posted) = reply else { return self }
         posted.isChanged = true
         return MessageOutcome(.posted(posted))
     }
 
-    /// The `MessageReply`.
+    /// The bytes of the `MessageReply`.
     public func encoded() -> Bytes {
         var writer = ByteWriter(reserving: 64)
         encode(into: &writer)

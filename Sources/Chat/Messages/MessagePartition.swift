@@ -2,7 +2,7 @@ internal import Base
 
 /// The unpacked chats of one partition.
 struct MessagePartition: Sendable {
-    /// The place of each chat in `chats`. Only used for look-ups.
+    /// The index of each chat in `chats`. Used only for lookups, so its order does not matter.
     private var slots = HashTable<ChatID, Int>()
     /// In the order in which they were added.
     var chats: [ChatState] = []
@@ -20,7 +20,7 @@ struct MessagePartition: Sendable {
         chats.append(chat)
     }
 
-    /// In order of their chats' ids.
+    /// The indexes of `chats`, in the order of the chats' ids.
     var sortedSlots: [Int] { chats.indices.sorted { chats[$0].chat < chats[$1].chat } }
 
     var encodedBytesEstimate: Int {

@@ -4,11 +4,12 @@ internal import MessageWire
 /// The settings of the state machine that the commands of a chat depend on.
 struct MessageRules: Sendable {
     var limits = MachineLimits()
-    /// The log's rules name this format.
+    /// The cluster format that the log's rules name.
     var format: ClusterFormat = .first
-    /// The users whose messages are erased.
+    /// The erased users, each with the number of the first flush after the erasure.
     var erased = SortedMap<UserID, UInt64>()
-    /// The expiry at log time. Since format 4, a plain message without `seen` does not update it.
+    /// Judges expiry at the command's log time. Since format 4, a plain message without `seen` does
+    /// not need it, so it is not updated for such a command.
     var expiry = Expiry()
 
     @inline(__always) func has(_ feature: Feature) -> Bool { format.has(feature) }

@@ -1,16 +1,16 @@
 internal import Base
 
-/// What a group knows of attachments, deleted texts and its earlier seals.
+/// What a group knows of attachments, deleted texts and its earlier flushes.
 struct Appendix: Sendable {
     var attachments = AttachmentTable()
     var uses = AttachmentUses()
     var erasures = Erasures()
     var stamps = FlushStamps()
 
-    /// The stamps do not count, because a snapshot has them in a place of their own.
+    /// The stamps do not count, because a snapshot stores them separately.
     var isEmpty: Bool { attachments.isEmpty && uses.isEmpty && erasures.isEmpty }
 
-    /// About its size in a snapshot.
+    /// Roughly its size in a snapshot.
     var bytesEstimate: Int {
         144 * attachments.records.count + 32 * uses.count + (attachments.bucket?.bytesEstimate ?? 0)
             + 8 * stamps.values.count
@@ -23,12 +23,12 @@ struct Appendix: Sendable {
 /// | --- | --- | --- |
 /// | 1 | | chats with all their entries |
 /// | 2 | positions of hooks | the same |
-/// | 3 | the last seal; positions of hooks, if any | its sheet; open chats with their entries |
-/// | 4 | the same as 3, before the first seal | the same |
+/// | 3 | the last flush; positions of hooks, if any | packed chats; open chats with their entries |
+/// | 4 | the same as 3, before the first flush | the same |
 ///
 /// A group writes the oldest version that can express its state. If the top bit of the version is
-/// set, an `Appendix` stands before the partitions. If the next bit is set, the stamps of the seals
-/// follow it.
+/// set, an `Appendix` stands before the partitions. If the next bit is set, the stamps of the
+/// flushes follow it.
 struct MessageSnapshot: MachineSnapshot {
     private enum Version: UInt8, ByteCodable {
         case whole = 1, hooks = 2, flushed = 3, rows = 4
@@ -44,11 +44,13 @@ struct MessageSnapshot: MachineSnapshot {
     let appendix: Appendix
     let lastFlush: HistoryFlush
     let packedPartitions: [PackedPartition]
-    /// Tables that the sheets do not contain yet. The bytes are the same as if they did.
+    /// Flushed tables that `packedPartitions` does not contain yet. The snapshot's bytes are the
+    /// same as if it did.
     var unwritten: ArraySlice<HeldTable> = []
     var open: [MessagePartition]?
 
-    /// Before the first seal it looks at all chats.
+    /// The oldest version that can express the state. Before the first flush, this must look at all
+    /// chats.
     private func version() -> Version {
         if lastFlush.number > 0 { return .flushed }
         if open?.contains(where: { $0.chats.contains(where: \.needsRow) }) == true { return .rows }
@@ -66,7 +68,7 @@ struct MessageSnapshot: MachineSnapshot {
         for partition in packedPartitions.indices { encode(partition, as: version, into: &writer) }
     }
 
-    /// A hash of the same bytes that needs memory for one partition only.
+    /// A hash of the snapshot's bytes. It encodes one partition at a time, to save memory.
     var digest: UInt64 {
         var writer = ByteWriter()
         let version = version()
@@ -122,7 +124,7 @@ struct MessageSnapshot: MachineSnapshot {
 }
 
 extension MessageSnapshot {
-    /// - Parameter visit: sees the present state of each chat.
+    /// - Parameter visit: is called once with the newest state of each chat.
     init(decoding bytes: Bytes, visit: (ChatState) -> Void) throws(DecodeFailure) {
         var reader = ByteReader(bytes)
         let number = try reader.read(UInt8.self)

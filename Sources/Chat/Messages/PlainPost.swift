@@ -1,7 +1,8 @@
 internal import Base
 internal import MessageWire
 
-/// A `MessageCommand.post` with nothing but a text, as nearly all commands are, read where it is.
+/// A `MessageCommand.post` with nothing but a text, as nearly all commands are. Its fields are read
+/// in place, without decoding the command.
 ///
 /// It points into the command's bytes, so it must not outlive the call that lends them.
 struct PlainPost {
@@ -12,12 +13,12 @@ struct PlainPost {
     let seen: SequenceNumber?
     let follows: ClientMessageID?
 
-    /// After the tag, the chat, the sender and the id.
+    /// The body comes after the tag, the chat, the sender and the client id.
     private static let bodyOffset = 33
-    /// After the text: no reply, no mentions, no attachments.
+    /// The zero bytes after the text: no `replyTo`, no mentions, no attachments.
     private static let zerosCount = 9
 
-    /// Nil for all other bytes.
+    /// Nil unless the bytes are a post with only a text.
     init?(_ command: UnsafeRawBufferPointer) {
         func word(at offset: Int) -> UInt64 {
             UInt64(littleEndian: command.loadUnaligned(fromByteOffset: offset, as: UInt64.self))
@@ -47,7 +48,7 @@ struct PlainPost {
         UnsafeRawBufferPointer(rebasing: body[4..<body.count - Self.zerosCount])
     }
 
-    /// What `encodeContent` writes.
+    /// The number of bytes that `encodeContent` writes.
     var contentBytes: Int { body.count + 40 }
 
     /// Writes its entry as `ChatEntry.encodeContent` does.

@@ -1,12 +1,12 @@
 internal import Base
 internal import MessageWire
 
-/// The parts of a row that only chats with threads, commits or expiry have.
+/// The parts of a chat's state that only chats with threads, MLS commits or expiry have.
 struct RareFields: Sendable {
     var lastReply: LastReply?
     var commits = Commits()
-    /// Of the messages that will expire, and count as mentions. It can have further messages
-    /// until the next seal.
+    /// The lifetimes of the expiring messages that are unread mentions. Messages that were read
+    /// since stay here until the next flush.
     var lifetimes = SortedMap<SequenceNumber, Lifetime>()
 
     init() {}
@@ -37,7 +37,7 @@ extension ChatState {
         }
     }
 
-    /// The message at `seq` mentions somebody.
+    /// Remembers when the message at `seq`, which mentions somebody, expires.
     mutating func recordLifetime(_ lifetime: Lifetime?, of seq: SequenceNumber, _ expiry: Expiry) {
         if let lifetime, expiry.end(of: lifetime) != nil { rare.lifetimes[seq] = lifetime }
     }

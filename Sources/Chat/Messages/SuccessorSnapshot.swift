@@ -1,9 +1,11 @@
 internal import Base
 
-/// The state with which a successor begins: that of its parent, cut to its own partitions.
+/// The state with which a successor in a split begins: that of its parent, cut to its own
+/// partitions.
 ///
-/// It keeps the parent's log index, time and seals, so rows and runs stay as they are. Before
-/// format 6 it also keeps all `Erasures`, because earlier releases must make the same successor.
+/// It keeps the parent's log index, time and flushes, so the packed chats and the history files
+/// stay as they are. Before format 6 it also keeps all `Erasures`, because nodes of earlier
+/// releases must make the same successor.
 struct SuccessorSnapshot: MachineSnapshot {
     let parent: MessageSnapshot
     let partitions: PartitionRange

@@ -1,18 +1,18 @@
 internal import Base
 internal import ChatTypes
 
-/// What edits and a deletion have made of one message.
+/// The combined effect of all edits and the deletion of one message.
 struct AmendedState: Hashable, Sendable {
     var isDeleted = false
     /// The newest edit. It has the present text.
     var edit: SequenceNumber?
-    /// The newest edits that give each field. Without one the message's own field holds.
+    /// For each field, the newest edit that has set it. Nil if the message's own value still holds.
     var dataEdit: SequenceNumber?
     var mentionsEdit: SequenceNumber?
     var mentionsAllEdit: SequenceNumber?
     var attachmentsEdit: SequenceNumber?
 
-    /// Takes the next amendment of the message.
+    /// Applies the next amendment of the message.
     mutating func follow(_ record: AmendmentRecord) {
         switch record.amendment.action {
         case .delete: isDeleted = true
@@ -32,7 +32,7 @@ extension AmendedState: ByteCodable {
         writer.write(isDeleted)
         for seq in [edit, dataEdit, mentionsEdit, mentionsAllEdit, attachmentsEdit] {
             writer.writeVarint(seq?.rawValue ?? 0)
-            // The others are edits too.
+            // If there is no edit, the remaining fields are nil too, and are not written.
             if edit == nil { break }
         }
     }
@@ -50,16 +50,17 @@ extension AmendedState: ByteCodable {
     }
 }
 
-/// What all amendments have made of one message. It does not grow with their number.
+/// The present state of one message after all its amendments: edits, deletion and reactions. It
+/// also holds the message's thread. Its size does not depend on how often the message was amended.
 struct AmendmentSummary: Hashable, Sendable {
     var state = AmendedState()
     var reactions = StandingReactions()
     @OnHeap var thread: MessageThread?
 
-    /// About what it takes in a run.
+    /// Roughly its size in a history file.
     var bytesEstimate: Int { reactions.bytesEstimate + (thread?.bytesEstimate ?? 0) }
 
-    /// Takes the next amendment of the message.
+    /// Applies the next amendment of the message.
     mutating func follow(_ record: AmendmentRecord) {
         state.follow(record)
         switch record.amendment.action {

@@ -2,16 +2,18 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// Finds what amendments have made of messages of a chat. It keeps the nodes that it has read, so
-/// neighbours share their path.
+/// Looks up the edits, deletions, reactions and threads of a chat's messages in its
+/// `AmendmentTree`. It caches the nodes that it has read, because neighbouring messages share most
+/// of their path.
 struct AmendmentCursor {
     let history: ChatHistory
     private var records: RecordCursor
     private var block: [EntryChunk] = []
-    /// Only used for look-ups.
+    /// Used only for lookups, so its order does not matter.
     private var nodes: [NodePlace: AmendmentTree] = [:]
-    /// The node of level 1 that `isUntouched` found last, or an empty one. It also answers for the
-    /// siblings of `parentSearch.target`, unless they need earlier amendments.
+    /// The node of level 1 that `isUntouched` found last, or an empty node. It is reused for the
+    /// siblings of `parentSearch.target`, unless their search must reach back to earlier
+    /// amendments.
     private var parent = AmendmentTree(number: 0)
     private var parentSearch = (target: SequenceNumber.zero, earlier: UInt64.max)
 
@@ -20,8 +22,8 @@ struct AmendmentCursor {
         records = RecordCursor(history, asOf: history.end.amendments)
     }
 
-    /// - Parameter seq: amendments up to this entry may be missing. If it is in memory, nothing is
-    ///   loaded.
+    /// - Parameter seq: the caller does not need amendments up to this entry, so the result may
+    ///   lack them. If this entry is in memory, no file is read.
     mutating func state(
         of target: SequenceNumber, after seq: SequenceNumber? = nil, _ load: ChunkLoader
     ) throws(FlushedPlace) -> AmendedState {
@@ -32,7 +34,7 @@ struct AmendmentCursor {
             .reduce(into: AmendedState()) { $0.follow($1) }
     }
 
-    /// The reactions that `reader` is shown.
+    /// The reactions as `reader` sees them.
     mutating func reactions(
         of target: SequenceNumber, to reader: UserID, _ load: ChunkLoader
     ) throws(FlushedPlace) -> [Reaction] {
@@ -49,7 +51,7 @@ struct AmendmentCursor {
         hasAmendments(after: first) ? try summary(of: first, after: first, load)?.thread : nil
     }
 
-    /// Whether the index has nothing about the message.
+    /// Whether the message has no amendments and no thread.
     mutating func isUntouched(_ target: SequenceNumber, _ load: ChunkLoader) throws(FlushedPlace)
         -> Bool
     {
@@ -69,7 +71,8 @@ struct AmendmentCursor {
         history.end.amendments.last > seq
     }
 
-    /// Nil if the tree does not have the message, and perhaps if nothing follows `seq`.
+    /// Nil if the tree does not have the message. It may also be nil if the message has no
+    /// amendment after `seq`.
     private mutating func summary(
         of target: SequenceNumber, after seq: SequenceNumber, _ load: ChunkLoader
     ) throws(FlushedPlace) -> AmendmentSummary? {
@@ -96,7 +99,8 @@ struct AmendmentCursor {
         return nil
     }
 
-    /// A node on the path to `target`, from the log that has made it or from a run.
+    /// A node on the path to `target`: from the `EntryLog` that has written it if that is in
+    /// memory, and otherwise from a history file.
     mutating func node(
         at place: NodePlace, toward target: SequenceNumber, _ load: ChunkLoader
     ) throws(FlushedPlace) -> AmendmentTree {
@@ -112,7 +116,8 @@ struct AmendmentCursor {
         return node
     }
 
-    /// The copies of those replies that only runs have, and of their neighbours. Both ascend.
+    /// The `ReplyCopies` of those replies that are no longer in memory, and of the others in the
+    /// same bundles. `replies` and the result are ascending.
     mutating func copies(of replies: [MessageThread.Reply], _ load: ChunkLoader)
         throws(FlushedPlace)
         -> [EncodedEntry]
@@ -120,7 +125,7 @@ struct AmendmentCursor {
         var (copies, last) = ([EncodedEntry](), UInt64(0))
         let flushedHead = history.flushedEnd.head
         copies.reserveCapacity(replies.count)
-        // The newest first, since each run names only the one before.
+        // The newest first, because each history file points only to the previous one.
         for reply in replies.reversed() where reply.seq <= flushedHead && reply.bundle != last {
             last = reply.bundle
             let place = NodePlace(number: last, level: ReplyCopies.level)
@@ -130,7 +135,7 @@ struct AmendmentCursor {
         return copies
     }
 
-    /// Nil if the run has no item there.
+    /// Reads a node or a bundle from a history file. Nil if the file has no item at this place.
     private mutating func read<Value>(
         at place: NodePlace, _ load: ChunkLoader, as decode: (Bytes) throws(DecodeFailure) -> Value
     ) throws(FlushedPlace) -> Value? {
@@ -146,7 +151,8 @@ struct AmendmentCursor {
 }
 
 extension ChatHistory {
-    /// Nil if only runs have the amendment with this number.
+    /// The log in memory that has the amendment with this number; nil if only history files have
+    /// it.
     func log(withAmendment number: UInt64) -> EntryLog? {
         newest.base.amendments.count < number
             ? newest : older.first { $0.base.amendments.count < number }
@@ -158,7 +164,8 @@ extension ChatHistory {
             flush: flushedEnd.amendments.flush)
     }
 
-    /// 0 if only runs have the entry.
+    /// The number of amendments before the log in memory that contains `seq`; 0 if that entry is
+    /// not in memory.
     @inline(__always)
     fileprivate func amendmentsCount(beforeLogWith seq: SequenceNumber) -> UInt64 {
         if newest.base.head < seq { return newest.base.amendments.count }

@@ -2,7 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// An amendment without the text of an edit. Before format 3 a chat's index is a list of these.
+/// An amendment (an edit, a deletion, a reaction or a pin), without the text of an edit. Before
+/// format 3, a chat's index of amendments is a list of these records.
 struct AmendmentRecord: Sendable {
     let seq: SequenceNumber
     let user: UserID
@@ -15,7 +16,7 @@ struct AmendmentRecord: Sendable {
 extension AmendmentRecord {
     init?(_ entry: borrowing ChatEntry, at seq: SequenceNumber) {
         guard var amendment = entry.amendment else { return nil }
-        // The bytes are a part of a command or a snapshot, which the record must not keep alive.
+        // The emoji is a slice of a command or a snapshot. Copying it lets that buffer be freed.
         if case .react(let emoji, let isOn) = amendment.action {
             amendment.action = .react(emoji: emoji.detached(), isOn: isOn)
         }
@@ -25,23 +26,24 @@ extension AmendmentRecord {
     }
 }
 
-/// What follows from a chat's amendments up to some position. They are numbered from 1, in the
-/// order of their entries. Each change of a thread counts as one more.
+/// The state of a chat's index of amendments at some position. Amendments are numbered from 1, in
+/// the order of their entries. Each change of a thread gets a number too.
 struct AmendmentPosition: Hashable, Sendable {
     var count: UInt64 = 0
-    /// The entry of the last one.
+    /// The `seq` of the last amendment.
     var last = SequenceNumber.zero
-    /// The last seal with some of them; 0 before the first.
+    /// The last flush that has written amendments of the chat; 0 if none has.
     var flush: UInt64 = 0
-    /// The number from which they go into an `AmendmentTree`; 0 while the index has only records.
+    /// The number of the first amendment that went into an `AmendmentTree`; 0 while the index has
+    /// only records.
     private var firstInTree: UInt64 = 0
-    /// The entry of the one before that.
+    /// The `seq` of the last amendment before `firstInTree`.
     private var lastBeforeTree = SequenceNumber.zero
 
     var hasTree: Bool { firstInTree > 0 }
-    /// How many the index has as records.
+    /// How many amendments the index has as records.
     var recordedCount: UInt64 { hasTree ? firstInTree - 1 : count }
-    /// The entry of the last of these.
+    /// The `seq` of the last amendment that is stored as a record.
     var lastRecorded: SequenceNumber { hasTree ? lastBeforeTree : last }
 
     /// The next amendment and all later ones go into the tree.
@@ -49,14 +51,15 @@ struct AmendmentPosition: Hashable, Sendable {
         if !hasTree { (firstInTree, lastBeforeTree) = (count + 1, last) }
     }
 
-    /// The tree begins where that of a later position does.
+    /// Copies the start of the tree from a later position of the same chat.
     mutating func beginTree(as later: AmendmentPosition) {
         (firstInTree, lastBeforeTree) = (later.firstInTree, later.lastBeforeTree)
     }
 }
 
-/// In a `ChatPosition`. No chat has more records than entries, so a higher count says that there
-/// is a tree, and other chats keep the bytes of format 2.
+/// The bytes within a `ChatPosition`. A chat with a tree adds its head to the stored count. No chat
+/// has more records than entries, so a count above the head says that there is a tree. Chats
+/// without a tree thus keep the bytes of format 2.
 extension AmendmentPosition {
     func encode(upTo head: SequenceNumber, into writer: inout ByteWriter) {
         writer.writeVarint(hasTree ? head.rawValue + count : count)

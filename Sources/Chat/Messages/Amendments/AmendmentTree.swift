@@ -1,8 +1,9 @@
 internal import Base
 
-/// Names one version of a node of a chat's `AmendmentTree`. As an error: the node is not at hand.
+/// Names one version of a node of a chat's `AmendmentTree`. Thrown as an error, it says that this
+/// node is not in memory.
 struct NodePlace: Hashable, Comparable, Error {
-    /// Of the last amendment below the node.
+    /// The number of the last amendment below the node.
     let number: UInt64
     let level: Int
 
@@ -13,18 +14,19 @@ struct NodePlace: Hashable, Comparable, Error {
 
 /// A node of the tree that leads from a message's `seq` to its `AmendmentSummary`.
 ///
-/// Each amendment makes new versions of the nodes on its path, and gives them its number. So a
-/// chat's count of amendments names its root. A log has the nodes that it has changed in memory,
-/// and only the numbers of the others.
+/// History files never change, so the tree is copy-on-write. Each amendment makes new versions of
+/// the nodes on its path, and gives them its number. So a chat's count of amendments names its
+/// root. An `EntryLog` keeps in memory the nodes that it has changed, and only the numbers of the
+/// others.
 ///
-///     level 4    the root, with a child for each 262,144 entries
-///     3, 2, 1    up to 64 children
-///     0          the summary of one message
+/// - Level 4 is the root, with a child for each 262,144 entries.
+/// - A node of level 3, 2 or 1 has up to 64 children.
+/// - Level 0 is the summary of one message.
 struct AmendmentTree: Hashable, Sendable {
     static let rootLevel = 4
     private static let keyBits = 6
 
-    /// Among the children of its parent.
+    /// Tells this node from the other children of its parent.
     private var key: UInt64 = 0
     private(set) var number: UInt64
     /// Ascending by key.
@@ -36,12 +38,12 @@ struct AmendmentTree: Hashable, Sendable {
 
     var isLoaded: Bool { !children.isEmpty || summary != nil }
 
-    /// About what it takes in memory without the nodes below.
+    /// Roughly its size in memory, without the nodes below.
     var bytesEstimate: Int {
         MemoryLayout<Self>.stride * children.count + (summary?.bytesEstimate ?? 0)
     }
 
-    /// - Parameter level: of this node, at least 1.
+    /// - Parameter level: the level of this node, at least 1.
     func child(toward target: SequenceNumber, at level: Int) -> AmendmentTree? {
         let (key, index) = place(of: target, at: level)
         return index < children.count && children[index].key == key ? children[index] : nil
@@ -72,7 +74,8 @@ struct AmendmentTree: Hashable, Sendable {
         }
     }
 
-    /// Follows the path from this root. Nil if the tree does not have the message.
+    /// Follows the path from this root. Nil if the tree does not have the message. It throws the
+    /// place of a node that is neither loaded nor in `flushed`.
     func summary(
         of target: SequenceNumber, knowing flushed: FlushedAmendments?
     ) throws(NodePlace) -> AmendmentSummary? {
@@ -92,7 +95,7 @@ struct AmendmentTree: Hashable, Sendable {
     /// Makes the new versions of this node and of those below it on the path to `target`.
     ///
     /// - Precondition: `summary(of:knowing:)` has found the path.
-    /// - Returns: about how much memory the nodes take that it has loaded.
+    /// - Returns: roughly the memory of the nodes that it has loaded.
     mutating func set(
         _ new: AmendmentSummary, of target: SequenceNumber, at place: NodePlace,
         knowing flushed: FlushedAmendments?
@@ -132,10 +135,12 @@ struct AmendmentTree: Hashable, Sendable {
 /// The bytes of a node.
 ///
 ///     level 0    the summary
-///     others     children, and for each: its key less the one before; the node's number less its
-///                own, and in the lowest bit whether it follows
+///     others     the count of children, and two varints for each child:
+///                - its key minus the previous child's key
+///                - this node's number minus the child's number, shifted left; the lowest bit says
+///                  whether the child's own bytes follow
 extension AmendmentTree {
-    /// - Parameter base: children with a higher number follow. By default none does.
+    /// - Parameter base: children with a higher number are written inline. By default none is.
     func encode(at level: Int, above base: UInt64 = .max, into writer: inout ByteWriter) {
         if let summary { return writer.write(summary) }
         writer.writeVarint(count: children.count)

@@ -3,28 +3,30 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-/// An amendment on its way into a chat.
+/// An edit, a deletion, a reaction or a pin while it is checked and added to a chat.
 struct Amending {
-    /// Its emoji becomes the spelling that the message has.
+    /// The check replaces the emoji of a reaction by the spelling that the message has already.
     var amendment: Amendment
-    /// Whose amendment it is. For a moderator's removal of a reaction, whose reaction.
+    /// The sender. If a moderator removes a reaction, it is the user whose reaction that is.
     let user: UserID
-    /// The first entry that it may refer to.
+    /// The first entry that the amendment may refer to.
     let lowest: SequenceNumber
-    /// Whether the sender may delete the messages of others, and pin in a group.
+    /// Whether the sender may delete the messages of others, and pin in a group chat.
     let isAdmin: Bool
-    /// Whether it goes into the tree, and follows the rules of `Feature.amendmentTrees`.
+    /// Whether the amendment goes into the `AmendmentTree`, and follows the rules of
+    /// `Feature.amendmentTrees`.
     let usesTree: Bool
-    /// What the leader has looked up.
+    /// What the leader has looked up in flushed entries.
     let flushed: (target: TargetState?, index: FlushedAmendments?)
 
-    /// Of the message, once the amendment is checked. There is no summary before format 3.
+    /// The author and the summary of the target message, once the amendment is checked. There is no
+    /// summary before format 3.
     fileprivate(set) var checked: (author: UserID, summary: AmendmentSummary?)?
     fileprivate(set) var facts: TargetState.Facts?
 }
 
 extension ChatState {
-    /// Adds a member's or a key's amendment.
+    /// Adds an amendment from a member or a server key.
     mutating func amend(
         _ post: Post, at position: AppliedPosition, under rules: MessageRules,
         knowing findings: Findings, into effects: inout [AppliedChange]
@@ -63,7 +65,7 @@ extension ChatState {
         return MessageOutcome(.posted(newestEntry(isDuplicate: false)))
     }
 
-    /// Nil if the sender has no business in this chat.
+    /// Nil if the sender is neither a member nor a server key that the chat admits.
     func amending(
         _ post: Post, by member: Int?, under rules: MessageRules, knowing findings: Findings
     ) -> Amending? {
@@ -112,7 +114,8 @@ extension ChatState {
 
     // MARK: The target
 
-    /// The reply to an amendment that adds no entry: a refusal, or that it changes nothing.
+    /// Checks the amendment against its target, and returns nil if it must be added. Otherwise it
+    /// returns a refusal, or the reply that the amendment changes nothing.
     func check(_ amending: inout Amending, under rules: MessageRules) -> MessageReply? {
         let seq = amending.amendment.target
         guard seq >= amending.lowest, seq <= head else { return .refused(.targetMissing) }
@@ -127,7 +130,8 @@ extension ChatState {
                 return .refused(.unreadable)
             }
             if case .react(let emoji, let isOn) = amending.amendment.action {
-                // Clients of format 2 take another spelling for another reaction.
+                // Clients of format 2 would take another spelling of the emoji for a different
+                // reaction.
                 let spelling = found.reactions.spelling(of: emoji)
                 amending.amendment.action = .react(emoji: spelling, isOn: isOn)
             }
@@ -140,19 +144,19 @@ extension ChatState {
         return objection(to: amending, of: target, by: author, under: rules)
     }
 
-    /// The target of a checked amendment. Nil for an import that concerns nobody.
+    /// The target of a checked amendment. Nil for an imported message, which is unread for nobody.
     func message(amendedBy amending: Amending) -> RecentMessage? {
         guard let author = amending.checked?.author,
             recent == nil || amending.facts?.isImported != true
         else { return nil }
-        // Findings of format 2 have no facts.
+        // The `Findings` of format 2 do not have the lifetime.
         let lifetime = amending.facts?.lifetime ?? Lifetime(start: entries.end.time)
         return message(
             at: amending.amendment.target, by: author, lasting: lifetime, in: amending.facts?.thread
         )
     }
 
-    /// Nil if the entry is sealed.
+    /// Nil if the entry is flushed.
     func openTarget(at seq: SequenceNumber) -> TargetState? {
         entries.contains(seq) ? TargetState(entries.entry(at: seq)) : nil
     }
@@ -173,7 +177,8 @@ extension ChatState {
         if target.isDeleted {
             return amendment.action == .delete ? unchanged : .refused(.targetMissing)
         }
-        // An expired message returns if the retention ends before a purge. So it can be deleted.
+        // An expired message comes back if the retention is lifted before a purge. So it must still
+        // be possible to delete or unpin it.
         let isRemoval = amendment.action == .delete || amendment.action == .pin(isOn: false)
         if !isRemoval, rules.expiry.hasEnded(target.facts?.lifetime) {
             return .refused(.targetMissing)
@@ -194,8 +199,8 @@ extension ChatState {
         }
     }
 
-    /// Pins of expired messages give way only when there is no room, since a retention can be
-    /// undone.
+    /// The pins that remain if a further message is pinned. Pins of expired messages are dropped
+    /// only when there is no room, because a retention can be undone.
     private func keptPins(for amending: Amending, _ expiry: Expiry) -> [SequenceNumber] {
         guard pins.count >= Amendment.pinsMaximum, expiry.isUsed else { return pins }
         return pins.filter { seq in
@@ -210,7 +215,7 @@ extension ChatState {
             recipients: [])
     }
 
-    /// Nil only if the leader has failed to look it up.
+    /// The summary of the target message. Nil only if the leader has failed to look it up.
     func summary(
         of target: SequenceNumber, knowing flushed: FlushedAmendments?
     ) -> AmendmentSummary? {
@@ -227,7 +232,7 @@ extension ChatState {
         return summary
     }
 
-    /// Visits the open amendments of `target` from before format 3, the oldest first.
+    /// Visits the unflushed amendments of `target` from before format 3, the oldest first.
     private func visitOpenRecords(of target: SequenceNumber, _ body: (AmendmentRecord) -> Void) {
         let count = Int(
             entries.end.amendments.recordedCount - entries.base.amendments.recordedCount)
@@ -241,7 +246,8 @@ extension ChatState {
 
     /// Adds the entry of a checked amendment, and changes the index, the pins and the mentions.
     ///
-    /// - Parameter blockers: those for whom the mentions of an edit do not count.
+    /// - Parameter blockers: the users who have blocked the sender, and whom an edit therefore does
+    ///   not mention.
     mutating func append(
         _ entry: ChatEntry, as amending: Amending, unmentioning blockers: [UserID],
         under rules: MessageRules
@@ -280,7 +286,8 @@ extension ChatState {
         }
     }
 
-    /// The last amendment of a message decides, so it does no harm to take some of them again.
+    /// Updates `pins`. Only the last amendment of a message matters, so a restore may safely replay
+    /// amendments.
     mutating func recordPins(in amendment: Amendment) {
         switch amendment.action {
         case .edit, .react: return

@@ -2,12 +2,12 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// A node of the tree, or a bundle of `ReplyCopies`, as a run stores it.
+/// A node of the tree, or a bundle of `ReplyCopies`, as a history file stores it.
 struct IndexItem {
     let place: NodePlace
     var bytes: Bytes
 
-    /// - Parameter first: the first number of its chunk.
+    /// - Parameter first: the first amendment number of the item's chunk.
     fileprivate func encode(from first: UInt64, into writer: inout ByteWriter) {
         writer.writeVarint(place.number &- first)
         writer.writeVarint(count: place.level)
@@ -16,15 +16,19 @@ struct IndexItem {
     }
 }
 
-/// The bytes of a sealed index. Runs store it like the entries of a further chat, with the numbers
-/// of the amendments as positions, so merges, transfers and repairs know nothing of it.
+/// The bytes of a chat's index of amendments (edits, deletions, reactions and pins) on disk.
 ///
-///     records  the lowest target, and for each: entries since the record before, user,
-///              amendment, whether it has data
-///     nodes    0, and for each: its number less the chunk's first, level, length, bytes
+/// History files store the index like the entries of a further chat, with the numbers of the
+/// amendments as positions. So merges, transfers and repairs need no code for it. A chunk has
+/// either records, from before format 3, or nodes of the `AmendmentTree`:
+///
+///     records  the lowest target, then for each record: its distance from the previous one,
+///              user, amendment, whether it has data
+///     nodes    0, then for each node: its number minus the chunk's first, level, length, bytes
 extension EntryChunk {
     private static let recordsMaximum = 256
-    /// A chunk of nodes ends with the number that reaches this size.
+    /// A chunk of nodes ends once it reaches this size, but never between two nodes with the same
+    /// number.
     private static let nodeBytesMaximum = 2 << 10
 
     /// The index of the amendments in `log`: records of those before format 3, then nodes.
@@ -79,7 +83,8 @@ extension EntryChunk {
         return writer.take()
     }
 
-    /// Takes the nodes of one chunk. Returns also the number of the last.
+    /// Removes enough nodes for one chunk from the front of `nodes`. Returns their bytes, and the
+    /// number of the last node.
     private static func pack(
         _ nodes: inout ArraySlice<IndexItem>, from first: UInt64
     ) -> (last: UInt64, bytes: Bytes) {
@@ -93,7 +98,7 @@ extension EntryChunk {
         return (last, writer.take())
     }
 
-    /// Its records; none if all refer to messages after `highest`.
+    /// The chunk's records; none if they all refer to messages after `highest`.
     func records(forTargetsUpTo highest: SequenceNumber) throws(DecodeFailure) -> [AmendmentRecord]
     {
         var reader = ByteReader(bytes)
@@ -141,8 +146,8 @@ extension EntryChunk {
         )
     }
 
-    /// The same positions without records, nodes or copies. Only a deleted chat has such an index,
-    /// and nothing reads it.
+    /// An empty chunk for the same positions, without records, nodes or copies. Only a deleted chat
+    /// has such an index, and nothing reads it.
     var withoutIndexItems: EntryChunk {
         EntryChunk(
             chat: chat, first: first, count: count, previousFlush: previousFlush, bytes: Bytes([0]))

@@ -2,16 +2,19 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// What `apply` needs of a chat's sealed index to add amendments to it.
+/// The parts of a chat's flushed index that `apply` needs to add amendments. `apply` reads no
+/// files, so the leader looks them up and sends them with the command.
 struct FlushedAmendments: Hashable, Sendable {
-    /// The nodes on the paths to the targets that the open log has not loaded. Only used for
-    /// look-ups.
+    /// The nodes on the paths to the target messages, unless they have changed since the last flush
+    /// and so are in memory. Used only for lookups, so its order does not matter.
     private(set) var nodes: [NodePlace: AmendmentTree] = [:]
     /// The keys of `nodes`, in the order in which they were found.
     private var places: [NodePlace] = []
-    /// For targets that the tree does not have: what sealed records have made of them.
+    /// For target messages that the tree does not have: their state by the flushed records from
+    /// before format 3.
     var recorded: [Recorded] = []
-    /// The message's mentions, for its first reply, or for an edit that replaces only one field.
+    /// The mentions of the target message. Its first reply needs them, and so does an edit that
+    /// replaces only one of these two fields.
     var mentions: [UserID] = []
     var mentionsAll = false
     /// For a pin in a chat that has no room for it: the pinned messages that have expired.
@@ -24,7 +27,7 @@ struct FlushedAmendments: Hashable, Sendable {
 
     init() {}
 
-    /// Returns false if it has the node already.
+    /// Returns false if the node was added before.
     @discardableResult
     mutating func add(_ node: AmendmentTree, at place: NodePlace) -> Bool {
         guard nodes.updateValue(node, forKey: place) == nil else { return false }
@@ -64,24 +67,25 @@ extension FlushedAmendments: ByteCodable {
 
 /// Finds the `FlushedAmendments` for the targets of a command.
 struct AmendmentLookup: Sendable {
-    /// Further targets of an import are left out. It ends there, and its repeat goes on.
+    /// Once this much is found, the further targets of an import are left out. The import ends
+    /// there, and its retry continues.
     private static let bytesMaximum = 1 << 20
 
     private let history: ChatHistory
-    /// As the open log has it.
+    /// The root of the tree, including the changes since the last flush.
     private let root: AmendmentTree?
     private let flushed: ChatPosition
     private let targets: [SequenceNumber]
     /// Whether the command needs the mentions of its targets.
     var needsMentions = false
-    /// Whether it needs them of a target that has no thread yet.
+    /// Whether the command needs the mentions of a target that has no thread yet.
     var mayBeginThread = false
-    /// Whether it also changes the threads in which its targets are replies.
+    /// Whether the command also changes the threads in which its targets are replies.
     var needsThreads = false
     /// The pinned messages of which the command must know whether they have expired.
     var pins: [SequenceNumber] = []
 
-    /// - Parameter isOpen: whether the newest log of `history` is the open one.
+    /// - Parameter isOpen: whether the newest log of `history` is not flushed yet.
     init(of targets: [SequenceNumber], in history: ChatHistory, isOpen: Bool) {
         self.history = history
         self.targets = targets
@@ -95,7 +99,7 @@ struct AmendmentLookup: Sendable {
             && (flushed.amendments.count > 0 || needsEntries && flushed.head > .zero)
     }
 
-    /// Nil if the open log has everything.
+    /// Nil if the command needs nothing from flushed entries.
     func run(_ load: ChunkLoader) throws(FlushedPlace) -> FlushedAmendments? {
         var (found, bytes) = (FlushedAmendments(), 0)
         var cursor = AmendmentCursor(history)
@@ -107,7 +111,8 @@ struct AmendmentLookup: Sendable {
         for target in targets where target > .zero && bytes < Self.bytesMaximum {
             let isInTree = try addPath(to: target, to: &found, counting: &bytes, &cursor, load)
             guard target <= flushed.head else { continue }
-            // The open log has the path to the thread of each open reply.
+            // Only flushed replies need this. For any other reply, the path to its thread is in
+            // memory.
             if needsThreads, let first = try entries.entry(at: target, load).thread {
                 _ = try addPath(to: first, to: &found, counting: &bytes, &cursor, load)
             }
@@ -125,7 +130,7 @@ struct AmendmentLookup: Sendable {
         return found == FlushedAmendments() ? nil : found
     }
 
-    /// Returns whether the tree has the target.
+    /// Adds the flushed nodes on the path to `target`. Returns whether the tree has the target.
     private func addPath(
         to target: SequenceNumber, to found: inout FlushedAmendments, counting bytes: inout Int,
         _ cursor: inout AmendmentCursor, _ load: ChunkLoader

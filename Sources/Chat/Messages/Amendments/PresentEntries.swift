@@ -2,17 +2,20 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// Gives the entries of one chat their present state for one reader. Whatever shows, counts or
-/// passes on a message calls `show`.
+/// Applies later edits, deletions and reactions to the entries of one chat, for one reader. Stored
+/// entries are not changed by these, so all code that shows, counts or passes on a message calls
+/// `show`.
 struct PresentEntries {
     var amendments: AmendmentCursor
     private var edits: EntryCursor
     private let lastAmendment: SequenceNumber
     private let reader: UserID?
     private let first: SequenceNumber
-    /// For a caller that cannot load: it leaves the messages of edits from before format 3 unread.
+    /// Set by a caller that cannot read files. An edit from before format 3 is then shown without
+    /// checking whether its message has expired.
     var isMemoryOnly = false
-    /// Nil unless first messages shall carry the reader's state in their threads.
+    /// If it is set, the first message of each thread also says how far the reader has read that
+    /// thread.
     @OnHeap var follower: ThreadFollower?
 
     /// - Parameter reader: nil to leave out the reactions and the replies.
@@ -29,9 +32,11 @@ struct PresentEntries {
         self.first = first
     }
 
-    /// Without a reader and with `isMemoryOnly`, it loads nothing for an entry that is in memory.
+    /// The entry in its present state. Without a reader and with `isMemoryOnly`, it reads no file
+    /// for an entry that is in memory.
     ///
-    /// - Parameter entry: from an `EntryCursor`, which withholds erased and expired texts.
+    /// - Parameter entry: must come from an `EntryCursor`, which withholds erased and expired
+    ///   texts.
     mutating func show(_ entry: ChatEntry, _ load: ChunkLoader) throws(FlushedPlace) -> ChatEntry {
         guard entry.seq <= lastAmendment else { return entry }
         var shown = try content(of: entry.kind == .edit ? try dated(entry, load) : entry, load)
@@ -44,7 +49,7 @@ struct PresentEntries {
         return shown
     }
 
-    /// The edit with the end of its message, if that has one.
+    /// The edit with the time at which its message expires, if it does.
     private mutating func dated(_ edit: ChatEntry, _ load: ChunkLoader) throws(FlushedPlace)
         -> ChatEntry
     {
@@ -73,7 +78,7 @@ struct PresentEntries {
         return shown
     }
 
-    /// Decodes only an entry that amendments have changed.
+    /// Like `show` for a decoded entry, but it decodes only entries that amendments have changed.
     @inline(__always)
     mutating func show(_ entry: EncodedEntry, _ load: ChunkLoader) throws(FlushedPlace)
         -> EncodedEntry
@@ -85,7 +90,7 @@ struct PresentEntries {
         return EncodedEntry(try show(entry.decoded, load))
     }
 
-    /// A message or an edit with everything that later edits have replaced.
+    /// A message or an edit, with each field updated from the later edits.
     mutating func edited(
         _ entry: ChatEntry, by state: AmendedState, _ load: ChunkLoader
     ) throws(FlushedPlace) -> ChatEntry {

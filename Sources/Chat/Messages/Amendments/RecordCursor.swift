@@ -1,24 +1,27 @@
 internal import Base
 internal import ChatTypes
 
-/// Finds the amendments from before format 3, of which the index has only records.
+/// Finds the amendments from before format 3, which the index has as a list of records and not as a
+/// tree.
 ///
 /// An amendment lies after its message. So the cursor reads the chat's records backwards, as far as
 /// the oldest entry that it is asked about.
 struct RecordCursor {
-    /// It keeps the records of so many later messages: those of a page on either side.
+    /// The cursor also keeps the records for this many entries after the requested one, enough for
+    /// a page on either side.
     private static let reach = 2 * UInt64(PageReading.pageEntriesMaximum)
 
     private let history: ChatHistory
     private let end: AmendmentPosition
-    /// Records of later messages are passed over.
+    /// Records for messages after this position are skipped.
     private var highest = SequenceNumber.zero
     /// The records up to this number are not read yet.
     private var unread: UInt64 = 0
-    /// They lie at or before this entry.
+    /// The unread records lie at or before this entry.
     private var unreadThrough = SequenceNumber.zero
     private var block: [EntryChunk] = []
-    /// By target, the newest first. Only used for look-ups.
+    /// The records that were read, by target, the newest first. Used only for lookups, so its order
+    /// does not matter.
     private var found: [SequenceNumber: [AmendmentRecord]] = [:]
 
     /// - Parameter end: later amendments do not count.

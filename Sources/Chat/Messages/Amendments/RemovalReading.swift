@@ -2,8 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// Finds the messages and reactions of one user that are still there. No index has them, so it
-/// reads a part of the chat backwards.
+/// Finds one user's messages and reactions that a moderator can still remove. There is no index by
+/// author, so it reads a part of the chat backwards.
 struct RemovalReading: EntryReading {
     private static let entriesMaximum: UInt64 = 2_000
     /// Ends the reading earlier among very large entries, so that it does not hold up its worker.
@@ -43,7 +43,8 @@ struct RemovalReading: EntryReading {
 private struct RemainingEntries {
     private let author: UserID
     private var index: AmendmentCursor
-    /// The user's reactions to each message that have no removal yet. Only used for look-ups.
+    /// The user's reactions to each message, without those whose removal is listed already. Used
+    /// only for lookups, so its order does not matter.
     private var emojis: [SequenceNumber: [Bytes]] = [:]
 
     init(of author: UserID, in history: ChatHistory) {
@@ -51,12 +52,14 @@ private struct RemainingEntries {
         index = AmendmentCursor(history)
     }
 
-    /// Nil if the entry is no message or reaction, or if that is gone already.
+    /// The amendment that removes the entry. Nil if the entry is neither a message nor a reaction,
+    /// or is removed already.
     mutating func removal(of entry: ChatEntry, _ load: ChunkLoader) throws(FlushedPlace)
         -> Amendment?
     {
         if entry.kind == .message {
-            // An erased or expired message has no body, and nothing removes a commit.
+            // An erased or expired message has no body, and an MLS commit or proposal can never be
+            // removed.
             guard entry.body != nil, !entry.isHandshake,
                 try !index.state(of: entry.seq, load).isDeleted
             else { return nil }
@@ -81,7 +84,7 @@ private struct RemainingEntries {
 }
 
 extension MessageMachine {
-    /// Nil if the moderator is neither a member nor a key.
+    /// Nil if the moderator is neither a member nor a server key.
     func removals(_ wanted: WantedRemovals, isByKey: Bool) -> Response? {
         if !isByKey {
             let role = withChat(wanted.chat, of: wanted.moderator) { $0.members[$1].role }

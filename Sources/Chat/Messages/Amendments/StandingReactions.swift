@@ -1,24 +1,26 @@
 internal import Base
 internal import ChatTypes
 
-/// The reactions that one message has now. Spellings of one emoji are one reaction.
+/// The reactions that one message has now. Different spellings of an emoji, with and without a
+/// variation selector, count as one reaction.
 struct StandingReactions: Hashable, Sendable {
-    /// A reader sees so many emojis, and the reader's own ones besides.
+    /// A reader sees at most this many emojis, plus the reader's own.
     private static let shownEmojisMaximum = 20
     private static let shownUsersMaximum = 10
-    /// Some 65,000 reactions. They must fit into the findings of a command.
+    /// About 65,000 reactions. They must fit into the `Findings` that the leader adds to a command.
     private static let bytesMaximum = 256 << 10
 
     private struct Emoji: Hashable, Sendable {
-        /// As its first user wrote it.
+        /// The emoji as its first user wrote it.
         let spelling: Bytes
-        /// What all its spellings have in common.
+        /// The emoji without variation selectors, which is equal for all its spellings.
         let key: Bytes
-        /// In the order in which they set it. Never empty.
+        /// In the order in which they reacted. Never empty.
         var users: [UserID]
 
         init(_ spelling: Bytes, users: [UserID]) {
-            // The bytes are a part of a command or a block, which this must not keep alive.
+            // The bytes are a slice of a command or a block. Copying them lets that buffer be
+            // freed.
             self.spelling = spelling.detached()
             key = self.spelling.withoutVariationSelectors
             self.users = users
@@ -30,7 +32,7 @@ struct StandingReactions: Hashable, Sendable {
 
     init() {}
 
-    /// About what they take in a run.
+    /// Roughly their size in a history file.
     var bytesEstimate: Int { emojis.reduce(0) { $0 + 4 + $1.spelling.count + 4 * $1.users.count } }
 
     var isFull: Bool { bytesEstimate >= Self.bytesMaximum }
@@ -78,15 +80,16 @@ struct StandingReactions: Hashable, Sendable {
         }
     }
 
-    /// The indexes of the emojis that all readers see; nil for all.
+    /// The indexes of the emojis that all readers see; nil if there is room for all.
     ///
-    /// Users take turns: everybody's most popular emoji comes before anybody's second one.
+    /// Users take turns, so that one user cannot crowd out the others: everybody's most popular
+    /// emoji comes before anybody's second.
     private func chosenEmojis() -> Set<Int>? {
         guard emojis.count > Self.shownEmojisMaximum else { return nil }
         let popular = emojis.indices.sorted {
             (emojis[$1].users.count, $0) < (emojis[$0].users.count, $1)
         }
-        // Only used for look-ups.
+        // Used only for lookups, so its order does not matter.
         var turnsTaken: [UserID: Int] = [:]
         let turns = popular.map { index in
             emojis[index].users.reduce(Int.max) { earliest, user in

@@ -2,26 +2,27 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// What decides about one user's amendment of an entry.
+/// What the chat must know of an entry to decide whether a user may edit, delete, pin or react to
+/// it.
 struct TargetState: Hashable, Sendable {
-    /// What expiry, threads and sealed chats need to know of a message.
+    /// What expiry, threads and end-to-end encrypted chats need to know of a message.
     struct Facts: Hashable, Sendable {
-        /// Nil for a commit or a proposal.
+        /// Nil for an MLS commit or proposal.
         let lifetime: Lifetime?
-        /// Of a reply.
+        /// For a reply, the first message of its thread.
         let thread: SequenceNumber?
-        /// Findings say it since format 4.
+        /// Always false in `Findings` from before format 4.
         var isImported = false
 
         var isHandshake: Bool { lifetime == nil }
     }
 
-    /// Nil if the entry is no message.
+    /// Nil if the entry is not a message.
     let author: UserID?
     var isDeleted = false
-    /// Those that the user has set.
+    /// The emojis with which the user has reacted.
     var emojis: [Bytes] = []
-    /// Nil in the findings of earlier formats.
+    /// Nil in `Findings` from before format 3.
     var facts: Facts?
 
     init(_ entry: ChatEntry) {
@@ -51,14 +52,15 @@ extension TargetState: ByteCodable {
     }
 }
 
-/// A sealed entry that a user wants to amend.
+/// A flushed entry that a user wants to amend.
 struct FlushedTarget: Sendable {
     let seq: SequenceNumber
     let user: UserID
     let history: ChatHistory
-    /// The amendments that count: the sealed ones. Nil since format 3, which has a tree.
+    /// The end of the flushed amendments, whose records must be applied. Nil since format 3, which
+    /// reads the tree instead.
     let end: AmendmentPosition?
-    /// Whether all nodes can read `isImported`.
+    /// Whether the cluster's format allows `isImported` in `Findings`.
     var tellsImports = false
 
     func state(_ load: ChunkLoader) throws(FlushedPlace) -> TargetState {
@@ -66,7 +68,7 @@ struct FlushedTarget: Sendable {
         var state = TargetState(try entries.stored(at: seq, load).decoded)
         if !tellsImports { state.facts?.isImported = false }
         guard let end else { return state }
-        // Programs of format 2 could not read them.
+        // Nodes of format 2 could not decode the facts.
         state.facts = nil
         var amendments = RecordCursor(history, asOf: end)
         for record in try amendments.records(of: seq, after: seq, load).reversed() {

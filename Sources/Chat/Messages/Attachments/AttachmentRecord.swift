@@ -1,11 +1,13 @@
 internal import Base
 internal import MessageWire
 
-/// One attachment: its bytes, and the places that keep it.
+/// One attachment: its parts, and the claims and holds that keep it alive. A claim says that a
+/// place, such as a chat, uses the attachment. A hold keeps it while a call is undecided.
 ///
 /// - The place of each hold has a claim.
 /// - A claim with the time zero is **lapsed**: no accepted call has made it. Unless it has a hold,
-///   it gives way to new places, and the next sweep ends it if its place has no use for it.
+///   a claim for a new place can displace it. The leader's next check of claims removes it if its
+///   place does not use the attachment.
 struct AttachmentRecord: Sendable {
     struct Hold: Sendable {
         let ticket: HoldTicket
@@ -13,7 +15,8 @@ struct AttachmentRecord: Sendable {
         let time: WallTime
     }
 
-    /// In the count of claims, so that a record of format 2 keeps its bytes.
+    /// This bit in the count of claims says that `created` and the holds follow. A record from
+    /// format 2 thus keeps its bytes.
     private static let timesBit: UInt32 = 1 << 31
 
     let upload: Upload
@@ -31,12 +34,14 @@ struct AttachmentRecord: Sendable {
     var storedBytes: Int { parts.last?.range.upperBound ?? 0 }
     var isComplete: Bool { storedBytes == upload.bytesCount }
 
-    /// When it was created. For one of format 2, the oldest time that its claims still tell.
+    /// When the attachment was created. For a record from format 2, it is the time of its oldest
+    /// claim.
     var time: WallTime {
         created ?? claims.lazy.map(\.time).filter { $0 != .zero }.min() ?? .zero
     }
 
-    /// Returns false if there are too many. The claim outlasts the place's holds, so these end.
+    /// Adds or renews a claim; returns false if there are too many. The place's holds are then
+    /// needless, and are removed.
     @discardableResult
     mutating func claim(for place: AttachmentPlace, at time: WallTime) -> Bool {
         claims.removeAll { $0.place == place }
@@ -82,7 +87,8 @@ struct AttachmentRecord: Sendable {
 
     // MARK: In memory
 
-    /// A short form that is never stored or sent. The times of claims count from `created`.
+    /// A compact form for memory, which is never written to disk or sent. The times of claims are
+    /// relative to `created`.
     var packed: Bytes {
         var writer = ByteWriter(reserving: 256)
         writer.writeVarint(upload.owner.rawValue)
@@ -136,7 +142,7 @@ struct AttachmentRecord: Sendable {
 
     // MARK: In snapshots
 
-    /// All but the parts.
+    /// Writes everything but the parts.
     func encodeHead(into writer: inout ByteWriter) {
         let hasTimes = created != nil || !holds.isEmpty
         writer.write(upload)

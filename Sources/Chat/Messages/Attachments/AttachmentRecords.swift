@@ -15,7 +15,7 @@ struct AttachmentRecords: Sendable {
         set { rows[id.sortKey] = newValue?.packed }
     }
 
-    /// Returns nil if there is no such record.
+    /// Changes a record, and returns the result of `body`; nil if there is no such record.
     @discardableResult
     mutating func update<Result>(
         _ id: AttachmentID, _ body: (inout AttachmentRecord) -> Result
@@ -26,8 +26,8 @@ struct AttachmentRecords: Sendable {
         return result
     }
 
-    /// Visits the records from `start` on, until `body` returns false. Returns the id for which it
-    /// did.
+    /// Visits the records from `start` on, until `body` returns false. Returns the id at which it
+    /// stopped, or nil at the end.
     func visit(
         from start: AttachmentID, while body: (AttachmentID, AttachmentRecord) -> Bool
     ) -> AttachmentID? {

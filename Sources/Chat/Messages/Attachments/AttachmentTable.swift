@@ -9,23 +9,27 @@ struct AttachmentTable: Sendable {
         var uploads: [UploadPlace] = []
     }
 
-    /// An attachment counts this much at least, and so do its parts after the first few. So a
-    /// quota also limits memory and files.
+    /// An attachment counts at least this much towards its owner's quota. It is also the least size
+    /// of a part, except for the first `smallPartsMaximum` parts and the last. So a quota also
+    /// limits memory and the number of files.
     static let smallBytes = 64 << 10
     private static let smallPartsMaximum = 16
-    /// What a part counts in a seal besides its bytes: each is a file to write.
+    /// Each part counts this much more than its size towards the next flush, because it is a
+    /// separate file to write.
     private static let partOverheadBytes = 16 << 10
-    /// How long a hold keeps an expired file. It is longer than a request may take by default.
+    /// How long a hold delays the release of an expired attachment. It is longer than a request may
+    /// take by default.
     private static let holdSeconds = 15
-    /// In the count of `removed`, so that a group without a bucket keeps the bytes of format 4.
+    /// This bit in the count of `removed` says that a `BucketLedger` follows. A group without a
+    /// bucket thus keeps the bytes of format 4.
     private static let bucketBit: UInt32 = 1 << 31
 
     private(set) var records = AttachmentRecords()
-    /// The bytes of the parts that are no files yet.
+    /// The bytes of the parts that are not written to files yet.
     private(set) var unwritten = SortedMap<AttachmentPart, Bytes>()
-    /// Sealed parts of the attachments that have ended, until a seal removes their files.
+    /// The flushed parts of deleted attachments, until a flush removes their files.
     private(set) var removed: [AttachmentPart] = []
-    /// It follows from the records, so snapshots do not contain it.
+    /// It is derived from the records, so snapshots do not contain it.
     private var owners = BucketedMap<UserID, Owner>()
     private(set) var storedBytes = 0
     private(set) var openBytes = 0
@@ -41,16 +45,16 @@ struct AttachmentTable: Sendable {
         _modify { yield &boxedBucket.value }
     }
 
-    /// - Parameter part: a living one.
+    /// Whether the part is in the bucket and needs no local file. Its attachment must exist.
     func isCold(_ part: AttachmentPart) -> Bool { bucket?.isCold(part) == true }
 
-    /// The part of `storedBytes` that only the bucket has.
+    /// The share of `storedBytes` that only the bucket has.
     var coldBytes: Int {
         guard let bucket, !bucket.isReturning else { return 0 }
         return storedBytes - bucket.localBytes
     }
 
-    /// About the memory of the records, the ledger and the owners' lists.
+    /// Roughly the memory of the records, the `BucketLedger` and the owners' lists.
     var memoryBytes: Int {
         var bytes = records.memoryBytes + (bucket?.bytesEstimate ?? 0)
         owners.visitAll { bytes += 80 + $1.uploads.capacity * MemoryLayout<UploadPlace>.stride }
@@ -74,7 +78,7 @@ struct AttachmentTable: Sendable {
         return .marked
     }
 
-    /// - Parameter flush: the group and its next seal.
+    /// - Parameter flush: the group and its next flush.
     mutating func append(
         _ bytes: Bytes, to id: AttachmentID, by user: UserID, chunk: (offset: UInt64, end: UInt64),
         flush: (group: ReplicaGroupID, number: UInt64), at time: WallTime
@@ -117,7 +121,7 @@ struct AttachmentTable: Sendable {
         records.update(hold.claim.attachment) { $0.withdraw(hold.ticket) }
     }
 
-    /// - Parameter flush: the next one.
+    /// - Parameter flush: the number of the next flush.
     mutating func release(_ claims: [AttachmentClaim], madeBefore end: WallTime, flush: UInt64) {
         for claim in claims {
             let isUnclaimed = records.update(claim.attachment) { record in
@@ -128,8 +132,9 @@ struct AttachmentTable: Sendable {
         }
     }
 
-    /// Also ends the claim of the upload, which would keep a file for a day. A place with a young
-    /// hold stays: a message may be on its way there.
+    /// Releases the claims of expired messages. It also releases the upload's own claim, which
+    /// would keep the attachment for a day. A place with a recent hold keeps its claim, because a
+    /// new message may be on its way there.
     mutating func release(_ files: ExpiredFiles, flush: UInt64) {
         let end = files.order.through
         for claim in files.claims {
@@ -177,7 +182,8 @@ struct AttachmentTable: Sendable {
         UInt64(max(Int(upload.bytesCount), smallBytes))
     }
 
-    /// Notes a record for its owner. That takes least time in the order of `UploadPlace`.
+    /// Adds an attachment to its owner's quota and list. That is fastest if attachments are added
+    /// in the order of `UploadPlace`.
     private mutating func count(_ record: AttachmentRecord, as id: AttachmentID) {
         if owners[record.upload.owner] == nil { owners[record.upload.owner] = Owner() }
         owners.update(record.upload.owner) { owner in
@@ -202,7 +208,7 @@ struct AttachmentTable: Sendable {
         openBytes += bytes.count + Self.partOverheadBytes
     }
 
-    /// - Parameter flush: the next one.
+    /// - Parameter flush: the number of the next flush.
     mutating func remove(_ id: AttachmentID, flush: UInt64) {
         guard let record = records[id] else { return }
         records[id] = nil
@@ -230,7 +236,8 @@ struct AttachmentTable: Sendable {
         for id in own.sorted(by: { $0.sortKey < $1.sortKey }) { remove(id, flush: flush) }
     }
 
-    /// The attachments of these partitions. The others are not removed: their files stay.
+    /// The attachments of these partitions, for a successor in a split. The others are not listed
+    /// as `removed`, so their files stay.
     func keeping(_ partitions: PartitionRange) -> AttachmentTable {
         func isKept(_ id: AttachmentID) -> Bool { partitions.contains(.of(chat: id.route)) }
         var kept = AttachmentTable()
@@ -258,9 +265,9 @@ struct AttachmentTable: Sendable {
         }
     }
 
-    // MARK: Seals
+    // MARK: Flushes
 
-    /// Returns the parts that the seal adds.
+    /// Returns the parts that the flush adds.
     mutating func flush(_ number: UInt64) -> FlushChanges {
         var changes = FlushChanges()
         changes.addedParts = unwritten.filter { $0.key.flush == number }.map { ($0.key, $0.value) }
@@ -288,7 +295,8 @@ struct AttachmentTable: Sendable {
 
     // MARK: Bytes
 
-    /// Only parts after `flush` are written with their bytes.
+    /// Writes the table. Only the parts after `flush` include their bytes, because the others are
+    /// in files.
     func encode(flushedThrough flush: UInt64, into writer: inout ByteWriter) {
         writer.writeVarint(count: records.count)
         records.visitAll { id, record in
@@ -341,7 +349,7 @@ extension AttachmentRecord {
 }
 
 extension [UploadPlace] {
-    /// Of the first one that is not below `place`.
+    /// The index of the first element that is not below `place`.
     fileprivate func position(of place: UploadPlace) -> Int {
         indices.lowerBound { self[$0] < place }
     }

@@ -1,12 +1,13 @@
 internal import Base
 internal import MessageWire
 
-/// Which messages of a group have attachments in their present state.
+/// Records which messages of a message group have attachments, after all edits and deletions.
 struct AttachmentUses: Sendable {
     struct Message: Sendable {
         let sender: UserID
         let attachments: [AttachmentID]
-        /// Nil for a message from before format 3, until a retention needs it.
+        /// Nil for a message from before format 3, until the leader looks up its time because a
+        /// retention is set.
         var lifetime: Lifetime?
     }
 
@@ -30,7 +31,8 @@ struct AttachmentUses: Sendable {
         }
     }
 
-    /// In the `seq` of a message with a lifetime, so that others keep the bytes of format 2.
+    /// This bit in a message's encoded `seq` says that a lifetime follows. Other messages thus keep
+    /// the bytes of format 2.
     private static let lifetimeBit: UInt64 = 1 << 63
 
     private var messages = PackedMap<Position>()
@@ -38,7 +40,7 @@ struct AttachmentUses: Sendable {
     private var places = PackedMap<Use>()
     /// An index of the messages whose lifetime has an end, without values.
     private var expiring = PackedMap<Position>()
-    /// The messages without a lifetime.
+    /// The number of messages without a lifetime.
     private(set) var undatedCount = 0
 
     init() {}
@@ -75,8 +77,8 @@ struct AttachmentUses: Sendable {
 
     /// Replaces what is known of the message.
     ///
-    /// - Parameter seq: of the message, also if an edit gives it the attachments. So only those who
-    ///   can read the message get them.
+    /// - Parameter seq: the position of the message, even if an edit has added the attachments. So
+    ///   only users who can read the message can download them.
     mutating func add(_ message: Message, in chat: ChatID, at seq: SequenceNumber) {
         guard !message.attachments.isEmpty else { return }
         remove(seq, in: chat)
@@ -89,7 +91,7 @@ struct AttachmentUses: Sendable {
         }
     }
 
-    /// Some messages without a lifetime, by chat.
+    /// Up to `limit` messages whose time is not known yet, by chat.
     func undated(limit: Int) -> [(ChatID, [SequenceNumber])] {
         var (found, left) = ([(ChatID, [SequenceNumber])](), limit)
         messages.visit(from: Position(chat: ChatID(0), seq: .zero)) { position, row in
@@ -119,7 +121,8 @@ struct AttachmentUses: Sendable {
         return true
     }
 
-    /// Returns the claims for which no message remains.
+    /// Removes the messages that a purge has destroyed. Returns the claims that no remaining
+    /// message needs.
     mutating func removeAll(purgedBy expiry: Expiry) -> [AttachmentClaim] {
         var claims: [AttachmentClaim] = []
         let hadRetention = expiry.horizons.contains { $0.sentThrough != .distantPast }
@@ -134,7 +137,7 @@ struct AttachmentUses: Sendable {
         return claims
     }
 
-    /// Returns the chat's claims, ascending by attachment.
+    /// Removes all messages of the chat. Returns their claims, ascending by attachment.
     mutating func removeAll(in chat: ChatID) -> [AttachmentClaim] {
         var (own, attachments) = ([SequenceNumber](), [AttachmentID]())
         messages.visit(from: Position(chat: chat, seq: .zero)) { position, row in
@@ -186,7 +189,7 @@ struct AttachmentUses: Sendable {
 }
 
 extension AttachmentUses.Message {
-    /// A short form that is never stored or sent.
+    /// A compact form for memory, which is never written to disk or sent.
     fileprivate var packed: Bytes {
         var writer = ByteWriter(reserving: 64)
         writer.writeVarint(sender.rawValue)

@@ -1,12 +1,13 @@
 internal import Base
 
-/// A map from ids, in 256 pieces. A change after a snapshot copies only one of them.
+/// A map from ids to values, divided into 256 buckets. A snapshot shares the buckets, so the next
+/// change copies only one of them.
 ///
 /// Its order is the same on all replicas: by the id's last byte, then by the id.
 struct BucketedMap<Key: Identifier, Value: Sendable>: Sendable where Key.RawValue == UInt64 {
     private static var bucketsCount: Int { 256 }
 
-    /// None until the first value.
+    /// Empty until the first value is stored.
     private var buckets: [SortedMap<Key, Value>] = []
     private(set) var count = 0
 
@@ -27,7 +28,7 @@ struct BucketedMap<Key: Identifier, Value: Sendable>: Sendable where Key.RawValu
         }
     }
 
-    /// Changes a value where it is. Nil if there is none.
+    /// Changes a value in place. Nil if the key has no value.
     @discardableResult
     mutating func update<Result>(_ key: Key, _ body: (inout Value) -> Result) -> Result? {
         buckets.isEmpty ? nil : buckets[Self.bucket(of: key)].update(key, body)

@@ -3,14 +3,15 @@ internal import ChatTypes
 public import MessageWire
 internal import Settings
 
-/// Bytes of one part.
+/// Reads a range of bytes from one attachment part.
 struct PartReading: EntryReading {
     let part: AttachmentPart
-    /// If they are no file yet.
+    /// The part's bytes, if they are still in memory because their file is not written yet.
     let bytes: Bytes?
-    /// Within the part.
+    /// The wanted bytes, counted from the start of the part.
     let range: Range<Int>
-    /// Nil unless the part is cold. Its file may still be on the disk, or be there again.
+    /// Nil unless the part has moved to the bucket. The local file is tried first, since it may
+    /// still be on the disk, or be there again.
     let cold: ColdRange?
 
     var isQuick: Bool { bytes != nil }
@@ -32,13 +33,14 @@ struct PartReading: EntryReading {
 extension MessageMachine {
     public var attachmentsCount: Int { attachments.records.count }
     public var attachmentBytes: Int { attachments.storedBytes }
-    /// About the memory of all records and uses of attachments. It takes time for each of them.
+    /// Roughly the memory of all records and uses of attachments. It is slow if there are many.
     public var attachmentMemoryBytes: Int { attachments.memoryBytes + uses.memoryBytes }
 
-    /// The claims that were made before `end`, of some attachments from `start` on.
+    /// One page of the claims that were made before `end`, beginning at the attachment `start`.
     ///
-    /// - Parameter oldest: leaves out earlier claims, unless they are lapsed or those of uploads.
-    /// - Returns: also where to go on; nil after the last attachment.
+    /// - Parameter oldest: earlier claims are left out, except for lapsed claims and those of
+    ///   uploads.
+    /// - Returns: the claims, and where the next page begins; nil after the last attachment.
     public func claims(
         madeBefore end: WallTime, since oldest: WallTime? = nil, from start: AttachmentID
     ) -> (claims: [AttachmentClaim], next: AttachmentID?) {
@@ -79,7 +81,7 @@ extension MessageMachine {
             guard let owner = attachments.records[id]?.upload.owner else { break }
             guard owner == user else { return .refused(.attachmentMissing) }
             attachments.remove(id, flush: flush)
-            // The files of the log may still have the bytes, and only a purge replaces those.
+            // The write-ahead log may still have the bytes, and only a purge replaces its files.
             chats.erasures.recordRemoval(at: time, under: rules)
         }
         return .marked
@@ -120,7 +122,8 @@ extension MessageMachine {
         let range = start..<min(start + wanted.count, part.range.count)
         var cold: ColdRange?
         if let ledger = attachments.bucket, ledger.isCold(part) {
-            // A gateway asks for no more than one part's size if it wants nothing read ahead.
+            // A gateway that wants the following parts read ahead asks for more than one part's
+            // size.
             let count = wanted.count > AttachmentPart.bytesMaximum ? ColdRange.followingMaximum : 0
             let following = parts.dropFirst().prefix(count).filter {
                 $0.range.overlaps(wanted) && ledger.isCold($0)
@@ -138,7 +141,8 @@ extension MessageMachine {
         return .now(.attachment(.notShown(elsewhere: others)))
     }
 
-    /// False for the places of other groups.
+    /// Whether the place still has the attachment, and it has not expired there. False for the
+    /// places of other groups.
     private func isUnexpired(_ claim: AttachmentClaim) -> Bool {
         guard let chat = claim.place.chat, isHere(chat) else { return false }
         guard !claim.place.isPicture, uses.newest(of: claim.attachment, in: chat) != nil else {
@@ -147,7 +151,7 @@ extension MessageMachine {
         return uses.newest(of: claim.attachment, in: chat, chats.expiry) != nil
     }
 
-    /// False for the places of other groups.
+    /// Whether the user can see the attachment in this place. False for the places of other groups.
     private func isShown(
         _ id: AttachmentID, in place: AttachmentPlace, to user: UserID, isByKey: Bool
     ) -> Bool {
@@ -155,7 +159,8 @@ extension MessageMachine {
         guard !place.isPicture else { return isPicture(id, of: chat) }
         guard let seq = uses.newest(of: id, in: chat, chats.expiry) else { return false }
         if isByKey { return chats.readable(chat, by: user, isByKey: true) != nil }
-        // A newcomer needs the ratchet tree of a GroupInfo from before the join.
+        // A new member of an encrypted chat needs the ratchet tree, which is attached to an MLS
+        // commit from before the join.
         let isReadable: Bool? = withChat(chat, of: user) { state, member in
             if state.lowestReadable(by: member) <= seq { return true }
             let commits = state.rare.commits.withGroupInfo
@@ -164,7 +169,8 @@ extension MessageMachine {
         return isReadable == true
     }
 
-    /// False for the places of other groups.
+    /// Whether the claim's place no longer uses the attachment. False for the places of other
+    /// groups.
     func isUnused(_ claim: AttachmentClaim) -> Bool {
         guard let chat = claim.place.chat, isHere(chat) else { return false }
         guard claim.place.isPicture else {

@@ -1,23 +1,24 @@
 internal import Base
 
-/// When the files of ended attachments leave the disks.
+/// Decides when the files of deleted attachments leave the disks.
 ///
-/// That takes a seal and a whole snapshot, however small the files are. So after such a seal the
-/// group pauses its removals for a time that grows with its state, and for a second at least. A
-/// purge ends the pause, and so does the erasure of a user with files. The pause follows from the
-/// log alone, so all replicas remove the same files with the same seal. In a quiet group, the
+/// Removing files takes a flush and a whole snapshot, however small they are. So after such a flush
+/// the group pauses its removals for a time that grows with its state, and for a second at least. A
+/// purge ends the pause, and so does the erasure of a user with attachments. The pause depends only
+/// on the log, so all replicas remove the same files at the same flush. In a quiet group, the
 /// leader sends a tick to move log time past the pause.
 extension MessageMachine {
     private static let snapshotBytesPerSecond = 64 << 10
     private static let pauseSecondsMaximum = 3_600
-    /// An estimate, because the real size differs between replicas while they write their seals.
+    /// The assumed size of a chat in a snapshot. The real size cannot be used, because it differs
+    /// between replicas while they write their flushes.
     private static let rowBytesEstimate = 128
 
     func isRemovalDue(at time: WallTime) -> Bool {
         !attachments.removed.isEmpty && chats.erasures.removalPause?.contains(time) != true
     }
 
-    /// Call it for each seal.
+    /// Call it for each flush.
     mutating func takeRemovedPartsIfDue() -> [AttachmentPart] {
         let now = applied.time
         guard isRemovalDue(at: now) else { return [] }

@@ -17,7 +17,7 @@ struct PackedMap<Key: Comparable & Sendable>: Sendable {
         func start(of row: Int) -> Int { row == 0 ? 0 : Int(ends[row - 1]) }
         func value(at row: Int) -> Bytes { Bytes(bytes).slice(start(of: row)..<Int(ends[row])) }
 
-        /// The page without some rows, and with `new` in their place.
+        /// A copy of the page without these rows, and with `new` in their place.
         func replacing(_ rows: Range<Int>, with new: (key: Key, value: Bytes)? = nil) -> Page {
             let gap = start(of: rows.lowerBound)..<start(of: rows.upperBound)
             let growth = (new?.value.count ?? 0) - gap.count
@@ -85,8 +85,8 @@ struct PackedMap<Key: Comparable & Sendable>: Sendable {
         }
     }
 
-    /// Visits the rows from `start` on, until `body` returns false. Returns the key for which it
-    /// did.
+    /// Visits the rows from `start` on, until `body` returns false. Returns the key at which it
+    /// stopped, or nil at the end.
     @discardableResult
     func visit(from start: Key, while body: (Key, Bytes) -> Bool) -> Key? {
         for page in pages[pageIndex(of: start)...] {

@@ -1,36 +1,42 @@
 public import Base
 
-/// What a group has in the bucket, and what its leader still has to do there.
+/// Which attachment parts a group has in the S3 bucket, and what its leader still has to do there.
+/// A part is "cold" once it is in the bucket and the nodes may evict their local copies.
 ///
-///     local ──copied──▶ copied ──the seal after `cool`──▶ cold
-///       └─────────────────┴──── the attachment ends ───────┴──▶ doomed ──▶ deleted ──▶ forgotten
+///     local ──copied──▶ copied ──the flush after `cool`──▶ cold
 ///
-/// Cold parts are the many, so they have no list: a living part is cold unless it is local or
-/// copied. Only sealed parts are copied or doomed. The name of an unsealed part can come back if
-/// its upload is repeated, and a late deletion would then hit a living part.
+///     any of these ──the attachment is deleted──▶ pending deletion ──▶ deleted ──▶ forgotten
+///
+/// Most parts are cold, so those have no list: a part of an existing attachment is cold unless it
+/// is local or copied. Only flushed parts are copied or become pending deletion. An unflushed part
+/// can come back under the same name if its upload is retried, and a late deletion would then
+/// remove an object that is in use.
 public struct BucketLedger: Sendable {
     public let address: String
     public let epoch: UInt64
     public internal(set) var isClaimed = true
-    /// Parts with the times at which their attachments were created, like `copied`.
+    /// The parts that are not copied yet. Here and in `copied`, each part has the time at which its
+    /// attachment was created.
     public internal(set) var local = TimedParts()
     public internal(set) var copied = TimedParts()
     /// The objects that wait for their first deletion. Their times are zero.
     public internal(set) var pendingDeletion = TimedParts()
     /// Objects with the times of their first deletion.
     public internal(set) var deleted = TimedParts()
-    /// Whether the next seal cools the copied parts. While the group leaves the bucket, the first
-    /// ordered seal returns the cold parts instead, and the second one ends the ledger.
+    /// Whether a command has ordered a flush, at which the copied parts become cold. While the
+    /// bucket is being turned off, the first ordered flush makes the replicas fetch the cold parts
+    /// instead, and the second ends the ledger.
     public internal(set) var isFlushOrdered = false
     public internal(set) var isLeaving = false
-    /// The seal from which the disks need the cold parts again.
+    /// The flush from which the disks need the cold parts again.
     public internal(set) var returnFlush: UInt64?
     /// The replicas that have fetched the cold parts.
     public internal(set) var returned: [ReplicaID] = []
 
     init(address: String, at position: AppliedPosition) {
         self.address = address
-        // After a recovery, the same index can have another command.
+        // The time is part of the hash, because after a recovery the same log index can have
+        // another command.
         epoch = XXH64.hash(
             position.index.rawValue, seed: UInt64(bitPattern: position.time.milliseconds))
     }
@@ -38,12 +44,12 @@ public struct BucketLedger: Sendable {
     var isReturning: Bool { returnFlush != nil }
     var localBytes: Int { local.bytesCount + copied.bytesCount }
 
-    /// About its size in a snapshot.
+    /// Roughly its size in a snapshot.
     var bytesEstimate: Int {
         44 * (local.count + copied.count + pendingDeletion.count + deleted.count)
     }
 
-    /// - Parameter part: a living one.
+    /// Whether the part is in the bucket and needs no local file. Its attachment must exist.
     public func isCold(_ part: AttachmentPart) -> Bool {
         !local.contains(part) && !copied.contains(part)
     }
@@ -53,7 +59,8 @@ public struct BucketLedger: Sendable {
         isLeaving ? 0 : copied.bytesCount(dueBy: time) + local.bytesCount(dueBy: time)
     }
 
-    /// A local part is doomed too, because a leader may be copying it.
+    /// Records that a part's attachment is deleted. Even a local part becomes pending deletion if
+    /// it is flushed, because a leader may be copying it.
     mutating func recordEnd(of part: AttachmentPart, nextFlush: UInt64) {
         local.remove(part)
         copied.remove(part)

@@ -1,9 +1,10 @@
 public import Base
 public import MessageWire
 
-/// The commands and queries about the bucket. What the disks need changes only at seals.
+/// The commands and queries about the bucket for old attachments. Which attachment parts the disks
+/// must keep changes only at flushes.
 extension MessageMachine {
-    /// Do not keep it, or the next change copies it.
+    /// Do not hold on to this value, or the next change must copy the whole ledger.
     public var bucketLedger: BucketLedger? { attachments.bucket }
 
     public var bucket: BucketSummary? {
@@ -21,7 +22,8 @@ extension MessageMachine {
     /// The share of `attachmentBytes` that needs no disk.
     public var coldBytes: Int { attachments.coldBytes }
 
-    /// All living parts that are sealed, cold or not. Ascending and slow, like the next two.
+    /// All flushed parts of existing attachments, cold or not, ascending. It is slow, and so are
+    /// `coldParts` and `partsPendingDeletion`.
     public var flushedParts: [AttachmentPart] { attachments.parts { $0.flush <= lastFlush.number } }
 
     public var coldParts: [AttachmentPart] {
@@ -33,7 +35,7 @@ extension MessageMachine {
         attachments.bucket.map { ($0.pendingDeletion.all + $0.deleted.all).sorted() } ?? []
     }
 
-    /// - Parameter part: a living one.
+    /// Whether the part is in the bucket and needs no local file. Its attachment must exist.
     public func isCold(_ part: AttachmentPart) -> Bool { attachments.isCold(part) }
 
     public func standing(of part: AttachmentPart) -> PartStanding {
@@ -48,7 +50,8 @@ extension MessageMachine {
         return part.flush <= lastFlush.number ? .stray : .unknown
     }
 
-    /// The cold ones among the next parts, and where to go on; nil after the last.
+    /// The cold parts among the next page of parts, and where the following page begins; nil after
+    /// the last.
     public func coldPage(from start: PartCursor) -> (parts: [AttachmentPart], next: PartCursor?) {
         guard let ledger = attachments.bucket else { return ([], nil) }
         var (parts, left, offset) = ([AttachmentPart](), BucketCommand.partsMaximum, UInt32(0))
@@ -135,7 +138,8 @@ extension MessageMachine {
         }
     }
 
-    /// A ledger in which the same parts are cold as now. It takes time for each attachment.
+    /// A ledger for this address in which the same parts are cold as now. It visits every
+    /// attachment.
     private func newLedger(for address: String) -> BucketLedger {
         var local: [(part: AttachmentPart, created: WallTime)] = []
         attachments.records.visitAll { _, record in
@@ -158,9 +162,9 @@ extension MessageMachine {
         return true
     }
 
-    // MARK: Seals
+    // MARK: Flushes
 
-    /// Call it for each seal.
+    /// Call it for each flush.
     mutating func flushBucketLedger(_ flush: UInt64, into changes: inout FlushChanges) {
         guard var ledger = attachments.bucket else { return }
         if ledger.isFlushOrdered {

@@ -1,6 +1,7 @@
 public import Base
 
-/// A sorted set of parts, each with a time. It is divided by seals, so no change moves many parts.
+/// A sorted set of attachment parts, each with a time. It has one array for each flush, so no
+/// change moves many parts.
 public struct TimedParts: Equatable, Sendable {
     private var flushes = SortedMap<UInt64, SortedMap<AttachmentPart, WallTime>>()
     public private(set) var count = 0
@@ -27,7 +28,7 @@ public struct TimedParts: Equatable, Sendable {
         }
     }
 
-    /// The size of the parts from this seal on whose time is at most `end`.
+    /// The size of the parts from this flush on whose time is at most `end`.
     public func bytesCount(dueBy end: WallTime, fromFlush flush: UInt64 = 0) -> Int {
         var bytes = 0
         for parts in flushes.values[flushes.lowerBound(of: flush)...] {
@@ -36,8 +37,8 @@ public struct TimedParts: Equatable, Sendable {
         return bytes
     }
 
-    /// The order of parts ignores their groups and sizes. Of two with the same rank, which only
-    /// stray objects can have, the first one stays.
+    /// The order of parts ignores their group and size, so two different parts can sort as equal.
+    /// That happens only with stray objects, and the part that was inserted first stays.
     mutating func insert(_ part: AttachmentPart, at time: WallTime) {
         let next = flushes[part.flush].flatMap { $0.keys.dropFirst($0.lowerBound(of: part)).first }
         if let next, next <= part { return }

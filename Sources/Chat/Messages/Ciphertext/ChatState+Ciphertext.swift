@@ -3,7 +3,7 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-// The rules of sealed chats. They have nothing to do with the seals of history.
+// The rules of sealed chats, which are end-to-end encrypted with MLS.
 extension ChatState {
     var takesOnlyCiphertext: Bool { groupRules?.read { $0.settings.isSealed } ?? false }
 
@@ -39,7 +39,7 @@ extension ChatState {
         return areMembers ? nil : .invalidField("welcomes")
     }
 
-    /// Notes the newest entry, if it is a commit.
+    /// Records the newest entry in `Commits`, if it is an MLS commit.
     mutating func recordCommit(in post: Post, under rules: MessageRules) {
         guard let commit = post.extras?.ciphertext, commit.epoch != nil else { return }
         var knowsSenders = rules.has(.commitSenders)
@@ -51,7 +51,8 @@ extension ChatState {
 }
 
 extension MessageMachine {
-    /// Ends the attachments of the commits whose welcomes and GroupInfo the chat no longer keeps.
+    /// Releases the attachments, such as ratchet trees, of the MLS commits whose welcomes and
+    /// GroupInfo the chat no longer keeps.
     mutating func releaseFilesOfCommits(_ partition: Int, _ slot: Int) {
         let (chat, released) = chats.open[partition].chats.read(at: slot) {
             ($0.chat, $0.storedRare?.read { $0.commits.released } ?? [])

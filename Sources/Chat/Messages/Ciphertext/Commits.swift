@@ -3,38 +3,43 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-/// How many commits a sealed chat has, and which of them have a welcome or a GroupInfo to fetch.
+/// How many MLS commits an end-to-end encrypted chat has, and which of them carry a welcome or a
+/// GroupInfo. Devices fetch these to join the MLS group.
 ///
-/// Any member can send junk in these, and the chat cannot tell. So each list has room for twice as
-/// many as one sender may fill. One member then never displaces the newest ones of the others.
+/// Any member can send junk in a welcome or a GroupInfo, and the chat cannot tell. So each list has
+/// room for twice as many as one sender may fill. One member then never displaces the newest ones
+/// of the others.
 struct Commits: Sendable {
     private struct Place: Sendable {
-        /// 0 for a GroupInfo.
+        /// The device that the welcome is for; 0 for a GroupInfo.
         let device: DeviceID
         let seq: SequenceNumber
         let sender: UserID
     }
 
-    /// Before format 4 all commits count as those of this one sender.
+    /// Before format 4, senders are not recorded, and all commits count as those of this sender.
     static let unknownSender = UserID(0)
 
-    /// From one sender for a device. The newest may be of a commit that clients pass over.
+    /// The most welcomes from one sender for one device. One would not be enough, because the
+    /// newest may belong to a commit that clients reject.
     private static let deviceWelcomesMaximum = 3
-    /// From one sender for a member. This group does not know which devices exist.
+    /// The most welcomes from one sender for all devices of a member. The message group does not
+    /// know which devices exist, so it needs this second limit.
     private static let userWelcomesMaximum =
         (deviceWelcomesMaximum + 1) * CommitWelcome.userDevicesMaximum
-    /// From one sender. Only that of the last valid commit is of use.
+    /// The most GroupInfos from one sender. Only that of the last valid commit is of use.
     private static let groupInfosMaximum = 1
 
     private(set) var count: UInt64 = 0
-    /// Of members, the oldest first.
+    /// The welcomes for each member, the oldest first.
     private var welcomes = SortedMap<UserID, [Place]>()
     /// The oldest first.
     private var groupInfos: [Place] = []
-    /// The commits whose attachments the chat keeps, with the number of their places. Without the
-    /// counts, each command would search up to a million places.
+    /// The commits whose attachments the chat keeps, each with the number of `Place`s that refer to
+    /// it. Without these reference counts, each command would search up to a million places.
     private var withFiles = SortedMap<SequenceNumber, Int>()
-    /// The commits that have just left `withFiles`. Empty between commands.
+    /// The commits that have just left `withFiles`, and whose attachments the state machine must
+    /// release. Empty between commands.
     private(set) var released: [SequenceNumber] = []
 
     init() {}
@@ -91,7 +96,7 @@ struct Commits: Sendable {
         if isLast { released.append(seq) }
     }
 
-    /// - Parameter devices: nil for all of the user's.
+    /// - Parameter devices: nil for all of the user's devices.
     mutating func forgetWelcomes(for user: UserID, on devices: [DeviceID]? = nil) {
         var kept: [Place] = []
         for place in welcomes[user] ?? [] {
@@ -118,7 +123,7 @@ struct Commits: Sendable {
     /// Stops the process unless the counts of `withFiles` follow from the places.
     func checkInvariants() {
         invariant(released.isEmpty, "the commits \(released) keep needless attachments")
-        // Only for lookups.
+        // Used only for lookups, so its order does not matter.
         var counts: [SequenceNumber: Int] = [:]
         for place in allPlaces { counts[place.seq, default: 0] += 1 }
         for (seq, count) in withFiles {
@@ -130,7 +135,8 @@ struct Commits: Sendable {
 }
 
 extension Commits: ByteCodable {
-    /// In the count of welcomes, so that chats of format 3 keep their bytes.
+    /// This bit in the count of welcomes says that senders and attachments are stored too. Chats of
+    /// format 3 thus keep their bytes.
     private static let sendersBit: UInt64 = 1 << 32
 
     func encode(into writer: inout ByteWriter) {
@@ -174,7 +180,7 @@ extension Commits: ByteCodable {
     }
 }
 
-/// The welcomes for one device or the GroupInfos, from the entries of their commits.
+/// Reads the welcomes for one device, or the GroupInfos, from the entries of their commits.
 struct WelcomesReading: EntryReading {
     let history: ChatHistory
     /// Nil for the GroupInfos.

@@ -3,11 +3,12 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-// A deleted chat keeps its row and the positions of its entries. Hooks may still be behind in it,
-// its former members may report it, and a repair must find that it is deleted.
+// A deleted chat keeps its record and the positions of its entries. Hooks may still have to process
+// its entries, its former members may report it, and a repair must find that it is deleted.
 
 extension ChatState {
-    /// Ends all memberships before the next entry, and takes all texts out of the row.
+    /// Ends all memberships, and drops the title, the settings and the pins. Call it before adding
+    /// the entry of the deletion.
     mutating func markAsDeleted() {
         endedMemberships.add(atDeletion: members.indices.map { endingMembership(of: $0) })
         newestFormerID = members.reduce(newestFormerID) { max($0, $1.newestID) }
@@ -22,15 +23,15 @@ extension ChatEntry {
     /// What a purge leaves of an entry of a deleted chat; nil if it has no content. The hash keeps
     /// the chat's digests right.
     ///
-    /// Messages and edits get the form of expired ones. It is the smallest, and no other purge
-    /// changes it, so the order of purges does not matter.
+    /// Messages and edits get the form of expired messages. That form is the smallest, and no other
+    /// purge changes it, so the order of purges does not matter.
     var purgedWithChat: ChatEntry? {
         if kind.hasBody { return expired }
         var rest = self
         switch (kind, amendment) {
         case (.react, let amendment?):
             guard case .react(_, let isOn) = amendment.action else { return nil }
-            // A reaction can be any short text, but no empty one.
+            // An empty reaction is not valid, so the emoji becomes the replacement character.
             let blank = Amendment(
                 .react(emoji: Bytes("\u{FFFD}"), isOn: isOn), of: amendment.target)
             rest.details = [.amendment(blank)]
@@ -45,8 +46,8 @@ extension ChatEntry {
         return rest
     }
 
-    /// The entry of a deleted chat as hooks, late events and reports get it, before and after the
-    /// purge.
+    /// The entry of a deleted chat as hooks, delayed events and reports get it. It is the same
+    /// before and after the purge.
     var shownWithoutChat: ChatEntry {
         guard var shown = purgedWithChat else { return self }
         shown.details.removeAll { $0 == .expired }
@@ -61,8 +62,8 @@ extension MessageMachine {
         chats.erasures.hasPurgedChats ? chats.erasures.generation : nil
     }
 
-    /// The chat's place among the open chats, to which it is added if need be. Nil if it does not
-    /// exist or is deleted.
+    /// The chat's index among the open chats, those that commands have touched since the last
+    /// flush. The chat is added to them if necessary. Nil if it does not exist or is deleted.
     mutating func openLivingSlot(of chat: ChatID, in partition: Int) -> Int? {
         guard let slot = chats.openSlot(of: chat, in: partition),
             !chats.open[partition].chats[slot].isDeleted
@@ -70,9 +71,10 @@ extension MessageMachine {
         return slot
     }
 
-    /// Lists a chat that was just deleted for the next purge, and its files for their release.
+    /// Lists a chat that was just deleted for the next purge, and lists its attachments to be
+    /// released.
     ///
-    /// - Parameter avatar: the chat's picture until then.
+    /// - Parameter avatar: the chat's picture before the deletion.
     mutating func recordDeletion(of chat: ChatID, avatar: String?) {
         chats.erasures.recordDeletion(of: chat, at: applied.time)
         var claims = uses.removeAll(in: chat)

@@ -1,16 +1,16 @@
 public import Base
 
-/// A message or a chat that was deleted, without anything of its content.
+/// Identifies a deleted message or chat. It has none of the content.
 public struct DeletedMessage: Hashable, Sendable {
     public let chat: ChatID
     /// 0 for the whole chat.
     public let seq: SequenceNumber
-    /// The time of the chat's newest entry. After a restore another message can get the same
-    /// `seq`, and that one is younger.
+    /// The time of the chat's newest entry. After a restore, a new message can get the same `seq`,
+    /// and its later time tells it from the deleted one.
     public let notAfter: WallTime
 }
 
-// The state lists all that was ever erased, so these lists have no gaps.
+// The state remembers every erasure and deletion, so these lists are complete.
 extension MessageMachine {
     /// Ascending.
     public var erasedUsers: [UserID] { chats.erasures.users.keys }

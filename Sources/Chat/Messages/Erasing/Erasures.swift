@@ -1,35 +1,40 @@
 internal import Base
 internal import MessageWire
 
-/// Whose texts answers withhold, and which ones a purge takes out of the runs.
+/// The erased users and deleted messages whose texts must not be shown, and which a purge removes
+/// from the history files.
 ///
-/// It keeps some 6 bytes for each deleted message or chat. So a run of any age can be purged at any
-/// time, and replicas need not wait for each other.
+/// It keeps about 6 bytes for each deleted message or chat, for ever. So a history file of any age
+/// can be purged at any time, and replicas need not wait for each other.
 struct Erasures: Sendable {
-    /// The position in the note of a deleted chat. No entry has it.
+    /// The position with which the deletion of a whole chat is recorded. No entry has it.
     static let wholeChat = SequenceNumber.zero
 
-    /// With the first seal after their erasure.
+    /// The erased users, each with the number of the first flush after the erasure.
     private(set) var users = SortedMap<UserID, UInt64>()
-    /// By seal, the chat and the position of each deleted message as varints.
+    /// For each flush, the chat and the position of each deleted message, as varints. `open` has
+    /// those since the last flush.
     private var flushed = SortedMap<UInt64, Bytes>()
     private var open: [UInt8] = []
     private var replaced = ReplacedTexts()
-    /// When the first text was deleted or replaced that may still be on the disks.
+    /// When the oldest text was deleted or replaced that may still be on the disks.
     private(set) var pendingSince: WallTime?
-    /// Whether only `recordRemoval` has set `pendingSince`, so that the purge can be partial.
+    /// Whether the pending data is only in the write-ahead log (see `recordRemoval`), so that the
+    /// purge need not rewrite older history files.
     private var isOnlyLogPending = false
-    /// Whether the next seal is that of a purge which takes all that is pending.
+    /// Whether the next flush begins a purge of all that is pending.
     private(set) var isPurgeOrdered = false
     private var extents = PurgeExtents()
-    /// The span of log time in which seals leave the files of ended attachments on the disks.
+    /// The span of log time in which flushes leave the files of deleted attachments on the disks.
     var removalPause: Range<WallTime>?
     var schedule = ExpirySchedule()
-    /// The leader tells the groups that store them. It has one claim at least.
+    /// The claims on attachments that expired messages and deleted chats no longer need. The leader
+    /// has the groups that store these attachments release them. It is nil rather than empty.
     private(set) var expiredFiles: ExpiredFiles?
     /// Whether a chat was deleted since the last full purge.
     private var hasDeletedChats = false
-    /// Whether a purge has covered such chats. The leader tells the membership groups.
+    /// Whether a purge has covered deleted chats, and the leader still has to tell the membership
+    /// groups.
     private(set) var hasPurgedChats = false
 
     init() {}
@@ -39,11 +44,11 @@ struct Erasures: Sendable {
             && generation == 0 && schedule.isEmpty && removalPause == nil
     }
 
-    /// The seal of the last purge. A partial one counts too, because it takes deleted texts out of
-    /// the runs that it rewrites.
+    /// The number of the flush that began the last purge. A partial purge counts too, because it
+    /// removes deleted texts from the history files that it rewrites.
     var generation: UInt64 { extents.generation }
 
-    /// Whether the next seal is that of any purge.
+    /// Whether a purge of deleted or expired messages waits for the next flush.
     var wantsFlush: Bool { isPurgeOrdered || schedule.isOrdered }
 
     var purge: (any HistoryPurge)? {
@@ -53,7 +58,7 @@ struct Erasures: Sendable {
             expiry: Expiry(horizons: schedule.horizons))
     }
 
-    /// The notes of all deleted messages in their order. They only grow at the end.
+    /// The records of all deleted messages, in the order of deletion. They only grow at the end.
     var deletionRecords: [Bytes] { flushed.values + [Bytes(open)] }
 
     /// Whether the message was deleted, and no purge covers that yet.
@@ -87,12 +92,13 @@ struct Erasures: Sendable {
         hasDeletedChats = true
     }
 
-    /// Does nothing after a later purge, which may have covered further chats.
+    /// Records that the membership groups know of the purge with this generation. It does nothing
+    /// after a later purge, which may have covered further chats.
     mutating func forgetPurgedChats(of generation: UInt64) {
         if generation == self.generation { hasPurgedChats = false }
     }
 
-    /// - Parameter state: of the message at `seq`, after the edit.
+    /// - Parameter state: the state of the message at `seq` after the edit.
     mutating func recordEdit(
         of seq: SequenceNumber, in chat: ChatID, to state: AmendedState, at time: WallTime
     ) {
@@ -100,18 +106,19 @@ struct Erasures: Sendable {
         recordText(at: time)
     }
 
-    /// - Parameter flush: the next one.
+    /// - Parameter flush: the number of the next flush.
     mutating func erase(_ user: UserID, flush: UInt64, at time: WallTime) {
         users[user] = users[user] ?? flush
         recordText(at: time)
     }
 
-    /// A text has ended that any run may have.
+    /// Records that a text was deleted or replaced which any history file may contain.
     private mutating func recordText(at time: WallTime) {
         (pendingSince, isOnlyLogPending) = (pendingSince ?? time, false)
     }
 
-    /// Something has ended that no run has, but the files of the log may.
+    /// Records the deletion of data that no history file contains, but that the write-ahead log
+    /// may.
     mutating func recordRemoval(at time: WallTime, under rules: MessageRules) {
         if pendingSince == nil {
             (pendingSince, isOnlyLogPending) = (time, rules.has(.partialPurges))
@@ -123,8 +130,8 @@ struct Erasures: Sendable {
         expiredFiles = ExpiredFiles((expiredFiles?.claims ?? []) + files.claims, by: files.order)
     }
 
-    /// Lists the files of a deleted chat before all others. The leader may be releasing the last
-    /// ones, and `forgetFiles` must still find those at the end.
+    /// Puts the claims of a deleted chat at the front of `expiredFiles`. The leader may be
+    /// releasing the last claims of the list, and `forgetFiles` must still find those at the end.
     mutating func recordDeletion(of claims: [AttachmentClaim], at time: WallTime) {
         guard !claims.isEmpty else { return }
         expiredFiles = ExpiredFiles(
@@ -139,16 +146,17 @@ struct Erasures: Sendable {
         if expiredFiles?.claims.isEmpty == true { expiredFiles = nil }
     }
 
-    /// The files of deleted chats are listed before any purge. After an operator's order, the
-    /// groups that store them purge at once.
+    /// The attachments of deleted chats are listed for release without waiting for a purge. This
+    /// attaches an operator's order to that list, so that the groups which store them purge at
+    /// once.
     mutating func passOn(_ order: ExpiryOrder) {
         if hasDeletedChats, order.isByOperator { expiredFiles?.order = order }
     }
 
     mutating func orderPurge() { (isPurgeOrdered, removalPause) = (pendingSince != nil, nil) }
 
-    /// - Parameter expired: the lowest seal with messages that this seal's horizon covers, if it
-    ///   has a horizon.
+    /// - Parameter expired: if this flush begins a purge of expired messages, the lowest flush that
+    ///   has such messages.
     mutating func flush(_ number: UInt64, expiringFrom expired: UInt64?) {
         if !open.isEmpty { flushed[number] = Bytes(open) }
         open = []
@@ -164,9 +172,9 @@ struct Erasures: Sendable {
 }
 
 extension Erasures {
-    /// What a successor needs: the notes of its own chats, and all erased users, because any chat
-    /// may have their messages. A successor that rewrites an inherited run leaves out all other
-    /// chats, so its purges never miss a note.
+    /// What a successor in a split needs: the deletions and edits of its own chats, and all erased
+    /// users, because any chat may have their messages. A successor that rewrites an inherited
+    /// history file leaves out all other chats, so it never needs their records.
     func keeping(_ partitions: PartitionRange) -> Erasures {
         var kept = self
         do throws(DecodeFailure) {
@@ -198,7 +206,8 @@ extension Erasures {
 }
 
 extension Erasures: ByteCodable {
-    /// In the byte of `isPurgeOrdered`, so that other groups keep the bytes of format 2.
+    /// These bits share the byte of `isPurgeOrdered`, so that groups without the newer fields keep
+    /// the bytes of format 2.
     private static let replacedBit: UInt8 = 2
     private static let deletedChatsBit: UInt8 = 4
     private static let purgedChatsBit: UInt8 = 8
@@ -258,8 +267,9 @@ extension Erasures: ByteCodable {
 }
 
 extension ChatEntry {
-    /// What remains of a deleted message or its edits. The hash keeps the chat's digests right.
-    /// Commits and proposals stay whole, because no device could read on without them.
+    /// What remains of a deleted message or its edits. The hash keeps the chat's digests right. MLS
+    /// commits and proposals stay whole, because no device could decrypt later messages without
+    /// them.
     var withoutContent: ChatEntry {
         guard body != nil, !isHandshake else { return self }
         var rest = self

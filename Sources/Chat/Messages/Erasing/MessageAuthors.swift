@@ -1,9 +1,9 @@
 internal import Base
 
-/// Who wrote the messages of a chat that are pinned or count as mentions. An erasure ends both, and
-/// reads no entry.
+/// The authors of a chat's messages that are pinned or are unread mentions. Erasing a user removes
+/// the pins and mentions of that user's messages, and with this table it need not read any entry.
 ///
-/// It can have further messages until the next seal.
+/// Messages that are no longer pinned or unread stay in the table until the next flush.
 struct MessageAuthors: Sendable {
     private var messages = SortedMap<UserID, [SequenceNumber]>()
 
@@ -28,8 +28,9 @@ struct MessageAuthors: Sendable {
         !erased.isEmpty && messages.contains { !$0.value.isEmpty && erased[$0.key] != nil }
     }
 
-    /// The authors stay, so the chat still says that its pins and mentions do not follow from its
-    /// entries.
+    /// Removes and returns the messages of these users. The authors stay as keys, so the table is
+    /// not empty, and snapshots go on storing the chat's pins and mentions instead of deriving them
+    /// from its entries.
     mutating func takeMessages(of erased: SortedMap<UserID, UInt64>) -> [SequenceNumber] {
         var taken: [SequenceNumber] = []
         for author in messages.keys where erased[author] != nil {
@@ -71,10 +72,10 @@ extension MessageAuthors: ByteCodable {
 }
 
 extension ChatState {
-    /// Ends the pins and mentions of these users' messages.
+    /// Removes the pins and mentions of these erased users' messages.
     mutating func forgetMessages(of erased: SortedMap<UserID, UInt64>) {
         guard authors.hasMessages(of: erased) else { return }
-        // Only used for look-ups.
+        // Used only for lookups, so its order does not matter.
         let gone = Set(authors.takeMessages(of: erased))
         pins.removeAll(where: gone.contains)
         for member in members.indices { members[member].forgetMentions(where: gone.contains) }

@@ -3,12 +3,13 @@ internal import ChatTypes
 internal import MessageWire
 
 extension MessageMachine {
-    /// When the first text was deleted or replaced that no ordered purge covers.
+    /// When the oldest text was deleted or replaced that no ordered purge covers.
     public var unpurgedSince: WallTime? {
         chats.erasures.isPurgeOrdered ? nil : chats.erasures.pendingSince
     }
 
-    /// Notes what an entry that was just added to an open chat means for attachments and purges.
+    /// After an entry was added to a chat, updates which attachments are in use and what a purge
+    /// must remove.
     mutating func recordContent(of seq: SequenceNumber, _ partition: Int, _ slot: Int) {
         let (chat, stored) = chats.open[partition].chats.read(at: slot) {
             ($0.chat, $0.entries.encoded(at: seq))
@@ -21,7 +22,8 @@ extension MessageMachine {
             if let lifetime = entry.storedLifetime { recordEnd(of: lifetime) }
             recordUses(of: entry, in: chat, lasting: entry.isHandshake ? .endless : entry.lifetime)
         case .delete?:
-            // Without their message, expired files would be ordinary uploads again.
+            // The use of an expired attachment stays until a purge. Otherwise it would become an
+            // ordinary upload again, which its owner can download.
             if uses.confirmExpiry(of: target, in: chat, rules.expiry) {
                 planPurge(at: applied.time)
             } else {
@@ -33,7 +35,8 @@ extension MessageMachine {
                 uses.remove(target, in: chat)
                 recordUses(of: entry, in: chat, lasting: entry.storedLifetime)
             }
-            // There is no tree before format 3.
+            // Edits from before format 3 are not in a tree of amendments, and their replaced texts
+            // are not purged.
             let tree = chats.open[partition].chats[slot].entries.tree
             guard let state = tree?.node(at: 0, toward: target)?.summary?.state else { return }
             chats.erasures.recordEdit(of: target, in: chat, to: state, at: applied.time)
@@ -41,11 +44,13 @@ extension MessageMachine {
         }
     }
 
-    /// The entry's message has its attachments.
+    /// Records that the entry's message, or the message that it edits, uses the entry's
+    /// attachments.
     private mutating func recordUses(
         of entry: ChatEntry, in chat: ChatID, lasting lifetime: Lifetime?
     ) {
-        // Programs of format 1 keep no such state, and no group has rules while they run.
+        // Nodes of format 1 keep no such state. A group has no rules in its log while they may be
+        // running.
         guard hasLoggedRules || entry.isImported, let body = entry.body else { return }
         let message = AttachmentUses.Message(
             sender: entry.from, attachments: body.attachments.compactMap(AttachmentID.init(text:)),
@@ -62,8 +67,8 @@ extension MessageMachine {
         if attachments.removed.count > before { chats.erasures.removalPause = nil }
     }
 
-    /// Names all members who are behind in the erased user's chats, also in those that the user has
-    /// left lately.
+    /// Tells the hooks which members may have lost unread messages: all who have not read to the
+    /// end of the erased user's chats, including chats that the user has left lately.
     func announceErasure(of user: UserID, into effects: inout [AppliedChange]) {
         guard !hooks.isEmpty else { return }
         for chat in userChats[user] + departures.chats(leftBy: user, after: .zero) {

@@ -3,16 +3,18 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-/// Replaces the content of deleted messages, of their edits and of erased users by its hash, and
-/// likewise expired messages, what edits have replaced, and all entries of deleted chats.
+/// Rewrites the chunks of history files for a purge. It replaces content by its hash, so that
+/// digests stay valid. That applies to deleted and expired messages with their edits, to the
+/// messages of erased users, to texts that edits have replaced, and to all entries of deleted
+/// chats.
 struct MessagePurge: HistoryPurge {
     let extents: PurgeExtents
     let users: SortedMap<UserID, UInt64>
     let deleted: SortedMap<UInt64, Bytes>
     let edited: SortedMap<UInt64, Bytes>
     let expiry: Expiry
-    /// The messages of `deleted` and `edited`, which the worker unpacks at its first step. Only
-    /// used for look-ups.
+    /// The messages of `deleted` and `edited`, which the worker unpacks at its first step. Used
+    /// only for lookups, so its order does not matter.
     var targets: [ChatID: [SequenceNumber: AmendedState]]?
 
     var generation: UInt64 { extents.generation }
@@ -37,7 +39,7 @@ struct MessagePurge: HistoryPurge {
         return try chunk.replacingEntries { rest(of: $0, own[$0.message]) }
     }
 
-    /// Nil if all of the entry remains.
+    /// What remains of the entry after the purge; nil if it is unchanged.
     private func rest(of entry: ChatEntry, _ state: AmendedState?) -> ChatEntry? {
         guard let lifetime = entry.lifetime else { return nil }
         if expiry.isPurged(lifetime) { return entry.expired }

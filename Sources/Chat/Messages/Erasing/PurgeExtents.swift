@@ -1,17 +1,18 @@
 internal import Base
 
-/// Which runs the purges of a group must rewrite: each purge those from its lowest seal on.
+/// Which history files the purges of a group must rewrite. Each purge covers the files from some
+/// flush on, its "lowest flush". For a full purge that is 0.
 ///
-/// A full purge has the lowest seal 0. A replica that was away learns only the newest state, so a
-/// partial purge must not hide an earlier one that reached further back. A purge is therefore
-/// dropped only when a later one reaches at least as far, and both keys and values ascend.
+/// A replica that was offline learns only the newest state, so a partial purge must not hide an
+/// earlier purge that reached further back. A purge is therefore dropped from the table only when a
+/// later one reaches at least as far. As a result, both keys and values ascend.
 struct PurgeExtents: Sendable {
-    /// The lowest seal by generation.
+    /// The lowest flush of each purge, by the purge's generation.
     private var lowestFlushes = SortedMap<UInt64, UInt64>()
 
     init() {}
 
-    /// The seal of the newest purge; 0 if there was none.
+    /// The number of the flush that began the newest purge; 0 if there was none.
     var generation: UInt64 { lowestFlushes.last?.key ?? 0 }
     var isNewestPartial: Bool { lowestFlushes.last?.value ?? 0 > 0 }
 

@@ -1,12 +1,13 @@
 internal import Base
 internal import MessageWire
 
-/// The newest edits of the messages that were edited since format 3. A purge takes out what they
-/// have replaced.
+/// The newest edits of each message that was edited since format 3. A purge removes the texts that
+/// these edits have replaced.
 ///
-/// It keeps some 12 bytes for each seal in which a message was edited, however often that was.
+/// It keeps about 12 bytes for each message and each flush before which that message was edited,
+/// however many edits there were.
 struct ReplacedTexts: Sendable {
-    /// By seal, for each message: its chat, its position and its `AmendedState`.
+    /// By flush, for each message: its chat, its position and its `AmendedState`.
     private(set) var flushed = SortedMap<UInt64, Bytes>()
     private var open = BucketedMap<ChatID, SortedMap<SequenceNumber, AmendedState>>()
 
@@ -91,8 +92,8 @@ extension ReplacedTexts: ByteCodable {
 }
 
 extension ChatEntry {
-    /// A message or one of its edits without what later edits have replaced; nil if they have
-    /// replaced nothing. The hash keeps the chat's digests right.
+    /// A copy of a message or an edit without the content that later edits have replaced; nil if
+    /// they have replaced nothing. The hash keeps the chat's digests right.
     func withoutContent(replacedIn state: AmendedState) -> ChatEntry? {
         func isReplaced(by edit: SequenceNumber?) -> Bool { seq < edit ?? .zero }
         guard isReplaced(by: state.edit) else { return nil }

@@ -2,13 +2,13 @@ internal import Base
 internal import MessageWire
 
 /// How far one purge has destroyed expired messages. It is in the replicated state, so all replicas
-/// destroy the same messages, whenever each rewrites its runs.
+/// destroy the same messages, whenever each rewrites its history files.
 struct ExpiryHorizon: Hashable, Sendable {
-    /// The purge's generation.
+    /// The purge's generation: the number of the flush that began it.
     let flush: UInt64
-    /// It covers the messages whose lifetime ends up to this time.
+    /// The horizon covers the messages whose lifetime ends at or before this time.
     let endedThrough: WallTime
-    /// Under a retention it also covers those that were sent up to this time.
+    /// Under a retention, it also covers the messages that were sent at or before this time.
     let sentThrough: WallTime
 
     func covers(_ lifetime: Lifetime) -> Bool {
@@ -41,23 +41,27 @@ extension ExpiryHorizon: ByteCodable {
 ///
 /// The rule is that a message is expired if its end is not after `now`, or if a horizon covers it.
 /// What a horizon covers stays expired even if the clocks are set back. So no answer depends on how
-/// far a replica has got with rewriting its runs.
+/// far a replica has got with rewriting its history files.
 ///
 /// It would be simpler to let each replica delete messages by its own clock. But replicas would
-/// then have different states and different runs, and one clock that jumps a year ahead would
-/// destroy a year of messages. A delete command for each message would keep replicas equal, but
-/// would still trust the leader's clock, and would need a timer and a log entry for each message.
+/// then have different states and different history files, and one clock that jumps a year ahead
+/// would destroy a year of messages. A delete command for each message would keep replicas equal,
+/// but would still trust the leader's clock, and would need a timer and a log entry for each
+/// message.
 struct Expiry: Sendable {
-    /// For a query, the time that the leader would stamp now. For a command, its log time.
+    /// For a query, the time that the leader would give to a command now. For a command, its log
+    /// time.
     var now = WallTime.zero
     /// The operator's retention; 0 if there is none.
     var retentionSeconds = 0
-    /// What these cover stays expired, whatever the clocks and the retention say later.
+    /// Messages that these horizons cover stay expired, whatever the clocks and the retention say
+    /// later.
     var horizons: [ExpiryHorizon] = []
     /// False if no message of the group can have expired. Then readers check nothing.
     var isUsed = false
 
-    /// Whether messages can expire that have no lifetime of their own.
+    /// Whether a retention applies or has applied, so that even messages without a timer can have
+    /// expired.
     var reachesAll: Bool {
         isUsed && (retentionSeconds > 0 || horizons.contains { $0.sentThrough != .distantPast })
     }
@@ -77,12 +81,13 @@ struct Expiry: Sendable {
     }
 
     /// The lifetime of a message that is added now. If an earlier purge would cover it, as after an
-    /// import of old messages, it is marked so that only later purges do.
+    /// import of old messages, the lifetime is marked so that only later purges destroy the
+    /// message.
     ///
     /// - Parameter seconds: the chat's setting.
     func lifetime(ofMessageAt time: WallTime, lasting seconds: UInt32?) -> Lifetime {
-        // Times within a chat never decrease, so they stay ahead after the clocks were set back.
-        // The end counts from `now` then, so that the message still expires on time.
+        // Times within a chat never decrease, so `time` can be ahead of `now` after the clocks were
+        // set back. The end then counts from `now`, so that the message still expires on time.
         let end = seconds.map { min(time, now).advanced(bySeconds: Int($0)) }
         var lifetime = Lifetime(start: time, end: end)
         if isPurged(lifetime) { lifetime.sparedThrough = horizons.last?.flush ?? 0 }
@@ -97,7 +102,8 @@ struct Expiry: Sendable {
         isUsed && (entry.plainText == nil && entry.plainReply == nil || reachesAll)
     }
 
-    /// The entry without its content if that has expired, and otherwise with the time when it will.
+    /// An expired entry without its content, or any other entry with the time at which it will
+    /// expire.
     func show(_ entry: ChatEntry) -> ChatEntry {
         guard isUsed, var lifetime = entry.lifetime else { return entry }
         if hasEnded(lifetime) { return entry.expired }
@@ -110,7 +116,7 @@ struct Expiry: Sendable {
         return shown
     }
 
-    /// When something expires that a row shows or counts; nil if nothing will.
+    /// When the first message expires that a row of a chat list shows or counts; nil if none will.
     func end(of row: borrowing ChatHead) -> WallTime? {
         guard isUsed else { return nil }
         let entries = [row.last, row.details?.lastMessage, row.details?.news?.preview]
@@ -120,7 +126,7 @@ struct Expiry: Sendable {
 }
 
 extension Lifetime {
-    /// Neither a retention nor a horizon reaches it.
+    /// The lifetime of something that never expires: no retention and no purge reaches it.
     static var endless: Lifetime { Lifetime(start: WallTime(milliseconds: .max)) }
 }
 

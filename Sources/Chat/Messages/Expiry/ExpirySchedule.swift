@@ -4,12 +4,14 @@ internal import Settings
 
 /// When a group must purge expired messages, and how far it has (see `Expiry`).
 ///
-/// Messages in runs are not in memory, so the schedule keeps nothing for a single message. It has
-/// two times and a seal for each day on which something expires. That is enough to say when a purge
-/// is due and which runs it can spare, and the purge finds the messages as it reads the others.
+/// Flushed messages are not in memory, so the schedule keeps nothing for a single message. It has
+/// two times and a flush for each day on which something expires. That is enough to say when a
+/// purge is due and which history files it can spare, and the purge finds the messages as it reads
+/// the others.
 ///
-/// A leader orders a purge with an `ExpiryOrder`, and the next seal makes a horizon of it. The
-/// clocks of a majority can be wrong together, so the schedule has two safeguards:
+/// A leader orders a purge with an `ExpiryOrder`, and the next flush turns that into an
+/// `ExpiryHorizon`. The clocks of a majority can be wrong together, so the schedule has two
+/// safeguards:
 ///
 /// - If log time jumps ahead by more than a day between two commands, the group destroys no expired
 ///   messages until log time is set back or the operator accepts it. Purges of deleted messages go
@@ -22,7 +24,8 @@ struct ExpirySchedule: Sendable {
     private struct Day: Sendable {
         /// The first and the last time at which something expires.
         var ends: ClosedRange<WallTime>
-        /// No earlier seal has one of these messages. It is 0 if one is from before format 5.
+        /// No earlier flush has a message that expires on this day. It is 0 if such a message is
+        /// from before format 5.
         var lowestFlush: UInt64
     }
 
@@ -30,14 +33,15 @@ struct ExpirySchedule: Sendable {
 
     /// The days on which messages expire that no purge covers.
     private var days = SortedMap<Int64, Day>()
-    /// The horizons, oldest first. One that a later horizon includes is dropped, so few remain.
+    /// The horizons, the oldest first. A horizon is dropped once a later one includes it, so few
+    /// remain.
     private(set) var horizons: [ExpiryHorizon] = []
     /// The retention at the last command, and since when it has had this value.
     private(set) var retentionSeconds = 0
     private var retentionSince = WallTime.zero
     /// The log time before a jump of more than a day. Purges wait while it is set.
     private(set) var jumpedFrom: WallTime?
-    /// The order that the next seal turns into a horizon.
+    /// The order that the next flush turns into a horizon.
     private var order: ExpiryOrder?
 
     init() {}
@@ -52,7 +56,7 @@ struct ExpirySchedule: Sendable {
     mutating func follow(from before: WallTime, to now: WallTime, retentionSeconds seconds: Int) {
         let start = jumpedFrom ?? before
         let isFar = now > start.advanced(byMilliseconds: Self.dayMilliseconds)
-        // A correction of log time ends the wait.
+        // If log time is set back to near `jumpedFrom`, purges resume.
         jumpedFrom = isActive && isFar ? start : nil
         if seconds != retentionSeconds { (retentionSeconds, retentionSince) = (seconds, now) }
         if !isActive { jumpedFrom = nil }
@@ -61,7 +65,7 @@ struct ExpirySchedule: Sendable {
     /// The operator says that the clocks are right.
     mutating func acceptTime() { jumpedFrom = nil }
 
-    /// Records that a message or a file needs a purge from this time on.
+    /// Records that a message or an attachment needs a purge from this time on.
     mutating func record(end: WallTime, inFlush flush: UInt64) {
         let day = end.milliseconds / Self.dayMilliseconds
         let known = days[day] ?? Day(ends: end...end, lowestFlush: flush)
@@ -81,7 +85,8 @@ struct ExpirySchedule: Sendable {
         return min(own ?? retained, retained)
     }
 
-    /// Returns false if the next seal has no expired messages to destroy, or must not do so.
+    /// Stores the order for the next flush. Returns false instead if no message is due, or if
+    /// purges wait after a jump of the clocks.
     mutating func take(_ wanted: ExpiryOrder, at now: WallTime) -> Bool {
         let isDue = days.first.map { $0.value.ends.lowerBound <= min(wanted.through, now) } == true
         guard jumpedFrom == nil, isDue || retentionSeconds > 0 else { return false }
@@ -89,8 +94,8 @@ struct ExpirySchedule: Sendable {
         return true
     }
 
-    /// Makes a horizon of the order, if there is one. Returns that order, and the lowest seal that
-    /// may have messages which the horizon newly covers.
+    /// Turns the stored order, if there is one, into a horizon. Returns that order, and the lowest
+    /// flush that may have messages which the horizon newly covers.
     mutating func flush(_ number: UInt64, at now: WallTime) -> (
         order: ExpiryOrder, lowestFlush: UInt64
     )? {
@@ -107,7 +112,8 @@ struct ExpirySchedule: Sendable {
         horizons.removeAll { $0.endedThrough <= time && $0.sentThrough <= sent }
         horizons.append(ExpiryHorizon(flush: number, endedThrough: time, sentThrough: sent))
         let due = days.values.prefix { $0.ends.lowerBound <= time }
-        // An import can put messages of any age into any seal, so a retention spares no run.
+        // An import can put messages of any age into any flush, so under a retention all history
+        // files are rewritten.
         let lowestFlush = sent == .distantPast ? due.reduce(number) { min($0, $1.lowestFlush) } : 0
         days.removePrefix { _, day in day.ends.upperBound <= time }
         if let (key, day) = days.first, day.ends.lowerBound <= time {
@@ -132,7 +138,8 @@ extension ExpirySchedule: ByteCodable {
         if retentionSeconds > 0 { retentionSince = try reader.read() }
     }
 
-    /// The lowest seals are stored apart, so that a schedule of format 4 keeps its bytes.
+    /// The `lowestFlush` of each day is stored separately, so that a schedule of format 4 keeps its
+    /// bytes.
     var hasLowestFlushes: Bool { days.values.contains { $0.lowestFlush > 0 } }
 
     func encodeLowestFlushes(into writer: inout ByteWriter) {

@@ -2,7 +2,7 @@ public import Base
 public import MessageWire
 
 extension MessageMachine {
-    /// The most files, or messages with files, in one command.
+    /// The most attachments, or messages with attachments, in one command.
     private static let expiryBatchMaximum = 2_048
     /// How far the log times of two groups may differ.
     private static let groupSkewSeconds = 5
@@ -16,8 +16,8 @@ extension MessageMachine {
     /// The log time before a jump, while purges of expired messages wait for the operator.
     public var timeBeforeJump: WallTime? { chats.erasures.schedule.jumpedFrom }
 
-    /// The earliest time at which a message expires that no ordered purge covers. Nil while such
-    /// purges wait.
+    /// The earliest time at which a message expires that no ordered purge covers. Nil while a purge
+    /// is ordered already, or while purges wait after a jump of the clocks.
     public var firstUnpurgedExpiry: WallTime? {
         guard timeBeforeJump == nil, !chats.erasures.wantsFlush else { return nil }
         return chats.erasures.schedule.firstEnd(upTo: newestEntryTime)
@@ -32,12 +32,13 @@ extension MessageMachine {
         return schedule.isActive && !hour.contains(applied.time)
     }
 
-    /// The next files whose messages a purge has destroyed, or whose chats were deleted. `unused`
-    /// has only the files that their chats have not used again since.
+    /// The next batch of claims to release, because a purge has destroyed their messages or their
+    /// chats were deleted. `unused` leaves out the attachments that their chats have used again
+    /// since.
     public var expiredFiles: (listed: [AttachmentClaim], unused: ExpiredFiles)? {
         guard let files = chats.erasures.expiredFiles else { return nil }
         let listed = Array(files.claims.suffix(Self.expiryBatchMaximum))
-        // A late repeat of a message may have claimed its file again after the purge.
+        // A late retry of a message may have claimed its attachment again after the purge.
         var order = files.order
         order.through = max(order.through, applied.time.advanced(bySeconds: -Self.groupSkewSeconds))
         return (listed, ExpiredFiles(listed.filter(isUnused), by: order))
@@ -59,7 +60,8 @@ extension MessageMachine {
         case .date(let messages):
             for message in messages {
                 uses.date(message)
-                // A purge may have passed the message while its files had no date.
+                // An earlier purge may have covered the message while its time was unknown here,
+                // and so has not released its attachments.
                 recordEnd(of: Lifetime(start: message.time))
             }
         case .releaseFiles(let files):
@@ -82,14 +84,16 @@ extension MessageMachine {
         }
     }
 
-    /// Plans a purge for something that the next seal gets, or that no run has.
+    /// Schedules a purge at `end` for data that the next flush writes, or that no history file
+    /// contains.
     mutating func planPurge(at end: WallTime) {
         let flush = rules.has(.partialPurges) ? lastFlush.number + 1 : 0
         chats.erasures.schedule.record(end: end, inFlush: flush)
     }
 
-    /// If a purge of expired messages was ordered, gives this seal its horizon, and lists the files
-    /// whose last message the horizon covers. Returns the lowest seal that the purge must rewrite.
+    /// If a purge of expired messages was ordered, gives this flush its horizon, and lists the
+    /// attachments whose last message the horizon covers. Returns the lowest flush that the purge
+    /// must rewrite.
     mutating func expire(byFlush number: UInt64) -> UInt64? {
         guard let due = chats.erasures.schedule.flush(number, at: applied.time) else { return nil }
         let claims = uses.removeAll(purgedBy: chats.expiry)
@@ -101,9 +105,10 @@ extension MessageMachine {
         let before = attachments.records.count
         attachments.release(files, flush: lastFlush.number + 1)
         guard attachments.records.count < before else { return }
-        // The files of the log may still have the bytes, and only a purge replaces those.
-        // The files of a deleted chat, unless they share a list with expired files, are purged like
-        // deleted texts, which needs no schedule and does not stop when the clocks jump.
+        // The write-ahead log may still have the bytes, and only a purge replaces its files. The
+        // attachments of a deleted chat are purged like deleted texts, which needs no schedule and
+        // does not stop when the clocks jump. If they share a list with expired attachments, they
+        // are scheduled with those.
         let isDeletion = files.order.isForDeletion && rules.has(.deletedChats)
         guard files.order.isByOperator || isDeletion else {
             return planPurge(at: applied.time)
@@ -112,11 +117,11 @@ extension MessageMachine {
         if files.order.isByOperator { chats.erasures.orderPurge() }
     }
 
-    // MARK: Files from before format 3
+    // MARK: Attachments from before format 3
 
     var needsDates: Bool { chats.retentionSeconds > 0 && uses.undatedCount > 0 }
 
-    /// Nil unless a `tick` should become `date`.
+    /// The lookup that turns a `tick` into a `date`; nil if no message lacks its time.
     var dateLookup: MachineResponse? {
         guard needsDates else { return nil }
         let sources = uses.undated(limit: Self.expiryBatchMaximum).compactMap { chat, messages in

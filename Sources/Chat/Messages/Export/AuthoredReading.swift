@@ -1,22 +1,24 @@
 internal import Base
 internal import MessageWire
 
-/// One page of the entries that a user has added. No index has them, so it reads whole logs.
+/// One page of the entries that a user has added, for an export. There is no index by author, so it
+/// reads whole chats.
 ///
 /// A page ends before an entry that it cannot load, and fails only if it was asked to begin there.
-/// So the caller knows which entry no replica can read, and can continue behind it.
+/// So the caller knows which entry no replica can read, and can continue after it.
 struct AuthoredReading: EntryReading {
     struct Source: Sendable {
         let history: ChatHistory
-        /// Earlier pages have read up to here. It lies before the head.
+        /// Earlier pages have read the chat up to this entry, which is before its head.
         let after: SequenceNumber
-        /// The first entry that the user may read now; nil if the user is no member.
+        /// The first entry that the user may read now; nil if the user is not a member.
         let readable: SequenceNumber?
     }
 
-    /// A page ends after this much was read or found, which takes a few milliseconds.
+    /// A page ends after this many bytes were read or found, which takes a few milliseconds.
     private static let bytesMaximum = 512 << 10
-    /// Of one chat in one page. The smallest entries reach `bytesMaximum` at about this number.
+    /// The most entries of one chat that a page reads. The smallest entries reach `bytesMaximum` at
+    /// about this number.
     private static let entriesMaximum = 8_192
 
     let user: UserID
@@ -60,7 +62,7 @@ struct AuthoredReading: EntryReading {
 }
 
 extension MessageMachine {
-    /// The node's thread unpacks this many rows for a page at most.
+    /// The most chats that the node's main thread unpacks for one page.
     private static let exportRowsMaximum = 1_024
     private static let exportSourcesMaximum = 64
 
@@ -103,8 +105,9 @@ extension MessageMachine {
 }
 
 extension ChatState {
-    /// False only if the user has certainly never left this chat. `formerMembers` forgets users
-    /// only when it is full, and each return from it is an entry that is no message.
+    /// False only if the user has certainly never been a member. `formerMembers` drops users only
+    /// when it is full. It shrinks again only when users rejoin, and each join is an entry that is
+    /// not a message. So with few such entries, it cannot have been full.
     fileprivate func mayHaveHad(_ user: UserID) -> Bool {
         head.rawValue - entries.ord > Self.formerMembersMaximum - formerMembers.count
             || formerMembers.contains(user)

@@ -2,7 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// A row is a chat without its entries, packed into varints.
+/// The encoding of a "row": a chat without its entries, packed into varints. Chats that no command
+/// has touched lately stay in memory in this form.
 ///
 ///     chat (8 bytes), position, changedAt, count of members, recent messages, members, kind,
 ///     access, title, changes, ids, former members, pins, authors, rare fields,
@@ -10,7 +11,8 @@ internal import MessageWire
 ///
 /// What a chat list needs comes first.
 extension ChatState {
-    /// In the count of pins, so that chats without authors keep the bytes of format 2.
+    /// These bits in the count of pins say which optional fields the row has. Chats without them
+    /// keep the bytes of format 2.
     private static let authorsBit: UInt64 = 1 << 7
     private static let rareBit: UInt64 = 1 << 8
     private static let endedBit: UInt64 = 1 << 9
@@ -19,18 +21,18 @@ extension ChatState {
     /// A bit in the count of members, so that chats without `recent` keep the bytes of format 3.
     private static let recentBit: UInt64 = 1 << 20
 
-    /// What the counts and updates of a member need.
+    /// The fields of a chat that one member's unread counts and updates need.
     struct Summary {
         let end: ChatPosition
         let changedAt: LogIndex
         let member: MemberState
-        /// The list lacks its messages if none of them can be unread for the member.
+        /// Its messages are left packed, and so are missing here, if the member has read them all.
         let recent: RecentMessages?
-        /// Empty if the row was not unpacked.
+        /// Empty if the summary was read from a packed row.
         var mentioning = MentioningMessages()
     }
 
-    /// What a row has before its members.
+    /// The fields of a row that come before its members.
     private struct RowStart {
         let chat: ChatID
         let end: ChatPosition
@@ -61,7 +63,7 @@ extension ChatState {
                 authors: authors, lifetimes: storedRare?.read { $0.lifetimes } ?? SortedMap()))
     }
 
-    /// Reads no more of a row than it must. Nil if the user is no member.
+    /// Unpacks only as much of a row as the summary needs. Nil if the user is not a member.
     static func summary(for user: UserID, in row: Bytes) throws(DecodeFailure) -> Summary? {
         var reader = ByteReader(row)
         let start = try RowStart(from: &reader)
@@ -86,7 +88,7 @@ extension ChatState {
         let kind: ChatKind
     }
 
-    /// Nil if the user is no member.
+    /// Nil if the user is not a member.
     static func readableSpan(for user: UserID, in row: Bytes) throws(DecodeFailure) -> ReadableSpan?
     {
         var reader = ByteReader(row)
@@ -190,7 +192,8 @@ extension ChatState {
             endedMemberships.all.last?.left ?? .zero <= end.head, "ended memberships of \(chat)")
     }
 
-    /// The chat after `flush` has taken its entries: what its row unpacks to.
+    /// The chat after the flush with this number has taken its entries. It equals what its packed
+    /// row unpacks to.
     func flushed(by flush: UInt64) -> ChatState {
         var chat = self
         var end = entries.end
@@ -208,7 +211,7 @@ extension ChatState {
         return chat
     }
 
-    // MARK: Chats with open entries
+    // MARK: Chats with unflushed entries
 
     func encodeOpen(into writer: inout ByteWriter) {
         packRow(into: &writer)
@@ -217,7 +220,8 @@ extension ChatState {
         entries.encodeTree(into: &writer)
     }
 
-    /// The entries must lead to the position in the row.
+    /// Reads a row and the entries since the last flush. They must end at the position and digest
+    /// in the row.
     init(open reader: inout ByteReader) throws(DecodeFailure) {
         try self.init(row: &reader)
         let (end, pinned) = (entries.end, pins)
@@ -225,7 +229,8 @@ extension ChatState {
         while head < end.head { try appendStored(try ChatEntry(contentFrom: &reader), reader) }
         try entries.restoreTree(at: end.amendments, from: &reader)
         try reader.expect(entries.end == end, "digest of \(chat)")
-        // The entries do not say which pins an erasure has ended.
+        // Adding the entries has replayed their pins, including those that an erasure has removed
+        // since. The row has the right list.
         pins = pinned
     }
 }

@@ -1,27 +1,36 @@
 internal import Base
 
-/// All chats of a group. A chat is looked for among the open ones, then in the held tables, newest
-/// first, then in the sheets.
+/// All chats of a message group. Most chats are idle, so only recently used ones are unpacked.
 ///
-///     open ──seal──▶ held ──run written──▶ sheets, and held until the next run is written
+///     open ──flush──▶ held ──history file written──▶ packed
+///
+/// - Open chats are those that commands have touched since the last flush.
+/// - A flush turns them into a held table, which never changes. A worker writes its entries to a
+///   history file. The table stays in memory until the following file is written too.
+/// - A packed chat is a short string of bytes without entries, its "row".
+///
+/// A chat is looked for among the open chats, then in the held tables, the newest first, and then
+/// in the packed partitions.
 struct ChatTable: Sendable {
     private static let emptyPartitions = Array(
         repeating: MessagePartition(), count: Int(Limits.partitionsCount))
 
-    /// The chats that commands have touched since the last seal.
+    /// The "open" chats: those that commands have touched since the last flush.
     var open = emptyPartitions
-    /// The oldest first.
+    /// The chats of recent flushes that are still unpacked in memory, the oldest flush first.
     private(set) var held: [HeldTable] = []
-    /// Whether the sheets contain the first held table. It then only serves readers and streams.
+    /// Whether `packedPartitions` already contains the first held table. That table is then kept
+    /// only for readers and streams.
     private var isFirstAdopted = false
-    /// What is left of the last table that nothing needs; see `freeForgottenChat`.
+    /// The rest of the last dropped table, which `freeForgottenChat` frees bit by bit.
     private var forgotten: [MessagePartition] = []
     private(set) var packedPartitions = Array(
         repeating: PackedPartition(), count: Int(Limits.partitionsCount))
     private(set) var lastFlush = HistoryFlush.none
     var erasures = Erasures()
     var lists = KeptLists()
-    /// What queries judge expiry by. Neither is replicated state.
+    /// The time by which queries judge expiry. It is not replicated state, and neither is
+    /// `retentionSeconds`.
     var queryTime = WallTime.zero
     /// Whether a chat gets its `RecentMessages` when a command opens it.
     var beginsRecentMessages = false
@@ -31,7 +40,7 @@ struct ChatTable: Sendable {
     /// Entries that were added up to this log index are not in memory.
     private(set) var forgottenThrough = LogIndex.zero
     private(set) var rowBytes = 0
-    /// About what the open chats take without their entries.
+    /// Roughly the memory of the open chats, without their entries.
     private(set) var openChatsBytes = 0
 
     init() {}
@@ -44,14 +53,14 @@ struct ChatTable: Sendable {
         openChatsBytes = open.reduce(0) { $1.chats.reduce($0) { $0 + $1.bytesEstimate } }
     }
 
-    /// The held tables that the sheets do not contain yet.
+    /// The held tables that `packedPartitions` does not contain yet.
     var unwritten: ArraySlice<HeldTable> { held.dropFirst(isFirstAdopted ? 1 : 0) }
 
     static func partition(of chat: ChatID) -> Int { Int(PartitionID.of(chat: chat).rawValue) }
 
     // MARK: Changing
 
-    /// The chat's place among the open chats, to which it is added if need be. Each change of a
+    /// The chat's index among the open chats, to which it is added if necessary. Each change of a
     /// chat begins here.
     mutating func openSlot(of chat: ChatID, in partition: Int) -> Int? {
         lists.recordChange(of: chat)
@@ -92,16 +101,17 @@ struct ChatTable: Sendable {
         return open[partition].chats.count - 1
     }
 
-    /// Old chats are freed as new ones open, which then get the same memory. A worker that frees a
-    /// whole table holds the allocator's lock, and leaves it thousands of cold pieces to sort.
+    /// Frees one old chat. Old chats are freed as new ones open, which then reuse their memory. A
+    /// worker that freed a whole table at once would hold the allocator's lock, and leave it
+    /// thousands of free blocks to sort.
     private mutating func freeForgottenChat() {
         while let last = forgotten.indices.last, forgotten[last].chats.popLast() == nil {
             forgotten.removeLast()
         }
     }
 
-    /// Withholds the user's texts, and ends their pins and mentions. Rows never change, so chats
-    /// that are not open lose these when they are lent or opened.
+    /// Hides the user's texts, and removes the pins and mentions of the user's messages. Flushed
+    /// chats are immutable, so they lose these whenever they are read or opened.
     mutating func erase(_ user: UserID, at time: WallTime) {
         erasures.erase(user, flush: lastFlush.number + 1, at: time)
         lists = KeptLists()
@@ -113,7 +123,7 @@ struct ChatTable: Sendable {
         }
     }
 
-    /// Moves references only.
+    /// Turns the open chats into a held table. It moves only references.
     mutating func flush(
         _ flush: HistoryFlush, at applied: AppliedPosition, hooks: HookPositions,
         _ appendix: Appendix,
@@ -128,7 +138,8 @@ struct ChatTable: Sendable {
         openChatsBytes = 0
     }
 
-    /// Returns the table that `rows` are of, and what is no longer needed.
+    /// Switches to the packed rows that a worker has made of a held table. Returns that table, and
+    /// the values that are no longer needed.
     mutating func adopt(_ rows: PendingMessageFlush.Rows) -> (HeldTable, released: any Sendable) {
         let rest = forgotten
         if isFirstAdopted {
@@ -141,7 +152,7 @@ struct ChatTable: Sendable {
             )
         }
         let table = held[0]
-        // They have the bytes of the parts, which are files now.
+        // These two still hold the bytes of attachment parts, which are in files now.
         (held[0].appendix, held[0].changes) = (Appendix(), FlushChanges())
         return (table, released: (rest, packedPartitions))
     }
@@ -178,8 +189,8 @@ struct ChatTable: Sendable {
         return packedPartitions[partition].chat(chat)
     }
 
-    /// Lends the chat if it is open or held: a copy costs more than most reads. Its entries are
-    /// those of one table; `history` has all.
+    /// Calls `body` with the chat. An open or held chat is borrowed, because a copy costs more than
+    /// most reads. The chat has only the entries of one table; `history(of:)` gives all.
     @discardableResult
     func withChat<Result>(
         _ chat: ChatID, _ body: (borrowing ChatState, _ isOpen: Bool) -> Result?
@@ -211,7 +222,7 @@ struct ChatTable: Sendable {
         return nil
     }
 
-    /// Nil if the chat does not exist or `user` is no member.
+    /// Nil if the chat does not exist or `user` is not a member.
     func summary(of chat: ChatID, for user: UserID) -> ChatState.Summary? {
         let partition = Self.partition(of: chat)
         let unpacked: ChatState.Summary?? = withUnpacked(chat, in: partition) { state, _ in
@@ -221,7 +232,7 @@ struct ChatTable: Sendable {
         return unpacked ?? packedPartitions[partition].summary(of: chat, for: user)
     }
 
-    /// Nil if the chat does not exist or `user` is no member. It unpacks no row.
+    /// Nil if the chat does not exist or `user` is not a member. It unpacks no row.
     func readable(_ chat: ChatID, by user: UserID) -> ReadableChat? {
         let partition = Self.partition(of: chat)
         let unpacked: ReadableChat?? = withUnpacked(chat, in: partition) { state, _ in
@@ -242,7 +253,7 @@ struct ChatTable: Sendable {
 
     func isOpen(_ chat: ChatID) -> Bool { open[Self.partition(of: chat)].slot(of: chat) != nil }
 
-    /// The table as of the last seal. A worker may hold it: no command changes what it refers to.
+    /// The table as of the last flush. A worker may hold it: no command changes what it refers to.
     var flushedPart: ChatTable {
         var table = self
         (table.open, table.forgotten, table.lists) = (Self.emptyPartitions, [], KeptLists())
@@ -267,7 +278,7 @@ struct ChatTable: Sendable {
         }
     }
 
-    /// - Parameter state: as `withChat` has it.
+    /// - Parameter state: the chat as `withChat` passes it.
     func history(of state: borrowing ChatState) -> ChatHistory {
         let (chat, start) = (state.chat, state.entries.base.head)
         let partition = Self.partition(of: chat)

@@ -7,20 +7,21 @@ internal import MessageWire
 struct ChunkScanner {
     private let chunk: EntryChunk
     private var reader: ByteReader
-    /// Of the entry before the chunk.
+    /// The `ord` and the digest of the entry before the chunk.
     let ordBefore: UInt64
     let digestBefore: UInt64
 
-    // Of the present entry.
+    // The fields of the current entry.
 
     private(set) var seq: SequenceNumber
     private(set) var form = EntryChunk.Form.plain
     private(set) var milliseconds: Int64 = 0
     private var sender = UserID(0)
     private var id = ClientMessageID(high: 0, low: 0)
-    /// Only of the expired forms.
+    /// Set only if the form is `expired` or `expiredImport`.
     private var bodyHash: UInt64 = 0
-    /// Places in the chunk's bytes. Each is empty if the form lacks it.
+    /// Where the entry's text and its remaining fields lie in the chunk's bytes. A range is empty
+    /// if the entry's form lacks that part.
     private(set) var text = 0..<0
     private(set) var rest = 0..<0
 

@@ -1,11 +1,12 @@
 internal import Base
 internal import MessageWire
 
-/// The bytes of sealed entries. A chunk can be read without its neighbours.
+/// The bytes of entries in a history file. A chunk has consecutive entries of one chat, and can be
+/// read without its neighbours.
 ///
-///     chunk    entries before it that are no messages, digest before it (8 bytes), entries
+///     chunk    count of earlier entries that are not messages, previous digest (8 bytes), entries
 ///     entry    form (1 byte), time since the entry before, sender, then by its form:
-///     plain    the id's time less the entry's, the id's other 10 bytes, length, text
+///     plain    the id's time minus the entry's, the id's other 10 bytes, length, text
 ///     message  the same, then length and bytes of what follows the text in memory
 ///     other    length and bytes of what follows the sender in memory
 ///     expired  the id as above, the hash of the content (8 bytes)
@@ -13,13 +14,14 @@ extension EntryChunk {
     enum Form: UInt8, ByteCodable {
         case plain = 0, message = 1, other = 2
         /// What a purge leaves of an expired message, unless it is a reply in a thread or was
-        /// changed by the check.
+        /// changed by the app's check.
         case expired = 3, expiredImport = 4
 
         var isExpired: Bool { self == .expired || self == .expiredImport }
     }
 
-    /// A chunk ends with the entry that reaches this size. A page unpacks whole chunks.
+    /// A chunk ends with the entry that reaches this size. It is small, because reading a page
+    /// unpacks whole chunks.
     private static let bytesMaximum = 2 << 10
 
     /// Packs entries of `log` from `first` on.

@@ -3,10 +3,11 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-/// What sealed entries say about a command. The leader looks it up and puts it in front of the
-/// command, so that `apply` never reads a run.
+/// What flushed entries say about a command, such as whether it is a retry. `apply` cannot wait for
+/// a disk. So the leader reads the history files first, and puts these findings in front of the
+/// command in the log.
 struct Findings: Sendable {
-    /// The message that a post repeats.
+    /// The entry that an earlier attempt of a post has added.
     struct Original: Sendable {
         enum Match: UInt8, ByteCodable {
             case different = 0, same = 1
@@ -20,25 +21,27 @@ struct Findings: Sendable {
         let match: Match
     }
 
-    /// The `ord` at a position that is marked as read.
+    /// The `ord`, or count of messages, at a position that is marked as read.
     struct Ordinal: Sendable {
         let chat: ChatID
         let seq: SequenceNumber
         let ord: UInt64
     }
 
-    /// A command that begins with it has findings, and then the bytes of a `MessageCommand`.
+    /// A log entry that begins with this tag has findings, and then the bytes of a
+    /// `MessageCommand`.
     static let commandTag: UInt8 = 6
-    /// The same with `amendments` after the other findings.
+    /// Like `commandTag`, with `amendments` after the other findings.
     static let amendmentsTag: UInt8 = 97
 
     var original: Original?
-    /// Whether the message that a post follows is sealed.
+    /// Whether the message that a post `follows` was found among the flushed entries.
     var hasPrevious = false
-    /// The message of an amendment, or the first one of a thread, if it is sealed.
+    /// The message that a post amends, or the first message of its thread, if that message is
+    /// flushed.
     @OnHeap var target: TargetState?
     @OnHeap var amendments: FlushedAmendments?
-    /// For each entry of an import, or none.
+    /// One item for each entry of an import, or empty.
     var imported: [Imported] = []
     /// Ascending.
     var ordinals: [Ordinal] = []
@@ -69,8 +72,10 @@ struct Findings: Sendable {
 }
 
 extension Findings.Original {
-    /// If the check has changed either of the two, the id alone decides. A hash of what the sender
-    /// gave would tell more, but trying all phone numbers against it would reveal a removed one.
+    /// Compares a retry with the stored entry. If the app's check has changed either of them, the
+    /// client id alone decides. Storing a hash of the original text would allow a comparison, but
+    /// would reveal what the check has removed: a phone number, say, can be found by trying all
+    /// numbers.
     init(_ entry: ChatEntry, repeatedBy post: Post) {
         var isChanged = entry.isChanged
         if isPlanted(.changedRepeatConflicts) { isChanged = false }
@@ -87,7 +92,7 @@ extension Findings.Original {
 }
 
 extension ChatEntry {
-    /// Whether this stored entry was added as `sent`.
+    /// Whether this stored entry had the content of `sent` when it was added.
     fileprivate func hasContent(of sent: ChatEntry) -> Bool {
         if hasBodyHash {
             return kind == sent.kind && amendment == sent.amendment
@@ -97,8 +102,8 @@ extension ChatEntry {
         return hasSameBody && from == sent.from && unspelledDetails == sent.unspelledDetails
     }
 
-    /// An entry can have another spelling of its emoji than its post, and details that the chat
-    /// has added.
+    /// The details in a form that is equal for an entry and its post. It leaves out variation
+    /// selectors in an emoji, and the details that the chat itself adds.
     private var unspelledDetails: [EntryDetail] {
         guard let amendment, case .react(let emoji, let isOn) = amendment.action else {
             return details.filter { detail in

@@ -2,10 +2,11 @@ public import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// What the leader looks up in sealed entries before it proposes a command.
+/// What the leader looks up in flushed entries before it proposes a command, because `apply` cannot
+/// wait for a disk.
 ///
-/// Only sealed entries count here, and commands in flight do not change them. `apply` searches the
-/// open ones itself.
+/// The lookup covers only flushed entries, which commands in flight do not change. `apply` searches
+/// the entries since the last flush itself.
 extension MessageMachine {
     public func chat(keepingOrderOf command: Bytes) -> ChatID? {
         if let chat = command.withUnsafeBytes({ PlainPost($0)?.chat }) { return chat }
@@ -34,7 +35,8 @@ extension MessageMachine {
         return lookUp(decoding: command, at: now)
     }
 
-    /// False for nearly all ids: they are newer than their sender's sealed ones, or in no filter.
+    /// Whether a flushed message may have this client id. It is false for nearly all ids: they are
+    /// newer than their sender's flushed ids, or `RecentClientIDs` rules them out.
     @inline(never) private func mayBeFlushed(
         _ id: ClientMessageID?, of sender: UserID, in chat: ChatID
     ) -> Bool {
@@ -194,12 +196,14 @@ struct Lookup: HistoryReading {
         let key: MessageKey
         let post: Post
         let history: ChatHistory
-        /// No earlier entry can have the id.
+        /// No entry before this time can have the id.
         let since: WallTime
-        /// The newest entry that may have it. Runs have that entry, and all before it.
+        /// The newest entry that may have the id. That entry and all earlier ones are in history
+        /// files.
         var start = ChatPosition()
 
-        /// Decodes no message with another id, since most searches pass many entries and find none.
+        /// Compares the ids in the packed chunks, and decodes only a match. Most searches pass many
+        /// entries and find none.
         func find(_ load: ChunkLoader) throws(FlushedPlace) -> ChatEntry? {
             var (cursor, last) = (EntryCursor(history), start.head)
             while last > .zero {

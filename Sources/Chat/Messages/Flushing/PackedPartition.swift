@@ -1,18 +1,20 @@
 internal import Base
 
-/// The packed rows of one partition as of a seal, ascending by chat. It never changes.
+/// The chats of one partition as of a flush, without their entries. Each chat is packed into bytes,
+/// its "row", and the rows ascend by chat. The value never changes.
 struct PackedPartition: Sendable {
-    /// To unpack a larger chat for each query would take a good part of a turn.
+    /// Chats with more members are also kept unpacked, because unpacking them for each query would
+    /// take a good part of an iteration of the event loop.
     private static let packedMembersMaximum = 256
 
     private(set) var bytes = Bytes()
     private var starts: [UInt32] = []
-    /// The large chats once more, unpacked.
+    /// Unpacked copies of the chats with more than `packedMembersMaximum` members.
     private var unpacked: SortedMap<ChatID, ChatState> = SortedMap()
 
     init() {}
 
-    /// Checks each row, and shows it to `visit`.
+    /// Checks each row, and passes its chat to `visit`.
     init(
         _ stored: Bytes, of id: PartitionID, visit: (ChatState) -> Void
     ) throws(DecodeFailure) {
@@ -76,7 +78,7 @@ struct PackedPartition: Sendable {
         }
     }
 
-    /// This sheet with the rows of the chats that `flush` has taken.
+    /// A copy in which the chats of this flush have their new rows.
     func updated(with changed: MessagePartition, by flush: UInt64) -> PackedPartition {
         guard !changed.chats.isEmpty else { return self }
         var packed = PackedPartition()

@@ -1,6 +1,7 @@
 internal import Base
 
-/// The chats that changed between two seals, as they were at the second.
+/// The chats that changed between two flushes, as they were at the second. They are held in memory
+/// while a worker writes their entries, and for a while after.
 struct HeldTable: Sendable {
     let flush: HistoryFlush
     let applied: AppliedPosition
@@ -16,7 +17,8 @@ extension [PackedPartition] {
     }
 }
 
-/// A held table on its way into a run and into the sheets.
+/// The work of one flush: it writes a held table's entries as the chunks of a history file, and
+/// packs its chats into new `PackedPartition`s.
 struct PendingMessageFlush: PendingFlush {
     struct Rows: Sendable {
         let packedPartitions: [PackedPartition]
@@ -26,13 +28,14 @@ struct PendingMessageFlush: PendingFlush {
     private typealias Place = (id: ChatID, partition: Int, slot: Int)
 
     private let table: HeldTable
-    /// As of the seal before.
+    /// The packed chats as of the previous flush.
     private let packedPartitions: [PackedPartition]
-    /// The chats and indexes that remain, ascending. The worker sorts them at its first step.
+    /// The chats and their indexes of amendments that remain to be written, ascending. The worker
+    /// sorts them at its first step.
     private var places: ArraySlice<Place>?
-    /// Of the first of them, if some of its entries are done.
+    /// The next entry to write of the first chat in `places`; nil if that chat is not begun.
     private var next: SequenceNumber?
-    /// What remains of the index that was taken from them last.
+    /// The remaining chunks of the index of amendments that is being written.
     private var index: ArraySlice<EntryChunk> = []
 
     init(_ table: HeldTable, over packedPartitions: [PackedPartition]) {

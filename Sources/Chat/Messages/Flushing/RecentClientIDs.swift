@@ -1,15 +1,16 @@
 internal import Base
 
-/// Bloom filters of the client ids that a replica has stored lately. They are no replicated state.
+/// Bloom filters of the client ids that a replica has stored lately. They are not part of the
+/// replicated state.
 ///
-/// During an overload, newer messages overtake a refused one. Its repeat then has an older id than
-/// the sender's sealed messages, and the leader would search the runs for it in vain, just when it
-/// has no time for that. The filters show that nearly all such ids were never stored.
+/// During an overload, newer messages overtake a refused one. Its retry then has an older id than
+/// the sender's flushed messages, and the leader would search the history files for it in vain,
+/// just when it has no time for that. The filters show that nearly all such ids were never stored.
 ///
-/// Invariant: if the id of a stored post has a time after `assumedThrough`, one filter has it.
-/// An id from a fast clock can move that time up to a minute ahead, which only costs searches.
+/// Invariant: if the id of a stored post has a time after `assumedThrough`, one filter has it. An
+/// id from a fast clock can move that time up to a minute ahead, which only costs searches.
 struct RecentClientIDs: Sendable {
-    /// All bits of an id lie in one word.
+    /// All bits of an id lie in one word, so a test reads memory once.
     private struct Filter: Sendable {
         /// A full filter gives about one false positive in 200.
         private static var idsPerWord: Int { 4 }
@@ -34,7 +35,8 @@ struct RecentClientIDs: Sendable {
             return words[word] & bits == bits
         }
 
-        /// The hash has no secret, since a client whose ids collide gains only a search.
+        /// The hash needs no secret seed, since a client whose ids collide only causes a needless
+        /// search.
         private func place(of id: ClientMessageID) -> (word: Int, bits: UInt64) {
             let hash: UInt64 = withUnsafeBytes(of: (id.high, id.low)) { XXH64.hash($0) }
             var bits: UInt64 = 0
@@ -43,11 +45,12 @@ struct RecentClientIDs: Sendable {
         }
     }
 
-    /// The filters begin with an id that differs this much from the log time. They end with the
-    /// first post that comes `keptMilliseconds` after the last such id.
+    /// Filters are needed only while ids arrive late. So they begin with an id whose time differs
+    /// this much from log time. They end with the first post that comes `keptMilliseconds` after
+    /// the last such id.
     private static var untimelyMilliseconds: UInt64 { 1_000 }
     private static var keptMilliseconds: Int64 { 60_000 }
-    /// Together they limit the filters to a million ids, in 2 MiB.
+    /// `capacities` and `filtersMaximum` together limit the filters to a million ids, in 2 MiB.
     private static var capacities: ClosedRange<Int> { 16...65_536 }
     private static var filtersMaximum: Int { 16 }
 
@@ -56,7 +59,7 @@ struct RecentClientIDs: Sendable {
     /// The oldest first.
     private var filters: [Filter] = []
 
-    /// At least the newest time in all stored ids.
+    /// No stored id has a later time.
     var newestID: WallTime { filters.reduce(assumedThrough) { max($0, $1.newestID) } }
 
     func mayContain(_ id: ClientMessageID) -> Bool {

@@ -1,6 +1,6 @@
 internal import Base
 
-// Parts of a row that begin with their length, so that a reader can skip them.
+// Sections of a packed chat that begin with their length, so that a reader can skip them.
 
 extension ByteWriter {
     /// Writes the length of what `body` writes as a varint, and then these bytes.

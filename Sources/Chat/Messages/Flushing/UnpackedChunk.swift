@@ -1,8 +1,9 @@
 internal import Base
 internal import MessageWire
 
-/// The entries of a sealed chunk as memory has them, with their positions and digests. Plain
-/// messages are copied, and only the others are decoded.
+/// The entries of a chunk from a history file, converted to their form in memory, with their
+/// positions and digests. Messages with only a text are copied, and only the other entries are
+/// decoded.
 struct UnpackedChunk {
     private struct Place {
         let ord: UInt64
@@ -14,7 +15,7 @@ struct UnpackedChunk {
     private var places: [Place] = []
     private var contents = Bytes()
 
-    /// Has no entry.
+    /// An empty chunk.
     init() {}
 
     init(_ chunk: EntryChunk) throws(DecodeFailure) {
@@ -46,7 +47,7 @@ struct UnpackedChunk {
 
     func contains(_ seq: SequenceNumber) -> Bool { seq.rawValue &- first < places.count }
 
-    /// - Precondition: it contains the entry.
+    /// - Precondition: `contains(seq)`.
     func entry(at seq: SequenceNumber) -> EncodedEntry {
         let place = places[Int(seq.rawValue - first)]
         return EncodedEntry(

@@ -6,9 +6,10 @@ internal import MessageWire
 struct ChatHistory: Sendable {
     let chat: ChatID
     let newest: EntryLog
-    /// Of held tables, the newest first. Runs have what lies before the last.
+    /// The flushed logs that are still in memory, the newest first. All earlier entries are only in
+    /// history files.
     let older: [EntryLog]
-    /// Their texts are withheld.
+    /// The erased users, whose texts are withheld.
     let erased: SortedMap<UserID, UInt64>
     let expiry: Expiry
     /// Whether the chat is deleted, so that the content of all entries is withheld.
@@ -16,10 +17,11 @@ struct ChatHistory: Sendable {
 
     var end: ChatPosition { newest.end }
     var head: SequenceNumber { newest.head }
-    /// Of the entries that only runs have.
+    /// The position up to which entries are only in history files.
     var flushedEnd: ChatPosition { older.last?.base ?? newest.base }
 
-    /// For a first attempt on the node's thread, which reads no file.
+    /// A loader that always fails. It serves for a first attempt on the node's main thread, which
+    /// must not read files.
     static func loadNothing(_ place: FlushedPlace) throws(FlushedPlace) -> [EntryChunk] {
         throw place
     }
@@ -33,13 +35,15 @@ struct ReadableChat: Sendable {
     let kind: ChatKind
 }
 
-/// Reads entries of one chat. It keeps the last block, so neighbours cost no further read.
+/// Reads entries of one chat. It keeps the last block that it has read from a history file, so
+/// neighbouring entries cost no further read.
 struct EntryCursor {
     let history: ChatHistory
     private var block: [EntryChunk] = []
-    /// One of its chunks.
+    /// The chunk of `block` that was unpacked last.
     private var unpacked = UnpackedChunk()
-    /// Sealed entries that need no block, ascending.
+    /// Copies of flushed entries that the caller has already, ascending. Reading them loads no
+    /// block.
     var copies: [EncodedEntry] = []
 
     init(_ history: ChatHistory) { self.history = history }
@@ -54,7 +58,7 @@ struct EntryCursor {
         return history.expiry.show(entry)
     }
 
-    /// The same entry, not decoded.
+    /// Like `entry(at:)`, but not decoded.
     mutating func encoded(
         at seq: SequenceNumber, _ load: ChunkLoader
     ) throws(FlushedPlace) -> EncodedEntry {
@@ -66,7 +70,7 @@ struct EntryCursor {
         return EncodedEntry(history.expiry.show(isErased ? decoded.withoutContent : decoded))
     }
 
-    /// Also with a text that is erased or has expired.
+    /// The entry as it is stored, even if its text is erased or has expired.
     mutating func stored(
         at seq: SequenceNumber, _ load: ChunkLoader
     ) throws(FlushedPlace) -> EncodedEntry {
@@ -79,7 +83,8 @@ struct EntryCursor {
         if copy < copies.count, copies[copy].seq == seq { return copies[copy] }
         let chunk = try chunk(with: seq, load)
         do throws(DecodeFailure) {
-            // A chat list needs only the last entry.
+            // Skip unpacking the whole chunk for the last entry, which is all that a chat list
+            // needs.
             if seq == history.head, unpacked.isEmpty {
                 return EncodedEntry(try chunk.entry(at: history.end))
             }
@@ -90,7 +95,8 @@ struct EntryCursor {
         return unpacked.entry(at: seq)
     }
 
-    /// Unpacks no chunk, since a search needs many more timestamps than entries.
+    /// The time of an entry. It unpacks no chunk, since a search needs many more times than
+    /// entries.
     mutating func time(at seq: SequenceNumber, _ load: ChunkLoader) throws(FlushedPlace) -> WallTime
     {
         guard seq <= history.flushedEnd.head, !unpacked.contains(seq) else {
@@ -101,7 +107,7 @@ struct EntryCursor {
         }
     }
 
-    /// Lets `body` decode the chunk with a sealed entry.
+    /// Lets `body` decode the chunk with a flushed entry.
     mutating func withChunk<Value>(
         at seq: SequenceNumber, _ load: ChunkLoader,
         _ body: (EntryChunk) throws(DecodeFailure) -> Value
@@ -145,9 +151,10 @@ struct EntryCursor {
 
 /// A query that reads entries. It holds references to them, so a worker can answer it.
 protocol EntryReading: HistoryReading {
-    /// Whether it is short enough for the node's thread, if its entries are in memory.
+    /// Whether the work is small enough for the node's main thread, if the entries are in memory.
     var isQuick: Bool { get }
-    /// The size of the open entries that it scans, because they have no search index yet.
+    /// The size of the unflushed entries that a search must scan, because they have no search index
+    /// yet.
     var openBytes: Int { get }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer
@@ -159,7 +166,7 @@ extension EntryReading {
 
     func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes { try answer(load).encoded() }
 
-    /// The answer; nil if it needs a run.
+    /// The answer; nil if it needs a history file.
     var answerFromMemory: MessageAnswer? {
         do throws(FlushedPlace) {
             return try answer(ChatHistory.loadNothing)

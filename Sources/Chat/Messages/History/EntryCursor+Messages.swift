@@ -2,8 +2,9 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-// Finds messages between other entries. A message is the first entry with its `ord`, so a search
-// passes n other entries in about 2 log n steps.
+// Finds messages among other entries, such as reactions and joins. `ord` counts the messages, so a
+// message is the first entry with its `ord`. A search by `ord` thus skips n other entries in about
+// 2 log n steps.
 extension EntryCursor {
     private static let longStep: UInt64 = 16
 
@@ -25,7 +26,8 @@ extension EntryCursor {
         var (high, step) = (seq.rawValue, UInt64(1))
         while high > step, try ord(at: SequenceNumber(high - step), load) == wanted {
             (high, step) = (high - step, 2 * step)
-            // A long row of amendments usually refers to the message before it.
+            // A long sequence of edits or reactions usually refers to the message before it, so try
+            // their target.
             guard step == Self.longStep,
                 let target = try entry(at: SequenceNumber(high), load).amendment?.target
             else { continue }

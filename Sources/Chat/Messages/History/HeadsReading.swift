@@ -1,7 +1,8 @@
 internal import Base
 internal import MessageWire
 
-/// Rows of a chat list. It reads entries only for rows that do not end with a message in memory.
+/// Reads the rows of a chat list. It reads entries only for rows that the chat's state cannot
+/// complete, such as those whose newest entry is not a message in memory.
 struct HeadsReading: EntryReading {
     /// What a row needs of its chat.
     private struct Source: Sendable {
@@ -11,25 +12,26 @@ struct HeadsReading: EntryReading {
         let concerns: Concerns
     }
 
-    /// A preview is looked for among so many of the newest messages, and then among as many up to
-    /// the newest unread one.
+    /// The search for a preview looks at this many of the newest messages. Then it looks at as many
+    /// again, going back from the newest unread message.
     private static let previewMessagesMaximum = 64
-    /// Clients get previews of long messages, so a page of them has several chats. Its answer must
-    /// fit one frame between nodes.
+    /// A page ends at this size, because its answer must fit one frame between nodes. The limit is
+    /// high, because the answer has whole messages, of which clients get only previews.
     static let listBytesMaximum = 8 << 20
 
     let index: LogIndex
     /// Nil for the answer `heads`, which is never cut.
     let list: (chatsCount: Int, totals: PendingTotals)?
-    /// Of `index`, where a cursor is made of it.
+    /// The timeline to which `index` belongs, for the client's cursor.
     var timeline = TimelineID.unnamed
-    /// Whose list it is and when it was read, if it has rows that are not kept yet.
+    /// Whose list this is and when it was read. It is set if the list has rows that should be added
+    /// to `KeptLists`.
     var keeper: (shown: ShownChats, expiry: Expiry)?
-    /// The chats whose rows were not kept.
+    /// The chats whose rows were not found in `KeptLists`.
     private var fresh: [ChatID] = []
     private(set) var hasWholeRows = false
     private var heads: [ChatHead] = []
-    /// Of the heads that are not complete, in their order.
+    /// One source for each row of `heads` that is not complete yet, in the same order.
     private var sources: [Source] = []
 
     init(of machine: borrowing MessageMachine, list: (chatsCount: Int, totals: PendingTotals)?) {
@@ -40,7 +42,7 @@ struct HeadsReading: EntryReading {
 
     var isQuick: Bool { true }
 
-    /// Answers with `listIn`, which has all fields of a row.
+    /// A copy that answers with `listIn`, which has all fields of a row.
     var withWholeRows: HeadsReading {
         var reading = self
         reading.hasWholeRows = true
@@ -52,7 +54,7 @@ struct HeadsReading: EntryReading {
 
     func isFresh(_ chat: ChatID) -> Bool { fresh.contains(chat) }
 
-    /// - Parameter row: without its counts.
+    /// - Parameter row: the row without its unread counts, which this function adds.
     mutating func add(
         _ row: ChatHead, of state: borrowing ChatState, for member: Int,
         in chats: borrowing ChatTable, without hidden: HiddenMessages = HiddenMessages()
@@ -137,13 +139,15 @@ struct HeadsReading: EntryReading {
             row.details?.news?.preview = showsNewest ? nil : preview
         }
         guard !source.history.erased.isEmpty || source.history.expiry.isUsed else { return }
-        // The state has the pins of expired messages, and of those erased before format 3.
+        // The chat's state still has the pins of expired messages, and of messages that were erased
+        // before format 3.
         for seq in row.details?.pins ?? [] where try cursor.entry(at: seq, load).body == nil {
             row.details?.pins.removeAll { $0 == seq }
         }
     }
 
-    /// The counts, corrected by what only old entries can tell.
+    /// The unread counts, corrected by reading entries: for what the user has cleared, and for old
+    /// mentions that may have expired.
     private func unread(
         in source: Source, _ cursor: inout EntryCursor, _ load: ChunkLoader
     ) throws(FlushedPlace) -> Concerns.Tally {
@@ -168,7 +172,8 @@ struct HeadsReading: EntryReading {
         var end = source.history.head
         for step in 0..<2 * Self.previewMessagesMaximum {
             if step == Self.previewMessagesMaximum {
-                // A flood, or a busy thread of others, must not hide what is unread.
+                // Jump to the newest unread message. A blocked user's flood, or a busy thread that
+                // the user does not follow, must not hide it.
                 guard let unread = source.concerns.newestUnread else { return nil }
                 end = min(end, unread)
             }
@@ -184,7 +189,7 @@ struct HeadsReading: EntryReading {
 }
 
 extension ChatHead {
-    /// About what the row takes in an answer.
+    /// Roughly the row's size in an answer.
     var bytesEstimate: Int {
         128 + title.utf8.count + (encodedLast?.bytesCount ?? 0)
             + (details?.lastMessage?.encodedBytesEstimate ?? 0)

@@ -9,7 +9,7 @@ struct PageOrder {
     /// For the page of a thread: all entries that it may have, ascending.
     var listed: [UInt64]?
 
-    /// The newest entry of the page's kind at or before `seq`.
+    /// The newest entry at or before `seq` that the page may show.
     @inline(__always)
     func position(
         upTo seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
@@ -21,7 +21,7 @@ struct PageOrder {
         return range.contains(found) ? found : nil
     }
 
-    /// The oldest entry of the page's kind after `seq`.
+    /// The oldest entry after `seq` that the page may show.
     @inline(__always)
     func position(
         after seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
@@ -34,7 +34,7 @@ struct PageOrder {
         return found.flatMap { range.contains($0) ? $0 : nil }
     }
 
-    /// 0 if there is none. It ignores `range`.
+    /// Like `position(upTo:)`, but it ignores `range`, and returns 0 if there is no such entry.
     private func last(
         upTo seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
     ) throws(FlushedPlace) -> UInt64 {
@@ -48,12 +48,13 @@ struct PageOrder {
         return try cursor.lastMessage(upTo: SequenceNumber(start - 1), load)?.rawValue ?? 0
     }
 
-    /// Streaks point only backwards. So it looks back from places that lie ever further ahead, and
-    /// passes n replies in about 2 log n steps.
+    /// The first entry of the page after `seq`, skipping replies in threads. A `ReplyStreak` points
+    /// only backwards. So this probes positions ever further ahead and looks back from each, which
+    /// skips n replies in about 2 log n steps.
     private func firstOutsideThreads(
         after seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
     ) throws(FlushedPlace) -> UInt64? {
-        // No entry of the page lies after `seq` up to `low`.
+        // The page has no entry after `seq` and at or before `low`.
         var (low, step, nearest): (UInt64, UInt64, UInt64?) = (seq, 1, nil)
         while low < nearest.map({ $0 - 1 }) ?? range.upperBound {
             let probe = nearest.map { low + ($0 - low) / 2 } ?? min(low + step, range.upperBound)

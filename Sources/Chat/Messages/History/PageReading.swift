@@ -2,7 +2,7 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// One page of a chat's log.
+/// Reads one page of a chat's log.
 struct PageReading: EntryReading {
     static let pageEntriesMaximum = 200
     static let pageBytesMaximum = 512 << 10
@@ -13,19 +13,21 @@ struct PageReading: EntryReading {
     let user: UserID
     let anchor: PageAnchor
     let limit: UInt16
-    /// Whether it passes over all entries that are no messages.
+    /// Whether the page leaves out all entries that are not messages.
     var isOnlyMessages = false
     var threads = ThreadFilter.everything
     /// Nil unless the chat may have threads. On the heap, so that other readings stay small.
     @OnHeap var follower: ThreadFollower?
 
-    /// Entries in memory are copied sooner than a worker wakes. A page that reaches back to sealed
-    /// entries is not tried from memory, since the worker would begin again.
+    /// Copying entries from memory takes less time than waking a worker. But a page that reaches
+    /// back to flushed entries is not tried from memory, since the worker would have to begin
+    /// again.
     var isQuick: Bool {
         guard let (start, range) = bounds else { return true }
         let flushedHead = history.flushedEnd.head.rawValue
         guard start > flushedHead else { return false }
-        // A thread may have too few replies to fill the page.
+        // A thread may have too few replies to fill the page, so its page may never reach flushed
+        // entries.
         if case .replies = threads { return true }
         let othersCount = UInt64(entriesMaximum - 1)
         let earlierCount = othersCount - min(othersCount / 2, range.upperBound - start)
@@ -49,7 +51,8 @@ struct PageReading: EntryReading {
                 return .refused(.invalidField("thread"))
             }
             let thread = try present.amendments.thread(of: message, load)
-            // A newcomer may read the later replies of an earlier message.
+            // A member who joined after the thread's first message may still read its later
+            // replies.
             guard message >= first || thread?.hasReply(from: first) == true else {
                 return .refused(.invalidField("thread"))
             }
@@ -102,7 +105,8 @@ struct PageReading: EntryReading {
         return .page(entries: lower, head: history.head)
     }
 
-    /// `data` counts four times: two bytes can be a value, and a parser accepts only so many.
+    /// What the entry counts towards a page's size. `data` counts four times, because it can have a
+    /// JSON value in every two bytes, and a parser limits the number of values.
     private static func weight(of encoded: EncodedEntry) -> Int {
         if encoded.plainText != nil || encoded.plainReply != nil { return encoded.bytesCount + 20 }
         let entry = encoded.decoded
@@ -128,7 +132,7 @@ struct PageReading: EntryReading {
     }
 }
 
-/// Where the part of a chat begins that a member may read.
+/// Finds the first entry that a member may read, and the digest before it.
 struct StartReading: EntryReading {
     let history: ChatHistory
     let first: SequenceNumber

@@ -1,8 +1,8 @@
 internal import Base
 internal import MessageWire
 
-/// The entries of some spans in their order, as far as they fit one answer. They are in their
-/// present state, without reactions.
+/// Reads the entries of some spans in their order, as far as they fit one answer. Edits and
+/// deletions are applied, and reactions are left out.
 struct SpanReading: EntryReading {
     private static let entriesMaximum = 1_000
     private static let bytesMaximum = 256 << 10

@@ -1,11 +1,12 @@
 internal import Base
 internal import MessageWire
 
-/// The totals of one user. Chats that she has cleared in part may need a sealed entry.
+/// The unread totals of one user, while they are added up. For chats that the user has cleared in
+/// part, the count may need an entry from a history file.
 struct PendingTotals: Sendable {
     var known = UnreadTotals()
     var cleared: [(concerns: Concerns, history: ChatHistory)] = []
-    /// The chats that may add to the totals. Lists may leave it empty.
+    /// The chats that may add to the totals. Queries for chat lists may leave this empty.
     var counted: [ChatID] = []
 
     mutating func add(_ unreadCount: UInt32) { known = known + UnreadTotals(ofChat: unreadCount) }
@@ -21,7 +22,7 @@ struct PendingTotals: Sendable {
     }
 }
 
-/// The totals of several users.
+/// The unread totals of several users.
 struct TotalsReading: EntryReading {
     let users: [PendingTotals]
 

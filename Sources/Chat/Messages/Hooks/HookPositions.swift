@@ -1,26 +1,30 @@
 internal import Base
 internal import MessageWire
 
-/// How far each reader of a hook has come in each chat.
+/// How far each reader of a hook has come in each chat. A reader is a named consumer of all
+/// entries, such as the sender of a hook's events or of push notifications.
 ///
 /// Only chats in which a reader is behind have a position. So this grows with the chats, never with
-/// their entries, and the log is compacted whatever a hook does.
+/// their entries, and the Raft log can be compacted however far a hook is behind.
 struct HookPositions: Sendable {
     private struct Reader: Sendable {
         let name: Bytes
-        /// The last entry that is done, by partition.
+        /// For each partition, the chats in which the reader is behind, each with the last entry
+        /// that it has processed.
         var behind = [SortedMap<ChatID, SequenceNumber>](
             repeating: SortedMap(), count: Int(Limits.partitionsCount))
-        /// Only those that reach beyond their chat's position.
+        /// Only the postponements that reach beyond the reader's position in their chat.
         var postponed = SortedMap<ChatID, Postponement>()
     }
 
-    /// A configuration can have 19. One more replaces the one that has rested longest.
+    /// A configuration can have up to 19 readers. Beyond this limit, a new reader replaces the one
+    /// that has been idle longest.
     private static let readersMaximum = 32
-    /// A bit in the count of readers. Positions without it keep the bytes of format 4.
+    /// This bit in the count of readers says that postponements are stored. Without them, the bytes
+    /// are those of format 4.
     private static let postponedBit: UInt32 = 1 << 31
 
-    /// The one that moved last is the last.
+    /// The reader that moved most recently is the last.
     private var readers: [Reader] = []
 
     init() {}
@@ -66,8 +70,8 @@ struct HookPositions: Sendable {
         readers.first { $0.name == name }?.postponed[chat]
     }
 
-    /// Some chats in which a reader is behind; nil for an unknown reader. Chats stand in a circle,
-    /// and those after `last` come first, so that each gets its turn.
+    /// Some chats in which a reader is behind; nil for an unknown reader. The chats are served
+    /// round-robin: those after `last` come first, so that none starves.
     func chats(
         of name: Bytes, after last: ChatID, except: [ChatID], limit: Int
     ) -> [(chat: ChatID, done: SequenceNumber)]? {
@@ -79,7 +83,8 @@ struct HookPositions: Sendable {
         var found: [(chat: ChatID, done: SequenceNumber)] = []
         for step in 0...behind.count {
             let partition = (start + step) % Int(Limits.partitionsCount)
-            // Most partitions are empty, and an iterator would retain each of them.
+            // Skip the empty partitions, which are most. Making an iterator for each would cost
+            // reference counting.
             guard !behind[partition].isEmpty else { continue }
             for (chat, done) in behind[partition]
             where (step > 0 || chat > last) && (step < behind.count || chat <= last) {

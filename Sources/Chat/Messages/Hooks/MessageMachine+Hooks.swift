@@ -2,9 +2,10 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-// What the readers of hooks ask.
+// The queries with which hooks and push notifications read the entries of chats.
 extension MessageMachine {
-    /// A backlog ends with the chat that reaches this many members, since each may be notified.
+    /// A backlog ends once its chats have this many members in total, since each member may be
+    /// notified.
     private static let spanMembersMaximum = 8_192
 
     func backlog(of reader: Bytes, after last: ChatID, except: [ChatID]) -> MessageAnswer {

@@ -1,11 +1,12 @@
 internal import Base
 internal import MessageWire
 
-/// The message for each `WantedNotice`, as far as they fit one answer.
+/// Finds the message that each wanted notification should show, for as many `WantedNotice`s as fit
+/// one answer.
 struct NoticeReading: EntryReading {
     struct Source: Sendable {
-        /// The query, with `after` raised to what the member has read in all columns. It keeps
-        /// `wantsJoin` only if the join is news to the member.
+        /// The query, with `after` raised to what the member has read in the main conversation and
+        /// in all threads. It keeps `wantsJoin` only if the join is news to the member.
         let wanted: WantedNotice
         let concerns: Concerns
         let isDirect: Bool
@@ -31,7 +32,9 @@ struct NoticeReading: EntryReading {
                 guard !stored.isImported, let message = concerns.message(in: stored),
                     concerns.isUnread(message)
                 else { continue }
-                // A reply from before format 4 counts in the main column, but rings only for some.
+                // A reply from before format 4 counts as part of the main conversation. But in a
+                // group chat it notifies only the members who are mentioned or have written in its
+                // thread.
                 if let first = stored.thread, message.thread == nil, !isDirect,
                     !mentions.contains(seq),
                     try index.thread(of: first, load)?.hasMessage(of: wanted.user) != true
@@ -50,7 +53,7 @@ struct NoticeReading: EntryReading {
             guard wanted.wantsJoin else { return nil }
             var join = try cursor.entry(at: concerns.member.joined, load)
             guard join.from != wanted.user, concerns.hears(join.from) else { return nil }
-            // The first join of a chat lists all its members.
+            // A chat's first join lists all its members, and the notification needs only this one.
             join.users = [wanted.user]
             return join
         }
@@ -64,7 +67,7 @@ struct NoticeReading: EntryReading {
 
     private static let bytesMaximum = 256 << 10
 
-    /// Nil where the user is no member.
+    /// One source for each wanted notice; nil if its user is not a member.
     let sources: [Source?]
 
     var isQuick: Bool {
@@ -77,7 +80,8 @@ struct NoticeReading: EntryReading {
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         var (found, bytes) = ([NoticeMessage?](), 0)
-        // Members of one chat follow each other, and share the block that a cursor has loaded.
+        // The members of one chat are adjacent in the query, so they share a cursor and the block
+        // that it has loaded.
         var kept: EntryCursor?
         for source in sources where bytes < Self.bytesMaximum {
             guard let source else {

@@ -1,9 +1,9 @@
 internal import Base
 internal import MessageWire
 
-/// An `UnreadMessage` for each member who may have something unread in a span, or has joined in it.
-/// It only chooses for whom a `NoticeReading` is worth asking, so it knows nothing of blocks and
-/// expiry.
+/// Finds an `UnreadMessage` for each member who may have something unread in a span of entries, or
+/// has joined within it. This only selects the members for whom a notification is worth checking
+/// (`NoticeReading`), so it ignores blocks and expiry.
 struct UnreadReading: EntryReading {
     struct Source: Sendable {
         var span: ChatSpan
@@ -12,7 +12,8 @@ struct UnreadReading: EntryReading {
         let recent: RecentMessages?
         let history: ChatHistory
 
-        /// The whole span for the postponed members, and its later entries for the others.
+        /// Divides the work: the postponed members are checked for the whole span, and the others
+        /// only for the entries after the postponement.
         func parts(leftBy postponement: Postponement?) -> [Source] {
             guard let postponement, postponement.through > span.after else { return [self] }
             let users = Set(postponement.users)
@@ -87,14 +88,16 @@ struct UnreadReading: EntryReading {
 }
 
 extension MemberState {
-    /// None of her older messages is newer, in any column.
+    /// The newest position in the member's `OlderMessages`, over the main conversation and all
+    /// threads.
     fileprivate var lastOlder: SequenceNumber {
         threads.reduce(main.older?.last ?? .zero) { max($0, $1.position.older?.last ?? .zero) }
     }
 }
 
 extension EntryCursor {
-    /// Goes back from a message past the member's own ones, as far as they lie after `read`.
+    /// The newest message up to `last` that the member has not written. It skips only the member's
+    /// own messages after `read`, because the state lists no others.
     fileprivate mutating func message(
         notOf member: MemberState, upTo last: SequenceNumber?, _ load: ChunkLoader
     ) throws(FlushedPlace) -> SequenceNumber? {

@@ -3,15 +3,16 @@ internal import ChatTypes
 internal import MessageWire
 
 extension ChatState {
-    /// Adds entries up to the first one that is refused. They are unread for nobody, and there are
-    /// no effects, so nobody is told.
+    /// Adds imported entries, up to the first that is refused. They count as unread for nobody.
+    /// There are no effects, so no device or hook is told.
     mutating func add(
         _ batch: EntryImport, at position: AppliedPosition, under rules: MessageRules,
         knowing findings: Findings
     ) -> MessageReply {
         let before = head
         var (results, timeless) = ([ImportResult](), rules)
-        // Replies and reactions came before their messages expired.
+        // Ignore expiry here: in the other system, replies and reactions were made before their
+        // messages expired.
         timeless.expiry.isUsed = false
         for (place, entry) in batch.entries.enumerated() {
             let found = place < findings.imported.count ? findings.imported[place] : .init()
@@ -89,8 +90,8 @@ extension ChatState {
         return .stored(head)
     }
 
-    /// An export of the user's data must find this chat, though no entry says that the user has
-    /// left.
+    /// Lists an author who is not a member as a former member. An export of that user's data must
+    /// find this chat, although no entry says that the user has left.
     mutating func recordFormerAuthor(_ user: UserID) {
         guard formerMembers.count < Self.formerMembersMaximum, !formerMembers.contains(user) else {
             return

@@ -2,9 +2,9 @@ internal import Base
 internal import MessageWire
 
 extension Findings {
-    /// What sealed entries say about one entry of an import.
+    /// What flushed entries say about one entry of an import.
     struct Imported: Sendable {
-        /// Where an earlier import has put it.
+        /// The entry's position, if an earlier import has added it already.
         var seq: SequenceNumber?
         var target: TargetState?
     }
@@ -18,16 +18,17 @@ extension Findings.Imported: ByteCodable {
     }
 }
 
-/// Looks for the entries of an import, and for their targets, among the sealed ones. Times ascend
-/// within a chat, so they need no index.
+/// Looks for the entries of an import among the flushed entries, to recognise a retry. It also
+/// finds the messages that they refer to. Times ascend within a chat, so this needs no index.
 struct ImportLookup: Sendable {
-    /// A repeat asks for one entry after the other.
+    /// This many entries are tried in turn before a binary search, because a retried import asks
+    /// for consecutive entries.
     private static let nearEntries: UInt64 = 16
 
     let entries: [ImportedEntry]
     let history: ChatHistory
     let flushed: ChatPosition
-    /// As in `FlushedTarget`.
+    /// See `FlushedTarget.end`.
     let amendments: AmendmentPosition?
 
     var isNeeded: Bool {
@@ -41,7 +42,8 @@ struct ImportLookup: Sendable {
 
     func run(_ load: ChunkLoader) throws(FlushedPlace) -> [Findings.Imported] {
         var cursor = EntryCursor(history)
-        // The entries of one time, and the position after them. The table only serves look-ups.
+        // `known` has the stored entries with the time `time`, and `next` is the position after
+        // them. The table is never iterated.
         var (time, next) = (WallTime(milliseconds: .min), UInt64(1))
         var known: [ClientMessageID: ChatEntry] = [:]
         var found: [Findings.Imported] = []
@@ -70,7 +72,7 @@ struct ImportLookup: Sendable {
         return found
     }
 
-    /// The first sealed entry that is not older than `time`.
+    /// The first flushed entry that is not older than `time`.
     private func first(
         at time: WallTime, from start: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
     ) throws(FlushedPlace) -> UInt64 {
@@ -84,7 +86,8 @@ struct ImportLookup: Sendable {
 }
 
 extension ImportedEntry {
-    /// Follows from the source and the time, so that a repeat is found like that of a message.
+    /// The client id is derived from the source and the time, so a retried import is recognised
+    /// like a retried message.
     var key: MessageKey {
         let random = (XXH64.hash(source), XXH64.hash(source, seed: 1))
         return MessageKey(sender: from, id: ClientMessageID(time: time, random: random))

@@ -1,10 +1,12 @@
 internal import Base
 internal import MessageWire
 
-// Without `Feature.threadReadPositions`, a member's own messages can move `read`.
+// The rule before `Feature.threadReadPositions`: a member's state lists the member's own messages
+// after `read`, so that they do not count as unread. If that list overflows, `read` moves.
 
 extension ChatState {
-    /// Does nothing in a chat that has `recent`.
+    /// Records that the newest entry is the member's own message. Does nothing in a chat that has
+    /// `recent`, which follows the newer rules.
     @inline(__always)
     mutating func recordOwnMessage(of member: Int, at index: LogIndex, _ rules: MessageRules)
         -> Mark?
@@ -19,8 +21,8 @@ extension ChatState {
 }
 
 extension MemberState {
-    /// Adds an own message. If there are too many, returns where `read` must move:
-    /// to the oldest of them, and past those that follow it directly. Otherwise each further
+    /// Adds a message to `own`. If the list is then too long, it returns where `read` must move: to
+    /// the oldest of these messages, and past those that follow it directly. Otherwise each further
     /// message of a monologue would move `read` and cause another update.
     mutating func recordOwnMessage(at seq: SequenceNumber, ord: UInt64) -> SequenceNumber? {
         own.append(OwnMessage(seq: seq, ord: ord))

@@ -1,9 +1,11 @@
 internal import Base
 internal import ChatTypes
 
-// Without `Feature.amendmentTrees`, the state of a message follows from the list of its records.
+// The rule before `Feature.amendmentTrees`: the state of a message is calculated from the list of
+// its edits, deletions and reactions.
 extension TargetState {
-    /// Takes the next amendment of this entry. Spellings of an emoji differ.
+    /// Applies the next amendment of this entry. Under these old rules, two spellings of an emoji
+    /// are different reactions.
     mutating func follow(_ record: AmendmentRecord, for user: UserID) {
         switch record.amendment.action {
         case .delete: isDeleted = true

@@ -2,18 +2,19 @@ internal import Base
 internal import MessageWire
 internal import Settings
 
-/// The chat lists that this replica has served lately, with their newest rows. They follow from the
-/// state, so no snapshot has them and no answer depends on them.
+/// A cache of the chat lists that this replica has served lately, with their newest rows. They are
+/// derived from the state, so no snapshot has them and no answer depends on them.
 ///
-/// A list watches its chats. The first change of a chat marks it in these lists and ends the
-/// watches. So a message costs one look-up, and the next page looks only at the marked chats.
+/// Each cached list watches its chats. The first change of a chat marks it as changed in all those
+/// lists, and ends their watches. So a message costs one lookup, and the next page recalculates
+/// only the marked chats.
 struct KeptLists: Sendable {
     /// What a list depends on besides its chats. An erasure or a new retention drops all lists.
     struct Basis: Sendable {
         fileprivate let blocked: [UserID]
-        /// The last purge of expired messages.
+        /// The generation of the last purge of expired messages.
         private let horizon: UInt64?
-        /// Zero while nothing can expire.
+        /// The time of the query; zero while nothing can expire.
         let time: WallTime
 
         init(blocked: [UserID], _ expiry: Expiry) {
@@ -21,18 +22,19 @@ struct KeptLists: Sendable {
             (horizon, time) = (expiry.horizons.last?.flush, expiry.isUsed ? expiry.now : .zero)
         }
 
-        /// Whether only time has passed. If the clock goes back, expired messages return.
+        /// Whether `later` differs only in that time has moved forward. If the clock goes back,
+        /// expired messages reappear, so the list is no longer valid.
         fileprivate func leads(to later: Basis) -> Bool {
             blocked == later.blocked && horizon == later.horizon && time <= later.time
         }
     }
 
-    /// A whole row.
+    /// A complete row of the list.
     struct Row: Sendable {
         let head: ChatHead
         /// How far the user had cleared the chat.
         let cleared: SequenceNumber
-        /// When something expires that it shows or counts.
+        /// When the first message expires that the row shows or counts.
         let end: WallTime?
     }
 
@@ -40,12 +42,12 @@ struct KeptLists: Sendable {
         var list = UserList()
         var rows = HashTable<ChatID, Row>()
         fileprivate var basis: Basis
-        /// Chats whose lines may be wrong or missing. The list watches all its others.
+        /// The chats whose lines may be outdated or missing. The list watches all its other chats.
         fileprivate var changed = HashTable<ChatID, Bool>()
         /// The log index at which the lines were last brought up to date.
         fileprivate var refreshedAt = LogIndex.zero
         fileprivate var rowBytes = 0
-        /// Whether it was served since it last came up for eviction.
+        /// Whether the list was served since it last came up for eviction.
         fileprivate var isUsed = false
 
         fileprivate var bytesEstimate: Int {
@@ -61,12 +63,15 @@ struct KeptLists: Sendable {
     /// Shorter lists are not kept. In a large cluster most users have one chat in a group, and
     /// their lists would be evicted before their second use.
     static let chatsMinimum = 4
-    /// Beyond it, lists go that were not served lately. The last one stays, whatever its size.
+    /// Beyond this size, lists that were not served lately are evicted. The last list stays,
+    /// whatever its size.
     static let bytesMaximum = 4 << 20
-    /// Rows are kept for so many of a list's newest chats, unless they are large.
+    /// Rows are cached for this many of a list's newest chats, unless they exceed
+    /// `rowBytesMaximum`.
     private static let rowsMaximum = 64
     private static let rowBytesMaximum = 4 << 10
-    /// Marks in a list that nobody asks for must not pile up.
+    /// A list is dropped if it has this many more marked chats than lines. Otherwise joins would
+    /// pile up in a list that nobody asks for.
     private static let joinsMaximum = 16
 
     private var lists = HashTable<UserID, Kept>()
@@ -75,7 +80,7 @@ struct KeptLists: Sendable {
     private var queue: ArraySlice<UserID> = []
     private(set) var bytesCount = 0
 
-    /// Nil unless it is up to date.
+    /// The user's list; nil unless it is cached and up to date.
     subscript(user: UserID, basis: Basis) -> Kept? {
         guard let kept = lists[user], kept.changed.isEmpty, kept.holds(on: basis) else {
             return nil
@@ -108,14 +113,14 @@ struct KeptLists: Sendable {
 
     // MARK: Serving
 
-    /// The chats whose lines `refresh` needs; nil for all of the user's. It drops a list that no
-    /// longer holds.
+    /// The chats whose lines `refresh` needs; nil if it needs all of the user's chats. It drops a
+    /// list that is no longer valid.
     mutating func outdatedChats(of user: UserID, on basis: Basis) -> [ChatID]? {
         if lists[user]?.holds(on: basis) == false { forgetList(of: user) }
         return lists[user]?.changed.sortedKeys()
     }
 
-    /// - Parameter lines: of those changed chats in which the user is a member.
+    /// - Parameter lines: the new lines of those changed chats in which the user is a member.
     mutating func refresh(
         _ user: UserID, with lines: [UserList.Line], on basis: Basis, at index: LogIndex
     ) {
@@ -135,13 +140,15 @@ struct KeptLists: Sendable {
         evict(sparing: user)
     }
 
-    /// Takes rows that were read at `index`, unless one of the user's chats has changed since.
+    /// Caches rows that were read at log index `index`, unless one of the user's chats has changed
+    /// since.
     mutating func keep(_ rows: [Row], of user: UserID, readAt index: LogIndex, on basis: Basis) {
         update(user) { kept in
             guard kept.changed.isEmpty, kept.refreshedAt <= index, basis.leads(to: kept.basis),
                 let lowest = kept.list.lines.suffix(Self.rowsMaximum).first?.place
             else { return }
-            // Rows sink as other chats get messages.
+            // Cached rows move down the list as other chats get messages. Drop all once there are
+            // too many.
             if kept.rows.count > 2 * Self.rowsMaximum {
                 (kept.rows, kept.rowBytes) = (HashTable(), 0)
             }
@@ -197,7 +204,8 @@ struct KeptLists: Sendable {
 }
 
 extension ChatHead {
-    /// A copy that keeps no block or answer alive.
+    /// A copy that shares no buffer, so that the cache does not keep a whole block or answer in
+    /// memory.
     fileprivate func detached() -> ChatHead {
         var row = self
         row.encodedLast?.detach()

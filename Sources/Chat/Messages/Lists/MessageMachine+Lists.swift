@@ -5,8 +5,8 @@ internal import MessageWire
 extension MessageMachine {
     static let listChatsMaximum = 200
 
-    /// The chats of a user here that changed after log index `since`, from `before` down, the
-    /// newest first. A page has at least one chat if there is one to show.
+    /// The user's chats in this group that changed after log index `since`, the newest first,
+    /// starting below `before`. A page has at least one chat if there is one to show.
     func list(
         of chats: ShownChats, since: LogIndex, before: ListPlace?, limit: UInt16
     ) -> HeadsReading {
@@ -15,7 +15,7 @@ extension MessageMachine {
         let basis = KeptLists.Basis(blocked: chats.blocked, self.chats.expiry)
         let kept = self.chats.lists[user, basis]
         let list = kept?.list ?? newList(of: chats)
-        // One more tells whether the page is the last.
+        // One extra chat tells whether another page follows.
         let found = list.chats(since: since, before: before, limit: limit + 1)
         var reading = HeadsReading(of: self, list: (found.count, totals(of: list, as: chats)))
         reading.timeline = timeline?.cursorID ?? .unnamed
@@ -43,7 +43,7 @@ extension MessageMachine {
         return list
     }
 
-    /// The lines know the user's blocks, but not what she has cleared.
+    /// The lines take the user's blocks into account, but not what the user has cleared.
     private func lines(of shown: ShownChats, in ids: [ChatID]) -> [UserList.Line] {
         let hidden = HiddenMessages(from: shown.blocked)
         return ids.compactMap { chat in
@@ -54,7 +54,8 @@ extension MessageMachine {
         }
     }
 
-    /// Brings the user's kept list up to date, or begins one if the user has enough chats here.
+    /// Brings the user's cached list up to date, or begins one if the user has enough chats in this
+    /// group.
     mutating func refreshList(of shown: ShownChats) {
         let (user, basis) = (
             shown.counted.user, KeptLists.Basis(blocked: shown.blocked, chats.expiry)
@@ -90,7 +91,7 @@ extension MessageMachine {
         chats.lists.keep(fresh, of: shown.counted.user, readAt: index, on: basis)
     }
 
-    /// One chat with its pins and settings. Nil if `user` is no member.
+    /// One chat with its pins and settings. Nil if `user` is not a member.
     func row(of chat: ChatID, for user: UserID, without hidden: HiddenMessages) -> HeadsReading? {
         withChat(chat, of: user) { state, member in
             let row = state.wholeRow(for: member)
@@ -120,7 +121,8 @@ extension MessageMachine {
             })
     }
 
-    /// Takes out of the totals of all chats what the user does not count or has cleared.
+    /// The unread totals, without the chats that the user does not count and the messages that the
+    /// user has cleared.
     private func totals(of list: UserList, as shown: ShownChats) -> PendingTotals {
         let (except, archived) = (shown.counted.except, shown.counted.archived)
         guard list.totals.chats > 0, !except.isEmpty || !archived.isEmpty || !shown.cleared.isEmpty
@@ -154,7 +156,7 @@ extension MessageMachine {
         return totals
     }
 
-    /// Whether the chat is archived until a message that has not come yet.
+    /// Whether the chat is archived until its next message, and no such message has come yet.
     private func isArchived(_ line: UserList.Line, in shown: ShownChats) -> Bool {
         let (chat, active) = (line.place.chat, line.place.time)
         guard let point = shown.counted.archived.point(of: chat) else { return false }
@@ -178,7 +180,7 @@ extension MessageMachine {
             Array(found.prefix(Self.updatesMaximum)), isDone: found.count <= Self.updatesMaximum)
     }
 
-    /// Nil if nothing has changed there for the user.
+    /// Nil if nothing in the chat has changed for the user since that log index.
     private func update(of chat: ChatID, for user: UserID, since: LogIndex) -> ChatUpdate? {
         guard let summary = chats.summary(of: chat, for: user),
             max(summary.changedAt, summary.member.changedAt) > since

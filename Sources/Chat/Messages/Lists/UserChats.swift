@@ -1,10 +1,10 @@
 internal import Base
 
-/// The chats of each user in this group, so that a page of a chat list costs no look at the chats
-/// of others. They follow from the members of the chats, so snapshots do not contain them.
+/// An index from each user to the user's chats in this group, so that a chat list need not look at
+/// other users' chats. It is derived from the chats' members, so snapshots do not contain it.
 ///
-/// Most users have few chats in a group. So many users share an array: one for each user would take
-/// several times the memory, and a third of the time of a start.
+/// Most users have few chats in a group, so many users share one array. An array for each user
+/// would take several times the memory, and a third of the time that a node needs to start.
 struct UserChats: Sendable {
     private struct Pair: Comparable, Sendable {
         let user: UserID
@@ -15,7 +15,7 @@ struct UserChats: Sendable {
         }
     }
 
-    /// Takes the members of restored chats in any order.
+    /// Builds the index during a restore, from members in any order.
     struct Builder {
         private var table = UserChats()
 
@@ -33,7 +33,7 @@ struct UserChats: Sendable {
 
     private static let bucketsCount: UInt64 = 4_096
 
-    /// Each is ascending. A change moves pairs of one bucket only.
+    /// Each bucket is sorted. A change moves pairs of one bucket only.
     private var buckets = [[Pair]](repeating: [], count: Int(bucketsCount))
 
     /// The total length of all lists.

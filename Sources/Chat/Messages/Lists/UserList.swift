@@ -1,16 +1,16 @@
 internal import Base
 internal import MessageWire
 
-/// The chats of one user in this group, in the order of the list.
+/// The chats of one user in this message group, in the order of the user's chat list.
 struct UserList: Sendable {
-    /// What decides whether a page has a chat, and what the chat adds to the totals.
+    /// One chat's position in the list, and what it adds to the unread totals.
     struct Line: Sendable {
         let place: ListPlace
         let changedAt: LogIndex
         let unreadCount: UInt32
         /// Nothing up to here is unread.
         let unreadAfter: SequenceNumber
-        /// When the first counted message expires.
+        /// When the first of the unread messages expires.
         let recount: WallTime?
 
         init(of chat: ChatID, changedAt: LogIndex, _ concerns: Concerns) {
@@ -24,9 +24,9 @@ struct UserList: Sendable {
 
     /// Ascending, so the newest chat is the last.
     private(set) var lines: [Line] = []
-    /// Of all chats, also of those that the user has muted or cleared.
+    /// The unread totals of all chats, including those that the user has muted or cleared.
     private(set) var totals = UnreadTotals()
-    /// The earliest of the lines.
+    /// The earliest `recount` of all lines.
     private(set) var recount: WallTime?
     private var lastChange = LogIndex.zero
 
@@ -34,7 +34,7 @@ struct UserList: Sendable {
     mutating func replace(_ chats: HashTable<ChatID, Bool>, by new: [Line]) {
         lines.removeAll { chats[$0.place.chat] != nil }
         lines += new
-        // The sort passes over what is in order already.
+        // The sort is fast here, because most lines are in order already.
         lines.sort { $0.place < $1.place }
         totals = lines.reduce(UnreadTotals()) { $0 + UnreadTotals(ofChat: $1.unreadCount) }
         recount = lines.lazy.compactMap(\.recount).min()

@@ -2,14 +2,16 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-// A repair consists of ordinary changes, so clients see ordinary entries. Together they have the
-// repair's version.
+// After a recovery or a restore, a repair makes a chat's members and settings equal to those in its
+// membership group. It consists of ordinary changes, so clients see ordinary entries. Together they
+// count as one version, that of the repair.
 extension MessageMachine {
-    /// The most changes that one repair command makes. The effect of each has a list of all
+    /// The most changes that one repair command makes, because the effect of each has a list of all
     /// members.
     private static let repairStepsMaximum = 256
 
-    /// A repair with more steps is refused after these, and its repeat goes on.
+    /// A repair with more than `repairStepsMaximum` changes makes that many, and is then refused.
+    /// Its retry continues with the rest.
     mutating func repair(
         _ change: MembershipChange, to image: ChatImage, into effects: inout [AppliedChange]
     ) -> MessageReply {
@@ -61,8 +63,8 @@ extension ChatState {
         return image
     }
 
-    /// After a recovery in format 2, a new chat may have the id of a lost one. Strangers must not
-    /// read that one's entries.
+    /// After a recovery in format 2, a new chat may have got the id of a lost chat. If the two have
+    /// no member in common, the new members must not read the old entries.
     fileprivate mutating func takeKind(of image: ChatImage) {
         guard !image.isDeleted else { return }
         kind = image.kind
@@ -70,12 +72,13 @@ extension ChatState {
         if areStrangers, !image.members.isEmpty { history = .joined }
     }
 
-    /// Members join before others leave, and an owner's role ends before the next one's begins.
+    /// The changes that turn the chat into `image`. Members join before others leave, and an
+    /// owner's role ends before the next owner's begins.
     fileprivate func steps(to image: ChatImage) -> [MembershipChange.Action] {
         // No repair undoes a deletion, because the texts may be purged.
         guard !isDeleted else { return [] }
         guard !image.isDeleted else { return [.delete(members: readers)] }
-        // Only used for look-ups.
+        // Used only for lookups, so its order does not matter.
         let staying = Set(image.members.map(\.user))
         let joining = image.members.filter { memberIndex(of: $0.user) == nil }
         var steps: [MembershipChange.Action] = joining.isEmpty ? [] : [.join(joining)]

@@ -1,25 +1,29 @@
 internal import Base
 internal import ChatTypes
 
-/// When users were members of a chat, so that they can still report what they got then.
+/// The ranges of entries in which users were members of a chat, so that they can still report what
+/// they received then.
 ///
-/// A membership also stays here if its user joins again, because she may not read the earlier
-/// messages then.
+/// A membership stays here even if its user joins again, because the new membership may not allow
+/// reading the earlier messages.
 struct EndedMemberships: Sendable {
     struct Membership: Sendable {
         let user: UserID
         var joined: SequenceNumber
         let left: SequenceNumber
-        /// Whether she had written in the chat, or read something of it.
+        /// Whether the user had written in the chat or read the group chat, which accepts a chat
+        /// request.
         var hadAnswered: Bool
 
         var entries: Range<SequenceNumber> { joined..<left }
     }
 
-    /// A further membership replaces the oldest. Only the deletion of the chat adds more.
+    /// Beyond this count, a further membership replaces the oldest. Only the deletion of the chat
+    /// may exceed it.
     static let countMaximum = 1_024
-    /// Beyond this, a user's oldest two memberships become one. So an admin who adds and removes a
-    /// user repeatedly displaces neither her first membership nor those of others.
+    /// Beyond this count, a user's oldest two memberships are merged. So an admin who adds and
+    /// removes a user again and again displaces neither that user's first membership nor those of
+    /// others.
     private static let ofOneUserMaximum = 4
 
     /// Ascending by `left`.
@@ -41,7 +45,8 @@ struct EndedMemberships: Sendable {
         if all.count > Self.countMaximum { all.removeFirst() }
     }
 
-    /// Keeps all of them, because no further one follows and the chat had room for these members.
+    /// Adds the memberships that the chat's deletion ends, regardless of `countMaximum`. No further
+    /// membership can follow, and the chat had room for these members before.
     mutating func add(atDeletion memberships: [Membership]) { all += memberships }
 }
 
@@ -75,7 +80,8 @@ extension EndedMemberships: ByteCodable {
 }
 
 extension ChatState {
-    /// Notes the membership that `change` will end, if it is the next change and ends one.
+    /// Records the membership that `change` will end, if it is the chat's next change and removes a
+    /// member.
     mutating func recordMembership(endedBy change: MembershipChange) {
         guard change.version == membersVersion + 1, let user = change.action.leaver,
             let member = memberIndex(of: user)

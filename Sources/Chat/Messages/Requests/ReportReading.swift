@@ -2,14 +2,15 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// The copy of a message for a report.
+/// Makes the copy of a message that goes into an abuse report.
 ///
 /// A sender could escape a report by removing the recipient, or by letting the message expire,
-/// deleting it or editing it before she opens the app. So former members can report what they got.
-/// And if she had not accepted the chat, the copy has the stored texts that no purge covers.
-/// The deletion of the chat counts as a removal, until a purge covers it.
+/// deleting it or editing it before the recipient opens the app. So former members can report what
+/// they received. And if the recipient had not accepted the chat, the copy includes deleted,
+/// expired and replaced texts, unless a purge covers them. The deletion of the whole chat is
+/// treated like a removal of the recipient, until a purge covers it.
 struct ReportReading: EntryReading {
-    /// The amendments of a message that no purge covers yet.
+    /// Whether a message has a deletion or an edit that no purge covers yet.
     private struct Unpurged {
         let hasDeletion: Bool
         let hasEdit: Bool
@@ -73,8 +74,9 @@ struct ReportReading: EntryReading {
         return try cursor.entry(at: seq, load)
     }
 
-    /// What a purge covers stays out, also while this replica still has it. So do the texts of
-    /// erased users, which each cursor withholds.
+    /// Adds deleted, expired and replaced texts to the copy. Texts that a purge covers stay out,
+    /// even if this replica has not rewritten its files yet. So do the texts of erased users, which
+    /// each cursor withholds.
     private func recover(_ copy: inout ReportedEntry, _ unpurged: Unpurged, _ load: ChunkLoader)
         throws(FlushedPlace)
     {
@@ -95,7 +97,7 @@ struct ReportReading: EntryReading {
         copy.earlierTexts = try texts(of: message, before: newest, &cursor, load)
     }
 
-    /// The first texts of a message, and that of the edit which the report names.
+    /// The earliest texts of a message, and the text of the edit that the report names.
     private func texts(
         of message: ChatEntry, before newest: SequenceNumber, _ cursor: inout EntryCursor,
         _ load: ChunkLoader

@@ -2,21 +2,22 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// Decides whether a chat rings that is a request to a member.
+/// Decides whether a chat request causes a notification. It may cause only one.
 ///
-/// Nothing records that a request has rung. A hook's position passes each message once, so the
-/// request rings while that position lies before the first message after the member's join. For a
-/// reader that notifies of joins, it rings while the position lies before the join.
+/// Nothing records that the notification was sent. Instead, a hook's position passes each message
+/// once. So the request notifies while that position lies before the first message after the
+/// member's join. For a reader that notifies of joins, it does so while the position lies before
+/// the join.
 struct UnansweredRequest: Sendable {
-    /// After this many messages that could not ring, a request stays silent.
+    /// After this many messages that could not notify, a request stays silent.
     private static let passedMaximum = 64
 
     private let wanted: WantedNotice
     private let joined: SequenceNumber
     private let ringsWithJoin: Bool
 
-    /// Nil if the chat is no request, or the member has answered it. The chat knows of an answer
-    /// before `Membership` does.
+    /// Nil if the chat is not a chat request, or if the member has accepted it by writing or
+    /// reading. The chat knows of that before `Membership` does.
     init?(_ wanted: WantedNotice, in chat: borrowing ChatState, to member: Int) {
         guard wanted.request != nil, !chat.hasAnswered(member) else { return nil }
         self.wanted = wanted
@@ -24,9 +25,10 @@ struct UnansweredRequest: Sendable {
         ringsWithJoin = wanted.wantsJoin && chat.kind == .group
     }
 
-    /// Commits, proposals, messages of blocked users and replies in the threads of others never
-    /// ring, so they do not use up the notification. Nor does one message that was deleted at once.
-    /// A second one does, because it may have rung in place of the first.
+    /// Whether the request's one notification is still unused. MLS commits and proposals, messages
+    /// of blocked users and replies in the threads of others never notify, so they do not use it
+    /// up. Nor does one message that was deleted at once. A second such message does, because it
+    /// may have notified in place of the first.
     func mayRing(for concerns: Concerns, _ cursor: inout EntryCursor, _ load: ChunkLoader)
         throws(FlushedPlace) -> Bool
     {
@@ -52,7 +54,8 @@ struct UnansweredRequest: Sendable {
         return false
     }
 
-    /// Whether the chat's next entry deleted the message so soon that it rarely has rung.
+    /// Whether the chat's next entry deleted the message so soon that it has probably caused no
+    /// notification.
     private static func wasDeletedAtOnce(
         _ message: ChatEntry, _ cursor: inout EntryCursor, _ load: ChunkLoader
     ) throws(FlushedPlace) -> Bool {

@@ -1,6 +1,6 @@
 internal import Base
 
-/// Which entries of a sealed chunk may have the words of a search.
+/// Which entries of a flushed chunk may have the words of a search.
 ///
 /// An index names whole chunks, in which few entries match. One pass over the packed bytes rules
 /// out the others, so they are neither decoded nor ordered among the entries of other chats.
@@ -15,7 +15,7 @@ struct ProbedChunk {
     private(set) var skippedBytes = 0
     private var entries: [Entry] = []
 
-    /// Has no entry.
+    /// An empty chunk.
     init() {}
 
     init(_ chunk: EntryChunk, _ candidates: SearchCandidates, _ probe: WordProbe)
@@ -27,7 +27,8 @@ struct ProbedChunk {
         entries.reserveCapacity(chunk.count)
         while try scanner.advance() {
             let text = scanner.text
-            // The other forms may name files.
+            // Only a plain message can be ruled out by its text. Other entries may have names of
+            // files, which are searched too.
             let mayMatch =
                 scanner.form != .plain || candidates.mayMatchThroughEdit(scanner.seq)
                 || chunk.bytes.withUnsafeBytes {

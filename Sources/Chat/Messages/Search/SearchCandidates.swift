@@ -3,19 +3,21 @@ internal import ChatTypes
 
 /// The entries of one chat that a search must look at. It passes over all others.
 struct SearchCandidates {
-    /// The entries in memory that no index covers, the newest first.
+    /// The logs in memory that no search index covers, the newest first.
     private let logs: [EntryLog]
     /// The first entry that the user may read.
     let first: UInt64
     /// `logs` have the entries after this one.
     private let indexedHead: UInt64
-    /// Sealed entries that may match, and messages with an edit in memory. Ascending, and apart.
+    /// The flushed entries that may match, and the messages with an edit in memory. The ranges are
+    /// ascending and disjoint.
     private let listed: [Range<UInt64>]
     /// The listed entries that may match through an edit, whatever their stored text is.
     private let edited: [Range<UInt64>]
 
-    /// - Parameter indexed: the answer of the indexes; nil if there is none.
-    /// - Parameter head: the last entry that the answer covers.
+    /// - Parameter indexed: the entries that the search indexes list for this chat; nil if they
+    ///   were not asked.
+    /// - Parameter head: the last entry that the indexes cover.
     init(in chat: ReadableChat, indexed: [Range<UInt64>]?, through head: SequenceNumber) {
         var logs = chat.history.older.filter { $0.head > head }
         if chat.history.head > head { logs.insert(chat.history.newest, at: 0) }
@@ -31,11 +33,12 @@ struct SearchCandidates {
         }
         listed = Self.joined(ranges)
         let isAmended = chat.history.end.amendments.last > .zero
-        // See `IndexAnswer` for these two shapes.
+        // An index lists an edited message as a range of one entry, or as a range from the chat's
+        // start (see `IndexAnswer`).
         edited = isAmended ? Self.joined(ranges.filter { $0.lowerBound == 1 || $0.count == 1 }) : []
     }
 
-    /// The same positions in ranges that ascend and lie apart.
+    /// The same positions as ascending, disjoint ranges.
     private static func joined(_ ranges: [Range<UInt64>]) -> [Range<UInt64>] {
         guard ranges.count > 1 else { return ranges.first?.isEmpty == true ? [] : ranges }
         var joined: [Range<UInt64>] = []
@@ -56,7 +59,7 @@ struct SearchCandidates {
 
     var isEmpty: Bool { logs.isEmpty && listed.isEmpty }
 
-    /// No candidate up to `seq` is newer. It reads no entry, and returns 0 if there is none.
+    /// An upper bound for the newest candidate up to `seq`; 0 if there is none. It reads no entry.
     func lastPossible(upTo seq: UInt64) -> UInt64 {
         seq > indexedHead ? seq : lastListed(below: seq + 1)
     }

@@ -3,24 +3,26 @@ internal import MessageWire
 
 /// One page of a search. It reads all chats backwards together, always the newest candidate next.
 struct SearchReading: EntryReading {
-    /// The next entry of one chat. A chat's first place need not be a candidate.
+    /// An item of the heap: the next entry to look at in one chat. A chat's first item is only a
+    /// starting point, and need not be a candidate.
     private typealias Next = (place: EntryPlace, walk: Int, isFirst: Bool)
 
-    /// A page ends after candidates of this size, which takes a few milliseconds.
+    /// A page ends once it has read this many bytes of candidates, which takes a few milliseconds.
     static let bytesMaximum = 512 << 10
 
     private let search: Search
-    /// Ascending.
+    /// The chats to search, ascending.
     private let chats: [ChatID]
-    /// Those of them that are open. The worker looks up the others, if they have candidates.
+    /// The chats among `chats` that have changed since the last flush. The worker looks up the
+    /// others in `flushed`, if they have candidates.
     private var open = SortedMap<ChatID, ReadableChat>()
-    /// The size of the open entries in these chats.
+    /// The size of the unflushed entries in these chats.
     private(set) var openBytes = 0
     private let flushed: ChatTable
     private let isByKey: Bool
-    /// What the indexes say of the entries up to a seal.
+    /// The answer of the search indexes, which cover the entries up to this flush.
     private var indexed: (flush: UInt64, answer: IndexAnswer)?
-    /// The one that `narrow` has made.
+    /// Set by `narrow`, so that `answer` need not make it again.
     private var matcher: WordMatcher?
 
     init(_ search: Search, in chats: [ChatID], of table: borrowing ChatTable, isByKey: Bool) {
@@ -40,13 +42,14 @@ struct SearchReading: EntryReading {
     mutating func narrow(through lastIndexed: UInt64, by ask: (IndexQuestion) -> IndexAnswer) {
         matcher = WordMatcher(search.words)
         guard let words = matcher?.keys else { return }
-        // Held entries without an index are scanned in memory.
+        // Flushed entries that have no index yet are scanned instead, if they are still in memory.
         let last = flushed.lastFlush.number
         let flush = max(min(lastIndexed, last), last - UInt64(flushed.held.count))
         indexed = (flush, ask(IndexQuestion(words: words, chats: chats, lastFlush: flush)))
     }
 
-    /// Rules out most chats cheaply: the indexes list nothing for them, and cover all entries.
+    /// The indexes in `chats` of the chats that may have candidates. Most chats are ruled out
+    /// cheaply: the search indexes cover all their entries, and list none.
     private func placesWithCandidates() -> [Int] {
         guard let (flush, answer) = indexed else { return Array(chats.indices) }
         let (opened, hasLaterFlushes) = (open.keys, flush < flushed.lastFlush.number)
@@ -63,7 +66,7 @@ struct SearchReading: EntryReading {
         return places
     }
 
-    /// Nil if the chat at this place of `chats` has no candidates.
+    /// Nil if the chat at this index of `chats` has no candidates.
     private func beginWalk(
         throughChatAt place: Int, _ probe: WordProbe, _ load: ChunkLoader
     ) throws(FlushedPlace) -> (walk: SearchWalk, start: EntryPlace)? {
@@ -90,7 +93,7 @@ struct SearchReading: EntryReading {
         guard var matcher = matcher ?? WordMatcher(search.words) else {
             return .refused(.invalidField("q"))
         }
-        // A binary heap with the newest entry on top. A sorted array is one.
+        // A binary heap with the newest entry on top. Sorting the array makes it a heap.
         var (heap, walks) = ([Next](), [SearchWalk]())
         for index in placesWithCandidates() {
             guard let (walk, start) = try beginWalk(throughChatAt: index, matcher.probe, load)
@@ -128,7 +131,8 @@ struct SearchReading: EntryReading {
                 heap.removeLast()
             }
             Self.sinkTop(of: &heap)
-            // A full page has a cursor, so that it is the same with and without an index.
+            // A full page always has a cursor, even if no candidate is left. So the answer is the
+            // same with and without an index.
             page.reached = heap.isEmpty && page.hits.count < max(1, search.limit) ? nil : place
         }
         return .found(page)

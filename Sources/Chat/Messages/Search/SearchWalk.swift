@@ -1,7 +1,7 @@
 internal import Base
 internal import MessageWire
 
-/// The way of a search through one chat, backwards.
+/// Walks backwards through the candidates of a search in one chat.
 struct SearchWalk {
     private let candidates: SearchCandidates
     private let probe: WordProbe
@@ -14,8 +14,9 @@ struct SearchWalk {
         (self.candidates, self.probe, cursor) = (candidates, probe, EntryCursor(history))
     }
 
-    /// Where a walk begins that has no candidate after `newest`. This loads no block, since the
-    /// page may be full before it is the chat's turn.
+    /// The starting point for a chat whose newest candidate is `newest`. For a flushed candidate it
+    /// returns the end of the flushed entries instead. That needs no block from a file, and the
+    /// page may be full before this chat is reached.
     mutating func start(at newest: SequenceNumber, _ load: ChunkLoader) throws(FlushedPlace)
         -> EntryPlace
     {
@@ -30,7 +31,7 @@ struct SearchWalk {
     mutating func start(before end: EntryPlace, _ load: ChunkLoader) throws(FlushedPlace)
         -> EntryPlace?
     {
-        // It compares only candidates, so that it loads no other block.
+        // The binary search compares only candidates, so that it loads no other blocks.
         var (low, high) = (candidates.first, cursor.history.head.rawValue)
         while low < high {
             let middle = low + (high - low) / 2
@@ -45,10 +46,10 @@ struct SearchWalk {
         return try place(at: seq, load)
     }
 
-    /// The next entry to look at. It stops at the start of a chunk even if nothing in that may
-    /// match, so that a page can end there.
+    /// The next entry to look at. It stops at the start of a chunk even if no entry of the chunk
+    /// can match, so that a page can end there.
     ///
-    /// - Parameter bytes: rises by the size of the sealed entries that are passed over.
+    /// - Parameter bytes: rises by the size of the flushed entries that are passed over.
     mutating func next(
         below end: SequenceNumber, counting bytes: inout Int, _ load: ChunkLoader
     ) throws(FlushedPlace) -> SequenceNumber? {
@@ -77,7 +78,7 @@ struct SearchWalk {
         return EntryPlace(time: time, chat: cursor.history.chat, seq: seq)
     }
 
-    /// A message has its present state.
+    /// The entry at `seq`. A message comes with its edits and its deletion applied.
     mutating func entry(
         at seq: SequenceNumber, for user: UserID, _ load: ChunkLoader
     ) throws(FlushedPlace) -> EncodedEntry {

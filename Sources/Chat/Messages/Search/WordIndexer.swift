@@ -2,11 +2,13 @@ public import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// Gives the search indexes of runs the words of messages and edits.
+/// Extracts the words of messages and edits for the search indexes of history files.
 struct WordIndexer: ChunkIndexer {
-    /// Raise it whenever a text gets other keys, also by a change of `FoldedText`.
+    /// Raise this version whenever the same text would get other keys, as after a change of
+    /// `FoldedText`.
     private static let rules: UInt32 = 1
-    /// A newer toolchain may know further letters and symbols.
+    /// The version of the index. It includes which characters Unicode has assigned, because a newer
+    /// toolchain may know further letters and symbols.
     private static let fingerprint = (0..<UInt32(0x1F300)).reduce(rules) { sum, value in
         sum &* 31 &+ (Unicode.Scalar(value)?.properties.generalCategory == .unassigned ? 0 : 1)
     }
@@ -36,10 +38,11 @@ struct WordIndexer: ChunkIndexer {
         visit(keys, nil)
     }
 
-    /// Calls `body` with the keys of all words that begin with each word. The lowest is its own.
+    /// For each word, calls `body` with the range of the keys of all words that have it as a
+    /// prefix. The lowest key is that of the word itself.
     ///
-    /// A key has up to ten digits of 6 bits. A letter of an alphabet gives one. A character of
-    /// three or four bytes gives two or three, since it may be a whole word.
+    /// A key has up to ten digits of 6 bits. A letter of an alphabet gives one digit. A character
+    /// of three or four bytes gives two or three, since it may be a whole word.
     static func forEachWord(
         in folded: ArraySlice<UInt8>, _ body: (ClosedRange<IndexKey>) -> Void
     ) {
@@ -50,7 +53,8 @@ struct WordIndexer: ChunkIndexer {
                 (key, freeBits) = (0, 64)
             } else if freeBits >= 6 {
                 freeBits -= 6
-                // The lowest bits of the ten numerals are those of letters.
+                // The numerals 0 to 9 are moved to the values 1 to 10, because their lowest six
+                // bits equal those of the letters p to y.
                 key |= IndexKey(byte < 0x40 ? byte &- 0x2F : byte & 0x3F) &<< freeBits
             }
         }
@@ -58,7 +62,8 @@ struct WordIndexer: ChunkIndexer {
 }
 
 extension MessageMachine {
-    /// For the store that writes the search indexes of this machine's runs.
+    /// The indexer with which the history store writes the search indexes of this machine's history
+    /// files.
     public static var indexer: any ChunkIndexer { WordIndexer() }
 }
 

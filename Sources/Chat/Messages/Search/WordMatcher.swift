@@ -9,7 +9,8 @@ internal import MessageWire
 struct WordMatcher {
     private struct Word {
         let bytes: [UInt8]
-        /// How many bytes still match when the one after each position does not.
+        /// The failure table: for each position, how many bytes still match if the next byte does
+        /// not.
         private var fallback: [Int]
 
         init(_ bytes: [UInt8]) {
@@ -36,17 +37,18 @@ struct WordMatcher {
         }
     }
 
-    /// A few of them narrow a search enough, and more would only take longer.
+    /// The most keys that are looked up in an index. More would take longer, and hardly narrow the
+    /// search.
     private static let keysMaximum = 16
 
     private let words: [Word]
     private var folded: FoldedText
     /// The keys that an index must have for a text that matches.
     let keys: [ClosedRange<IndexKey>]
-    /// Letters that each such text has in a row.
+    /// A quick test for the longest word, which every matching text contains.
     let probe: WordProbe
 
-    /// Nil without words, or with too many.
+    /// Nil if the search has no words, or too many.
     init?(_ search: Bytes) {
         guard search.count <= Search.bytesMaximum, let text = search.text else { return nil }
         var (parts, folded) = ([[UInt8]](), FoldedText())

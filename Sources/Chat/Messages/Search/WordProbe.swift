@@ -1,13 +1,13 @@
 internal import MessageWire
 
-/// Passes over texts that cannot have a word, without folding them. It looks for three letters of
-/// the word at sixteen places at once.
+/// Quickly rules out texts that cannot contain a word, without removing their case and accents
+/// first. It uses SIMD to look for three letters of the word at sixteen offsets at once.
 struct WordProbe {
     private typealias Lanes = SIMD16<UInt8>
 
-    /// The beginning of the word, folded.
+    /// The first 16 bytes of the word, without case and accents.
     private var letters = Lanes()
-    /// The place of the last of them.
+    /// The index of the last byte in `letters` that is used.
     private let reach: Int
 
     /// - Precondition: `word` is not empty.
@@ -20,13 +20,13 @@ struct WordProbe {
     @inline(__always)
     func mayMatch(entry content: UnsafeRawBufferPointer) -> Bool {
         guard let text = ChatEntry.text(in: content) else { return false }
-        // The names of files stand in a JSON object after the text.
+        // Names of files are searched too. They are in a JSON object after the text.
         return mayMatch(text)
             || ChatEntry.plainMessage(in: content) == nil
                 && content[(ChatEntry.textOffset + text.count)...].contains(UInt8(ascii: "{"))
     }
 
-    /// False only for a text of ASCII that lacks the letters.
+    /// False only if the text is all ASCII and lacks the letters.
     @inline(__always)
     func mayMatch(_ text: UnsafeRawBufferPointer) -> Bool {
         let (width, middle) = (Lanes.scalarCount, reach / 2)
@@ -51,7 +51,7 @@ struct WordProbe {
         return false
     }
 
-    /// The same, byte by byte, for the letters from one of `starts` on.
+    /// Like `mayMatch(_:)`, but byte by byte, and only for a word that begins at one of `starts`.
     @inline(never)
     private func mayMatch(_ text: UnsafeRawBufferPointer, at starts: Range<Int>) -> Bool {
         text[starts.lowerBound..<min(starts.upperBound + reach, text.count)].contains { $0 >= 0x80 }

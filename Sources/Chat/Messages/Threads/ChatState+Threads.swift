@@ -5,10 +5,11 @@ internal import MessageWire
 /// A thread that may get a reply.
 struct OpenThread {
     let first: SequenceNumber
-    /// Of the first message. It has a thread.
+    /// The summary of the first message. Its `thread` is never nil.
     fileprivate var summary: AmendmentSummary
     fileprivate let flushed: FlushedAmendments?
-    /// The author of the first message and the users whom it names now. Only for the first reply.
+    /// The author of the first message, and the users whom that message now mentions by name. It is
+    /// set only for the first reply.
     fileprivate(set) var named: (by: UserID, users: [UserID])?
 
     var replies: MessageThread {
@@ -33,8 +34,8 @@ extension ChatState {
         return found
     }
 
-    /// Finds or begins the thread of a message. A thread outlasts its first message. Since format 4
-    /// a user need not be able to read that message if she may read one of the replies.
+    /// Finds or begins the thread of a message. A thread outlasts its first message. Since format
+    /// 4, a user who may read one of the replies need not be able to read the first message.
     ///
     /// - Parameter lowest: the first entry that the user may read.
     func thread(
@@ -81,7 +82,7 @@ extension ChatState {
         entries.indexThread(summary, of: thread.first, knowing: thread.flushed)
     }
 
-    /// The newest entry has deleted a reply.
+    /// Removes a reply from its thread, after the newest entry has deleted it.
     mutating func removeReply(
         _ reply: SequenceNumber, from first: SequenceNumber, knowing flushed: FlushedAmendments?
     ) {

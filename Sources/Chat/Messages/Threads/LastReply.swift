@@ -7,7 +7,7 @@ struct LastReply: Sendable {
     let ord: UInt64
     let streak: ReplyStreak
 
-    /// For a reply that is added at the end of a chat.
+    /// Describes a reply that is about to be added at the end of a chat.
     init(after end: ChatPosition, following last: LastReply?) {
         let next = end.head.next
         (seq, ord) = (next, end.ord + 1)

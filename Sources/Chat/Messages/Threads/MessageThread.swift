@@ -3,20 +3,23 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-/// The replies to one message that are not deleted. The index has it in that message's summary.
+/// The replies to one message that are not deleted. The chat's `AmendmentTree` stores this in the
+/// summary of that message.
 ///
-/// It knows the author and the lifetime of each reply, at some 10 bytes. So it counts them in their
-/// present state without reading one.
+/// It has the author and the lifetime of each reply, in about 10 bytes. So it can count the replies
+/// that are neither expired nor erased without reading any of them.
 struct MessageThread: Hashable, Sendable {
     struct Reply: Sendable {
         let seq: SequenceNumber
         let author: UserID
         let lifetime: Lifetime
-        /// The number under which the sealed index has its `ReplyCopies`.
+        /// The number under which the flushed index stores the bundle of `ReplyCopies` with this
+        /// reply.
         var bundle: UInt64
     }
 
-    /// Consecutive replies. Adding one or reading a page unpacks only the pieces concerned.
+    /// Consecutive replies, packed. Adding a reply or reading a page unpacks only the pieces that
+    /// it needs.
     private struct Piece: Hashable, Sendable {
         static let repliesMaximum = 32
 
@@ -31,11 +34,12 @@ struct MessageThread: Hashable, Sendable {
 
     /// The author of the first message.
     private let starter: UserID
-    /// In the order of their first replies. They stay when these are deleted.
+    /// The authors of replies, in the order of their first reply. An author stays in the list when
+    /// the replies are deleted.
     private var authors: [Author] = []
     /// Ascending.
     private var pieces: [Piece] = []
-    /// Whether a reply has had more of a lifetime than its time.
+    /// Whether any reply has had a timer, or was exempted from a purge.
     private var hasLifetimes = false
 
     init(startedBy starter: UserID) { self.starter = starter }
@@ -59,9 +63,9 @@ struct MessageThread: Hashable, Sendable {
 
     // MARK: Changing
 
-    /// - Parameter reply: with its own number in the index as `bundle`. It joins the bundle of the
-    ///   reply before if that is open and in the same piece.
-    /// - Parameter flushedCount: the last number that is sealed.
+    /// - Parameter reply: its `bundle` must be its own number in the index. If the previous reply
+    ///   is in the same piece and not flushed yet, the reply joins that reply's bundle instead.
+    /// - Parameter flushedCount: the last number in the index that is flushed.
     mutating func add(_ reply: Reply, flushedCount: UInt64) {
         var reply = reply
         let author = authors.firstIndex { $0.user == reply.author } ?? authors.count
@@ -87,9 +91,10 @@ struct MessageThread: Hashable, Sendable {
         authors[author].count -= 1
     }
 
-    /// Makes room in a full thread. It keeps replies that are only hidden, since they may return.
+    /// Makes room in a full thread by dropping the purged replies. Expired replies that are not
+    /// purged yet stay, since they may come back.
     mutating func removePurged(_ expiry: Expiry) {
-        // Only used for look-ups.
+        // Used only for lookups, so its order does not matter.
         var counts: [UserID: Int] = [:]
         pieces = pieces.flatMap { piece in
             let kept = Self.unpack(piece).filter { !expiry.isPurged($0.lifetime) }
@@ -101,7 +106,7 @@ struct MessageThread: Hashable, Sendable {
 
     // MARK: Reading
 
-    /// Nil if no reply is left.
+    /// The thread as clients see it, without expired and erased replies. Nil if no reply is left.
     ///
     /// - Parameter lowest: earlier replies do not count.
     func shown(in history: ChatHistory, from lowest: SequenceNumber = .zero) -> Replies? {
@@ -117,7 +122,7 @@ struct MessageThread: Hashable, Sendable {
             let present = pieces.flatMap(Self.unpack).filter {
                 $0.seq >= lowest && history.isPresent($0)
             }
-            // Only used for look-ups.
+            // Used only for lookups, so its order does not matter.
             let remaining = Set(present.lazy.map(\.author))
             (users, count, last) = (
                 users.filter(remaining.contains), present.count, present.last?.seq
@@ -135,7 +140,8 @@ struct MessageThread: Hashable, Sendable {
             .filter { $0.seq > seq }
     }
 
-    /// The present replies in `range`, ascending: the `count` nearest on each side of `middle`.
+    /// The replies in `range` that are neither expired nor erased, ascending: the `count` nearest
+    /// on each side of `middle`.
     func replies(
         around middle: UInt64, in range: ClosedRange<UInt64>, count: Int, of history: ChatHistory
     ) -> [Reply] {
@@ -168,10 +174,10 @@ extension ChatHistory {
     }
 }
 
-/// A piece has six varints for each reply: its `seq`, time and bundle less those of the reply
-/// before, its author, and the other two numbers of its lifetime.
+/// A piece has six varints for each reply. Its `seq`, time and bundle are differences from the
+/// previous reply. Its author and the other two numbers of its lifetime follow.
 extension MessageThread: ByteCodable {
-    /// One piece, or none for no replies.
+    /// Returns one piece, or none if there are no replies.
     private static func pack(_ replies: [Reply]) -> [Piece] {
         var writer = ByteWriter(reserving: 12 * replies.count)
         var (seq, time, bundle): (UInt64, Int64, UInt64) = (0, 0, 0)
@@ -240,7 +246,7 @@ extension MessageThread: ByteCodable {
         }
         let (bytes, hash): (Bytes, UInt64) = try reader.readFields()
         try reader.expect(XXH64.hash(bytes) == hash, "the replies of a thread")
-        // The bytes are a part of a snapshot or a block, which this must not keep alive.
+        // The bytes are a slice of a snapshot or a block. Copying them lets that buffer be freed.
         var list = ByteReader(bytes.detached())
         while !list.isAtEnd {
             let last = SequenceNumber(try list.readVarint())

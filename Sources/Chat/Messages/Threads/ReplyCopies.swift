@@ -1,13 +1,15 @@
 internal import Base
 internal import MessageWire
 
-/// Copies of a thread's short replies, side by side in the sealed index.
+/// Copies of a thread's short replies, stored side by side in the chat's flushed index of
+/// amendments.
 ///
-/// The replies of a thread can lie far apart in the chat's log, and then each costs a block. Copies
-/// only save these reads. A reader takes from the log what has no copy, so a purge simply drops the
-/// copies of all entries that it changes.
+/// The replies of a thread can lie far apart in the chat's log, and then each would cost the read
+/// of a block. Copies only save these reads. A reader takes a reply without a copy from the chat's
+/// log, so a purge simply drops the copies of all entries that it changes.
 enum ReplyCopies {
-    /// The index stores a bundle of copies like a node of this level, which the tree does not have.
+    /// The index stores a bundle of copies like a tree node of this level. No real node has that
+    /// level.
     static let level = AmendmentTree.rootLevel + 1
     private static let entryBytesMaximum = 1 << 10
 

@@ -1,8 +1,9 @@
 internal import Base
 internal import MessageWire
 
-/// When the last two authors wrote in a column. Lists are ordered by it, and the second author
-/// keeps a blocked user from moving a chat to the top.
+/// When the last two authors wrote in the main conversation or in a thread. Chat lists and lists of
+/// threads are ordered by this time. If the reader has blocked the newest author, the time of the
+/// other author counts, so a blocked user cannot move a chat to the top.
 struct Activity: Sendable {
     private struct Turn: Sendable {
         let time: WallTime
@@ -13,7 +14,7 @@ struct Activity: Sendable {
     static let nobody = UserID(0)
 
     private var newest: Turn?
-    /// The last turn of another author than that of `newest`.
+    /// The newest message of an author other than that of `newest`.
     private var before: Turn?
 
     init() {}
@@ -22,7 +23,7 @@ struct Activity: Sendable {
 
     var newestTime: WallTime? { newest?.time }
 
-    /// Whether no turn is by anybody but these two users.
+    /// Whether both recorded messages, as far as they exist, are by these two users.
     func isOnly(by author: UserID, or other: UserID) -> Bool {
         [newest, before].allSatisfy { $0 == nil || $0?.author == author || $0?.author == other }
     }
@@ -34,7 +35,7 @@ struct Activity: Sendable {
         newest = Turn(time: time, author: author)
     }
 
-    /// The time of the newest turn, or of the one before if its author is blocked.
+    /// The time of the newest message or, if its author is blocked, that of `before`.
     func time(without hidden: HiddenMessages) -> WallTime? {
         guard let newest else { return nil }
         return hidden.isBlocked(newest.author) ? before?.time : newest.time

@@ -2,18 +2,21 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-// Who follows which thread. Since format 4.
+// Who follows which thread, since format 4. All new replies in a followed thread count as unread
+// for the member.
 //
-// A member follows if she wrote the first message or a reply, if a reply has named her, or if the
-// chat is direct. She can also choose. Only `apply` decides this, so a late device cannot undo a
-// choice. Following counts from the reply or the call that began it. Since format 5, the first
-// reply also makes those follow whom the first message names.
+// A member follows a thread after writing its first message or a reply, after a reply has mentioned
+// the member by name, and always in a direct chat. A member can also choose to follow or unfollow.
+// Only `apply` decides this, so a device that is behind cannot undo a choice. Following counts from
+// the reply or the call that began it. Since format 5, the first reply also makes the users follow
+// whom the first message mentions by name.
 extension ChatState {
-    /// The thread positions of all members together. The limit bounds the size of a row.
+    /// The most thread positions of all members together. The limit bounds the size of a chat's
+    /// state.
     static let threadPositionsMaximum = 32_768
 
-    /// Notes the chat's newest message for all whom it concerns, and for its author. Call it after
-    /// its mentions are noted.
+    /// Records the chat's newest message, a reply, for its author and for all members to whom it is
+    /// relevant. Call it after its mentions are recorded.
     ///
     /// - Returns: the indexes of these members.
     mutating func recordReply(
@@ -44,7 +47,7 @@ extension ChatState {
         return concerned
     }
 
-    /// Notes that a reply mentions a member. The newest entry is that reply, or an edit of it.
+    /// Records that a reply mentions a member. The newest entry is that reply, or an edit of it.
     mutating func recordMention(
         of member: Int, in reply: RecentMessage, isByName: Bool, under rules: MessageRules
     ) {
@@ -53,7 +56,8 @@ extension ChatState {
         let index = members[member].openThread(
             first, limit: rules.limits.threadPositionsMaximum, for: reply.author, isChosen: isByName
         )
-        // An unfollow reads all earlier replies, so an edit of one of them does not undo it.
+        // Unfollowing marks all earlier replies as read. So a mention that an edit adds to such a
+        // reply does not make the member follow again.
         let known = members[member].threads[index]
         if isByName, known.choice != false || reply.seq > known.position.read {
             members[member].threads[index].follow(after: beforeHead, choice: true)
@@ -78,7 +82,8 @@ extension ChatState {
         let slot = members[member].openThread(
             first, limit: rules.limits.threadPositionsMaximum, isChosen: true)
         members[member].changedAt = index
-        // Without a reply, the first message gives the thread its place in her list of threads.
+        // If there is no reply yet, the time of the first message orders the thread in the member's
+        // list of threads.
         if thread.replies.count == 0, let target = openTarget(at: first) ?? findings.target,
             let author = target.author, let time = target.facts?.lifetime?.start
         {
@@ -129,7 +134,8 @@ extension ChatState {
         }
     }
 
-    /// If there are too many thread positions, drops an eighth of them, so that it seldom sorts.
+    /// If the chat has too many thread positions, drops the least valuable. It drops an eighth of
+    /// the limit at once, so that it seldom has to sort.
     mutating func limitThreads() {
         let count = members.reduce(0) { $0 + $1.threads.count }
         guard count > Self.threadPositionsMaximum else { return }

@@ -3,10 +3,11 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-// Moves the positions of members. Since format 4 only a member's own call does that, so every
-// receipt is true. The one exception is an import, which passes nothing unread.
+// Moves how far members have received and read a chat. Since format 4 only a member's own call does
+// that, so every receipt is true. The one exception is an import, and that never moves a position
+// past an unread message.
 extension ChatState {
-    /// Returns false and changes nothing if the mark's user is no member.
+    /// Returns false and changes nothing if the mark's user is not a member.
     @inline(never) mutating func apply(
         _ mark: Mark, at index: LogIndex, under rules: MessageRules, knowing findings: Findings,
         into effects: inout [AppliedChange]
@@ -66,7 +67,8 @@ extension ChatState {
             return moved.threads = target == moved.read ? .likeRead : .all(through: target)
         }
         let (target, limit) = (min(wanted, head), rules.limits.threadPositionsMaximum)
-        // Nothing here says whether the thread exists, so its position must displace no other.
+        // The thread may not even exist, since that is not checked here. So its position must not
+        // displace that of an unread thread.
         guard first > .zero, target > max(first, members[member].read(in: first)),
             members[member].hasRoom(for: first, limit: limit)
         else { return }
@@ -107,8 +109,8 @@ extension ChatState {
             && members[member].main.older == nil && members[member].main.mentions.isEmpty
     }
 
-    /// Imported entries count as read by the members who had nothing unread before them. Those of
-    /// earlier formats count as read by all.
+    /// Imported entries count as read by the members who had nothing unread before the import.
+    /// Before format 4, they count as read by all.
     ///
     /// - Parameter before: the chat's head before the import.
     mutating func readImport(
@@ -116,7 +118,8 @@ extension ChatState {
     ) {
         for member in members.indices
         where recent == nil || concerns(of: member, under: rules).unreadMessages.counts.total == 0 {
-            // She may not have seen the replies in the threads of others.
+            // The member may not have seen the replies in unfollowed threads. So the position in
+            // all threads moves only if it was at the head.
             let readScopes: ThreadFilter =
                 members[member].threadsRead == before ? .everything : .withoutReplies
             let mark = Mark(chat: chat, user: members[member].user, read: head, in: readScopes)
@@ -124,8 +127,8 @@ extension ChatState {
         }
     }
 
-    /// Whether a member has written in the chat or, in a group, has read something. Both accept a
-    /// request.
+    /// Whether a member has written in the chat or, in a group chat, has read something. Either
+    /// accepts a chat request.
     @inline(__always) func hasAnswered(_ member: Int) -> Bool {
         members[member].newestID != .zero
             || kind == .group && members[member].read > members[member].joined

@@ -3,9 +3,10 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-// Keeps `recent` and the members' older messages in step with the chat's log.
+// Keeps the data behind unread counts in step with the chat's log: the chat's `RecentMessages`, and
+// each member's `OlderMessages`.
 extension ChatState {
-    /// Begins to count by the rules of format 4. No count and no position changes by it.
+    /// Switches the chat to the unread counts of format 4. That changes no count and no position.
     mutating func beginRecentMessages() {
         let end = entries.end
         recent = RecentMessages(after: end)
@@ -14,12 +15,13 @@ extension ChatState {
         }
     }
 
-    /// The rule as `apply` knows it: at log time, and without her blocks and what she has cleared.
+    /// The member's `Concerns` as `apply` knows them: at log time, and without the member's blocks
+    /// and cleared messages, which only the membership group knows.
     func concerns(of member: Int, under rules: MessageRules) -> Concerns {
         Concerns(of: summary(for: member), erased: rules.erased, rules.expiry)
     }
 
-    /// The message at `seq` for the rule of `Concerns`.
+    /// The message at `seq` in the form that `Concerns` judges.
     func message(
         at seq: SequenceNumber, by author: UserID, lasting lifetime: Lifetime,
         in thread: SequenceNumber?
@@ -29,14 +31,16 @@ extension ChatState {
             thread: seq > recent?.start ?? seq ? thread : nil)
     }
 
-    /// Notes the chat's newest message. Only the last message of a batch visits the members.
+    /// Adds the chat's newest message to `recent`. If that completes a batch, the previous batch
+    /// moves into the members' `OlderMessages`. Only then are the members visited.
     mutating func recordUnread(_ message: RecentMessage, under rules: MessageRules) {
         recent?.append(message)
         guard recent?.missingCount(inBatchOf: rules.limits.recentMessagesCount) ?? 1 <= 0,
             let leaving = recent?.endBatch(at: entries.end).filter(rules.isPresent),
             let newest = leaving.last?.seq
         else { return }
-        // In a large group most members have read all of a batch or none, and wrote none of it.
+        // In a large chat, most members have read all of a batch or none, and wrote none of it. So
+        // the sum of the whole batch is calculated once.
         let (main, replies) = (
             leaving.filter { $0.thread == nil }, leaving.filter { $0.thread != nil }
         )
@@ -44,7 +48,7 @@ extension ChatState {
         for member in members.indices where members[member].unreadAfter < newest {
             let (user, read) = (members[member].user, members[member].read)
             // A member's messages are summed before they are added, as `whole` is. Otherwise the
-            // result would depend on when the group was sealed.
+            // result would depend on when the group has flushed.
             let unread =
                 main.allSatisfy { $0.seq > read && $0.author != user }
                 ? whole : OlderMessages?(main.filter(members[member].hasUnread), rules.expiry)
@@ -68,6 +72,8 @@ extension ChatState {
         removeOlder(message, under: rules) { _ in true }
     }
 
+    /// Adds the effect that lets hooks correct the unread badges of these members.
+    ///
     /// - Parameter told: the indexes of members who may have lost an unread message.
     func announceRetraction(to told: [Int], author: UserID?, into effects: inout [AppliedChange]) {
         let positions = told.map {
@@ -76,8 +82,9 @@ extension ChatState {
         if !positions.isEmpty { effects.append(.retracted(positions, author: author)) }
     }
 
-    /// Stops counting a reply for the members whom it concerned only by a mention, after an edit
-    /// that leaves only `users` mentioned. Call it before the other mentions end.
+    /// An edit has left only `users` mentioned in a reply. This stops counting the reply for the
+    /// other members to whom it was relevant only through a mention. Call it before their mentions
+    /// are removed.
     mutating func recordEndOfMentions(
         in reply: RecentMessage, except users: [UserID], under rules: MessageRules
     ) {
@@ -96,7 +103,8 @@ extension ChatState {
         guard message.seq <= recent?.completeAfter.seq ?? .zero, rules.isPresent(message) else {
             return
         }
-        // The sum from format 3 has no timer, even if its messages have one.
+        // The sum that was taken over from format 3 counts as having no timer, even if its messages
+        // have one.
         let hasTimer = message.lifetime.end != nil && message.seq > recent?.start ?? .zero
         for member in members.indices
         where members[member].hasUnread(message) && isChosen(members[member]) {
@@ -109,7 +117,7 @@ extension ChatState {
 }
 
 extension MemberState {
-    /// Adds those of the messages that she has not read.
+    /// Adds those of the messages that the member has not read to the member's `OlderMessages`.
     fileprivate mutating func addOlder(_ messages: [RecentMessage], _ expiry: Expiry) {
         for message in messages where hasUnread(message) {
             if isPlanted(.olderRepliesForgotten), message.thread != nil { continue }

@@ -2,12 +2,13 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-// Counts a member's unread messages: the rule over the recent ones, plus the sums of the older.
+// Counts a member's unread messages: it judges each of the chat's `RecentMessages`, and adds the
+// sums in the member's `OlderMessages`.
 extension Concerns {
-    /// What is unread in some columns.
+    /// The unread counts while they are added up.
     struct Tally: Sendable {
         var counts = UnreadCounts()
-        /// When the first counted message expires.
+        /// When the first of the unread messages expires.
         var recount: WallTime?
 
         fileprivate mutating func add(_ count: UInt64, isAfterRead: Bool, until end: WallTime?) {
@@ -33,7 +34,7 @@ extension Concerns {
         }
     }
 
-    /// What is unread in all columns, without the mentions.
+    /// What is unread in the main conversation and all threads, without the counts of mentions.
     var unreadMessages: Tally {
         var tally = Tally()
         count(member.main, of: nil, into: &tally)
@@ -53,21 +54,23 @@ extension Concerns {
         return tally
     }
 
-    /// Her unread mentions in all columns, ascending. One that `recent` no longer has may have
-    /// expired unnoticed, if a retention was set after it was sent.
+    /// The member's unread mentions in the main conversation and all threads, ascending. A mention
+    /// that `recent` no longer has may have expired unnoticed, if a retention was set after it was
+    /// sent.
     var mentions: [SequenceNumber] {
         let all = member.allMentions
         return all.isEmpty ? all : all.filter(isPresent(mention:)).sorted()
     }
 
-    /// No unread message lies after this position; nil if she has none.
+    /// No unread message lies after this position; nil if the member has none.
     var newestUnread: SequenceNumber? {
         recent.messages.last(where: isUnread)?.seq
             ?? ([member.main] + member.threads.map(\.position))
             .compactMap { $0.older.flatMap(presentPart)?.last }.max()
     }
 
-    /// - Parameter followsByDefault: whether she follows the thread unless she has chosen not to.
+    /// - Parameter followsByDefault: whether the member follows the thread without having made a
+    ///   choice.
     func state(of first: SequenceNumber, followsByDefault: Bool) -> ThreadState {
         guard let thread = member.thread(first).map({ member.threads[$0] }) else {
             return ThreadState(read: member.threadsRead, isFollowing: followsByDefault)
@@ -83,7 +86,7 @@ extension Concerns {
 
     private func count(_ position: ReadPosition, of first: SequenceNumber?, into tally: inout Tally)
     {
-        // The blocked and erased authors among her recent messages.
+        // The blocked and erased authors of recent messages that would otherwise be unread.
         var unheard: [UserID] = []
         let last = first.flatMap(member.thread).map { member.threads[$0].last }
         for message in recent.messages(after: max(position.read, hidden.cleared)) {
@@ -99,11 +102,13 @@ extension Concerns {
         if let older = position.older { count(older, beside: unheard, into: &tally) }
     }
 
-    /// - Parameter unheard: the blocked and erased authors among her recent unread messages.
+    /// - Parameter unheard: the blocked and erased authors of recent messages that would otherwise
+    ///   be unread.
     private func count(_ all: OlderMessages, beside unheard: [UserID], into tally: inout Tally) {
         guard let older = presentPart(of: all) else { return }
-        // A sum of several authors may be a flood by a blocked sender without a separate sum. Such
-        // a sum must not count, nor hide that something waits.
+        // A sum of several authors may contain the flood of a blocked sender who has no separate
+        // sum. It must not count in full, but must not hide unread messages either. So it counts as
+        // one message, and sets `hasMore`.
         let isDoubtful =
             older.sums.contains { $0.author == nil }
             && unheard.contains { user in !all.sums.contains { $0.author == user } }
@@ -131,13 +136,14 @@ extension Concerns {
 
     // MARK: Clearing
 
-    /// Whether she has cleared a part of `OlderMessages`, so that `lookUpCleared` may lower it.
+    /// Whether the member has cleared the chat up to a point among the `OlderMessages`, so that
+    /// `lookUpCleared` may lower their count.
     var needsHistory: Bool {
         hidden.cleared > member.read && member.main.older?.after(hidden.cleared) != nil
     }
 
-    /// Lowers the older messages of the main column to the number of messages that she has not
-    /// cleared. Her position stays, since others would get a receipt.
+    /// Lowers the count of older messages in the main conversation to the number that the member
+    /// has not cleared. The read position stays, since moving it would send others a read receipt.
     mutating func lookUpCleared(
         in cursor: inout EntryCursor, _ load: ChunkLoader
     ) throws(FlushedPlace) {

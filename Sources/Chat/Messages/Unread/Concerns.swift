@@ -2,17 +2,19 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// Decides which messages of a chat concern one member at one moment. Counts, mentions, totals,
-/// previews, the order of the list and notifications all ask it.
+/// Decides which messages of a chat are relevant to one member at one moment. Unread counts,
+/// mentions, totals, previews, the order of the chat list and notifications all use it.
 ///
-/// A message concerns her if all of this holds:
+/// A message is relevant if all of this holds:
 ///
-/// - She may read it, has not cleared it, did not write it, and has not blocked its sender.
-/// - It is not deleted, erased or expired, and is neither a commit nor an import.
-/// - It is in the main column, or in a thread that she follows, or it mentions her.
+/// - The member may read it, has not cleared it, did not write it, and has not blocked its sender.
+/// - It is not deleted, erased or expired, and is neither an MLS commit nor imported.
+/// - It is in the main conversation or in a thread that the member follows, or it mentions the
+///   member.
 ///
-/// It is unread if it also lies after her position in its column. She may read all such messages,
-/// because her positions begin at her join.
+/// A relevant message is unread if it lies after the member's read position in the main
+/// conversation or, for a reply, in its thread. The member may read all such messages, because
+/// positions begin at the join.
 struct Concerns: Sendable {
     var member: MemberState
     let recent: RecentMessages
@@ -27,7 +29,8 @@ struct Concerns: Sendable {
     ) {
         (member, mentioning) = (summary.member, summary.mentioning)
         (self.hidden, self.erased, self.expiry) = (hidden, erased, expiry)
-        // A chat without a command in format 4 counts as it will right after its first one.
+        // A chat that has had no command in format 4 is counted as it will be right after its first
+        // such command.
         recent = summary.recent ?? RecentMessages(after: summary.end)
         if summary.recent == nil { member.main.older = OlderMessages(of: member, at: summary.end) }
         guard !hidden.blocked.isEmpty else { return }
@@ -37,8 +40,8 @@ struct Concerns: Sendable {
         }
     }
 
-    /// What the rule needs of an entry. Nil if the entry concerns nobody, because it is a commit or
-    /// no message with content.
+    /// The fields of an entry that decide whether it is relevant. Nil if it is relevant to nobody,
+    /// because it is an MLS commit or is not a message with content.
     func message(in entry: ChatEntry) -> RecentMessage? {
         guard entry.kind == .message, entry.body != nil, let lifetime = entry.lifetime else {
             return nil
@@ -52,27 +55,29 @@ struct Concerns: Sendable {
         member.hasUnread(message) && isPresent(message)
     }
 
-    /// Whether an entry in its present state concerns her, or would if it were not her own or
-    /// imported.
+    /// Whether an entry can be the chat's preview: it is relevant to the member, or would be if it
+    /// were not the member's own or imported.
     func mayPreview(_ entry: ChatEntry) -> Bool {
         guard let message = message(in: entry), isPresent(message) else { return false }
-        // Her state forgets a mention once she has read it.
+        // The member's state forgets a mention once it is read, so the entry's own mentions are
+        // checked too.
         return member.attends(to: message) || entry.body?.mentionsAll == true
             || entry.body?.mentions.contains(member.user) == true
     }
 
-    /// Whether the message is neither cleared nor expired, and she hears its author.
+    /// Whether the message is neither cleared nor expired, and its author is neither blocked nor
+    /// erased.
     func isPresent(_ message: RecentMessage) -> Bool {
         message.seq > hidden.cleared && hears(message.author) && !expiry.hasEnded(message.lifetime)
     }
 
-    /// False if she has blocked the author, or the author's messages are erased.
+    /// False if the member has blocked the author, or the author's messages are erased.
     func hears(_ author: UserID) -> Bool {
         (hidden.blocked.isEmpty || !hidden.isBlocked(author))
             && (erased.isEmpty || erased[author] == nil)
     }
 
-    /// The time by which her chat list is ordered.
+    /// The time by which the member's chat list is ordered.
     var active: WallTime {
         member.threads.reduce(recent.activity.time(without: hidden) ?? .zero) {
             max($0, $1.activity.time(without: hidden) ?? $0)
@@ -81,12 +86,13 @@ struct Concerns: Sendable {
 }
 
 extension ChatTable {
-    /// The rule as a query applies it: expiry is judged at the time of the query.
+    /// The member's `Concerns` for a query: expiry is judged at the time of the query.
     func concerns(of summary: ChatState.Summary, without hidden: HiddenMessages) -> Concerns {
         Concerns(of: summary, without: hidden, erased: erasures.users, expiry)
     }
 
-    /// Nil if the user is no member. The chat's row is unpacked only if she has unread mentions.
+    /// Nil if the user is not a member. A packed chat is fully unpacked only if the user has unread
+    /// mentions.
     func concerns(of user: UserID, in chat: ChatID, without hidden: HiddenMessages) -> Concerns? {
         guard let short = summary(of: chat, for: user) else { return nil }
         guard !short.member.allMentions.isEmpty else { return concerns(of: short, without: hidden) }

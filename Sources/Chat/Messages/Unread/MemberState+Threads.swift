@@ -1,38 +1,38 @@
 internal import Base
 
-// A member's positions in the columns of a chat, and what they leave unread.
+// A member's read positions in the threads of a chat, and what they leave unread.
 extension MemberState {
-    /// The index in `threads` of the thread of this message.
+    /// The index in `threads` of the thread with this first message.
     func thread(_ first: SequenceNumber) -> Int? {
         let index = threads.indices.lowerBound { threads[$0].first < first }
         return index < threads.count && threads[index].first == first ? index : nil
     }
 
-    /// Her position in the thread of this message.
+    /// The member's read position in the thread with this first message.
     func read(in first: SequenceNumber) -> SequenceNumber {
         thread(first).map { threads[$0].position.read } ?? threadsRead
     }
 
-    /// Nothing up to here is unread, in any column.
+    /// Nothing up to here is unread, in the main conversation or in any thread.
     var unreadAfter: SequenceNumber {
         threads.reduce(read) { $1.mayHaveUnread ? min($0, $1.position.read) : $0 }
     }
 
-    /// Her unread mentions in all columns, in no order.
+    /// The member's unread mentions in the main conversation and all threads, in no order.
     var allMentions: [SequenceNumber] {
         threads.reduce(main.mentions) {
             $1.position.mentions.isEmpty ? $0 : $0 + $1.position.mentions
         }
     }
 
-    /// Whether the message is in the main column, in a thread that she follows, or an unread
-    /// mention of her.
+    /// Whether the message is in the main conversation, is in a thread that the member follows, or
+    /// is an unread mention of the member.
     func attends(to message: RecentMessage) -> Bool {
         guard let first = message.thread else { return true }
         return thread(first).map { threads[$0].includes(message.seq) } ?? false
     }
 
-    /// The part of `Concerns.isUnread` that the chat's log decides alone.
+    /// Like `Concerns.isUnread`, but it ignores blocks, clearing, expiry and erasures.
     func hasUnread(_ message: RecentMessage) -> Bool {
         message.author != user && message.seq > message.thread.map(read(in:)) ?? read
             && attends(to: message)
@@ -40,7 +40,8 @@ extension MemberState {
 
     // MARK: Changing
 
-    /// Moves her positions in all threads forward. Returns false if they were at `seq` or above.
+    /// Moves the member's positions in all threads forward. Returns false if they were at `seq` or
+    /// above.
     mutating func raiseThreads(to seq: SequenceNumber) -> Bool {
         guard seq > threadsRead else { return false }
         threadsRead = seq
@@ -48,19 +49,21 @@ extension MemberState {
         return true
     }
 
-    /// Finds or adds a thread, and returns its index. She keeps `limit` threads with a choice and
-    /// as many others, so that busy threads undo no choice. A new one replaces one of least worth.
+    /// Finds or adds the member's state for a thread, and returns its index. A member keeps `limit`
+    /// threads that have a `choice`, and as many others, so that busy threads cannot undo a choice.
+    /// A new thread replaces the one with the least `worth`.
     ///
     /// - Parameter author: the sender of the reply that needs the thread. If an unread thread must
-    ///   go, and a quarter of the threads have only this sender's replies, one of these goes. So a
+    ///   go, and a quarter of the threads have only this sender's replies, one of those goes. So a
     ///   blocked sender displaces at most that quarter.
-    /// - Parameter isChosen: whether the caller will give the thread a choice.
+    /// - Parameter isChosen: whether the caller will set the thread's `choice`.
     mutating func openThread(
         _ first: SequenceNumber, limit: Int, for author: UserID? = nil, isChosen: Bool = false
     ) -> Int {
         if let index = thread(first) { return index }
         var new = MemberThread(of: first, read: threadsRead)
-        // Both kinds can be above the limit, because a thread can gain or lose its choice.
+        // Threads with and without a choice can both be above their limit, because a thread can
+        // gain or lose its choice.
         for hasChoice in [true, false] {
             let maximum = hasChoice == isChosen ? limit - 1 : limit
             while let index = threadToDrop(hasChoice: hasChoice, keeping: maximum, for: author) {
@@ -72,7 +75,8 @@ extension MemberState {
         return index
     }
 
-    /// Whether `openThread` would drop no unread thread without a choice.
+    /// Whether `openThread` can add the thread without dropping one that is unread and has no
+    /// `choice`.
     func hasRoom(for first: SequenceNumber, limit: Int) -> Bool {
         thread(first) != nil || threads.count { $0.choice == nil && $0.mayHaveUnread } < limit
     }
@@ -87,7 +91,8 @@ extension MemberState {
         return own.count > maximum / 4 ? least(own) : index
     }
 
-    /// Changes her position in the column of a message, if she has one there.
+    /// Changes the member's position in the main conversation or, for a reply, in its thread. Does
+    /// nothing if the member has no position in that thread.
     mutating func updatePosition(of message: RecentMessage, _ body: (inout ReadPosition) -> Void) {
         guard let first = message.thread else { return body(&main) }
         if let index = thread(first) { body(&threads[index].position) }

@@ -1,10 +1,10 @@
 internal import Base
 internal import MessageWire
 
-/// One member's part in one thread. She gets it with the first reply that concerns her, or when she
-/// reads or follows the thread.
+/// One member's state in one thread. It is created by the first reply that is relevant to the
+/// member, or when the member reads or follows the thread.
 struct MemberThread: Sendable {
-    /// When there are too many threads, the lowest goes first.
+    /// When a member has too many threads, the thread with the lowest worth is dropped first.
     struct Worth: Comparable {
         enum Rank: Comparable { case onlyMarked, read, chosen, unread }
 
@@ -16,7 +16,8 @@ struct MemberThread: Sendable {
         }
     }
 
-    /// A mention by name in the first message, which makes her follow.
+    /// The thread's first message mentions the member by name, which makes the member follow the
+    /// thread.
     struct FirstMention: Sendable {
         let author: UserID
         /// The position before the first reply.
@@ -26,21 +27,23 @@ struct MemberThread: Sendable {
     /// The thread's first message.
     let first: SequenceNumber
     var position: ReadPosition
-    /// She follows the replies after this position; nil if she follows none. It is not her read
-    /// position, because she has not read the earlier replies, and no receipt may say so.
+    /// The member follows the replies after this position; nil if the member does not follow. It is
+    /// separate from the read position, because the member has not read the earlier replies, and no
+    /// read receipt may say so.
     private(set) var followsAfter: SequenceNumber?
-    /// Whether she follows, if the thread's authors do not decide that: she has asked for it, or a
-    /// reply has named her.
+    /// True if the member has chosen to follow or a reply has mentioned the member by name, and
+    /// false after an unfollow. If it is nil, the member follows by having written in the thread.
     private(set) var choice: Bool?
-    /// It is stored apart from `followsAfter`, so that a query can leave it out if she has blocked
-    /// its author. `apply` does not know her blocks.
+    /// This is stored apart from `followsAfter`, so that a query can ignore it if the member has
+    /// blocked its author. `apply` does not know the member's blocks.
     var firstMention: FirstMention?
-    /// The newest reply of another user that has concerned her.
+    /// The newest reply of another user that was relevant to the member.
     private(set) var last = SequenceNumber.zero
-    /// The times of the replies that have concerned her, and of her own. If she made a choice
-    /// before there was a reply, it begins with the first message.
+    /// The times of the last relevant replies, including the member's own. If the member made a
+    /// choice before there was a reply, it begins with the first message.
     var activity = Activity()
-    /// Whether this thread has taken the place of an unread one. It holds until she has read it.
+    /// Whether an unread thread was dropped to make room for this one, so that the member's count
+    /// may be too low. That holds until the member has read this thread.
     var hasDisplacedUnread = false
 
     init(of first: SequenceNumber, read: SequenceNumber) {
@@ -50,7 +53,8 @@ struct MemberThread: Sendable {
 
     var mayHaveUnread: Bool { last > position.read }
 
-    /// Whether she has followed or unfollowed the thread by a call, and no reply has concerned her.
+    /// Whether the member has chosen to follow or unfollow the thread, and no reply has been
+    /// relevant yet.
     var isOnlyChosen: Bool { choice != nil && last == .zero }
 
     var worth: Worth {
@@ -60,24 +64,26 @@ struct MemberThread: Sendable {
             lastUse: max(last, position.read, followsAfter ?? first))
     }
 
-    /// Whether she follows the thread at this reply.
+    /// Whether the member was following the thread when this reply was added.
     func follows(_ seq: SequenceNumber) -> Bool {
         seq > firstMention?.followsAfter ?? followsAfter ?? seq
     }
 
     var isFollowed: Bool { followsAfter != nil || firstMention != nil }
 
-    /// Whether she follows the thread at this reply, or it is an unread mention of her.
+    /// Whether the member follows the thread at this reply, or the reply is an unread mention of
+    /// the member.
     func includes(_ seq: SequenceNumber) -> Bool { follows(seq) || position.mentions.contains(seq) }
 
-    /// Keeps the earlier start if she follows already.
+    /// Keeps the earlier start if the member follows already.
     mutating func follow(after seq: SequenceNumber, choice: Bool?) {
         (followsAfter, self.choice) = (followsAfter ?? seq, choice)
     }
 
     mutating func unfollow() { (followsAfter, choice, firstMention) = (nil, false, nil) }
 
-    /// Takes out what concerns her only because of `firstMention`, as far as the row can tell.
+    /// Removes what is relevant to the member only because of `firstMention`, as far as this state
+    /// can tell.
     mutating func ignoreFirstMention() {
         firstMention = nil
         if followsAfter == nil, position.mentions.isEmpty { activity = Activity() }
@@ -95,7 +101,8 @@ struct MemberThread: Sendable {
     }
 }
 
-/// The bytes in a row. Flags come first, and positions are distances from the chat's head.
+/// The encoding in a packed chat. Flags come first, and positions are distances from the chat's
+/// head.
 extension MemberThread {
     private static let followsBit: UInt8 = 1
     private static let choiceBit: UInt8 = 2

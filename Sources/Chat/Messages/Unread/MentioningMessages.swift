@@ -1,7 +1,8 @@
 internal import Base
 internal import MessageWire
 
-/// What a chat knows of the messages that count as mentions, also of old ones.
+/// What a chat remembers about the messages that are unread mentions, even after they have left
+/// `RecentMessages`.
 struct MentioningMessages: Sendable {
     var authors = MessageAuthors()
     /// The lifetimes of the messages that were known to expire when they were sent.

@@ -1,12 +1,13 @@
 internal import Base
 internal import MessageWire
 
-/// A member's unread messages of one column that `RecentMessages` no longer has, as a few sums.
+/// A member's unread messages that `RecentMessages` no longer has, as a few sums. The main
+/// conversation and each thread have their own.
 ///
-/// The messages of one author, with a timer or without, have a sum of their own while there is
-/// room. The largest sums keep their authors, so a flood stops counting when its sender is blocked.
-/// The count can be too high, because a sum cannot tell which of its messages have expired or were
-/// read. It is never too low.
+/// While there is room, each author has separate sums for messages with and without a timer. When
+/// sums must be merged, the largest keep their authors, so a flood stops counting when its sender
+/// is blocked. The count can be too high, because a sum cannot tell which of its messages have
+/// expired or were read. It is never too low.
 struct OlderMessages: Sendable {
     struct Sum: Sendable {
         fileprivate(set) var count: UInt64
@@ -30,10 +31,12 @@ struct OlderMessages: Sendable {
         }
     }
 
-    /// Among more sums than this, two always agree in `hasTimer`, and so can be merged.
+    /// Beyond this count, two sums are merged. At least two of them then agree in `hasTimer`, as a
+    /// merge requires.
     private static let sumsMaximum = 3
 
-    /// The number of messages, at least 1. It is less than the sums together if she has read some.
+    /// The number of messages, at least 1. It is less than the total of the sums if the member has
+    /// read some.
     private(set) var count: UInt64
     private(set) var sums: [Sum]
 
@@ -42,8 +45,8 @@ struct OlderMessages: Sendable {
 
     fileprivate init(_ message: RecentMessage) { (count, sums) = (1, [Sum(message)]) }
 
-    /// What a member has not read by the rule of format 3: all messages after her position but her
-    /// own. Nil if there are none.
+    /// What a member has not read by the rule of format 3: all messages after the read position,
+    /// except the member's own. Nil if there are none.
     init?(of member: borrowing MemberState, at end: ChatPosition) {
         count = member.unread(headOrd: end.ord)
         guard count > 0 else { return nil }
@@ -141,7 +144,8 @@ extension OlderMessages.Sum {
     }
 }
 
-// Adding first drops the sums that have expired, so that their messages do not count again.
+// Each `add` first drops the sums that have expired. Otherwise they could be merged with newer
+// messages, and count again.
 extension OlderMessages? {
     init(_ messages: [RecentMessage], _ expiry: Expiry) {
         self = nil

@@ -1,17 +1,19 @@
 internal import Base
 
-/// How far a member has read one column of a chat: the main column or a thread. With
-/// `RecentMessages` it says what is unread there.
+/// How far a member has read the main conversation of a chat, or one thread. Together with
+/// `RecentMessages`, it says what is unread there.
 struct ReadPosition: Sendable {
     static let mentionsMaximum = 64
-    /// A position keeps so many earlier mentions as well, unless their own sender displaces them.
-    /// They count again if the sender of the later ones is blocked.
+    /// Besides the newest `mentionsMaximum`, a position keeps this many earlier mentions that
+    /// another sender has pushed out. They count again if that sender is blocked, so a flood cannot
+    /// erase them.
     private static let sparedMentionsMaximum = 16
 
     private(set) var read: SequenceNumber
-    /// The newest and the spared messages of others after `read` that mention her, ascending.
+    /// The unread messages that mention the member, ascending: the newest, and the spared earlier
+    /// ones.
     private(set) var mentions: [SequenceNumber] = []
-    /// Her unread messages that `RecentMessages` no longer has.
+    /// The member's unread messages that `RecentMessages` no longer has.
     var older: OlderMessages?
 
     init(at read: SequenceNumber) { self.read = read }
@@ -24,10 +26,11 @@ struct ReadPosition: Sendable {
         older = older?.after(seq)
     }
 
-    /// An edit can add the mention of an earlier message.
+    /// Records a mention. It need not be the newest, because an edit can add a mention to an
+    /// earlier message.
     ///
-    /// - Parameter authors: the senders of the chat's mentions. Nil before format 4, which spares
-    ///   none.
+    /// - Parameter authors: the senders of the chat's mentions. Nil before format 4, which keeps
+    ///   only the newest mentions.
     mutating func recordMention(in message: RecentMessage, among authors: MessageAuthors?) {
         let seq = message.seq
         guard seq > read else { return }
@@ -38,7 +41,7 @@ struct ReadPosition: Sendable {
         let excess = mentions.count - Self.mentionsMaximum
         guard excess > 0 else { return }
         if index < excess {
-            // An edit's mention that is not among the newest is not spared.
+            // An edit has added a mention that is too old to be among the newest, so it is dropped.
             mentions.remove(at: index)
         } else if authors?.has(mentions[excess - 1], by: message.author) ?? true {
             mentions.remove(at: excess - 1)

@@ -1,27 +1,27 @@
 internal import Base
 internal import MessageWire
 
-/// What the rule of `Concerns` needs to know of a message.
+/// What `Concerns` must know of a message to decide whether it is unread for a member.
 struct RecentMessage: Sendable {
     let seq: SequenceNumber
     let author: UserID
     let lifetime: Lifetime
-    /// The first message of its thread; nil in the main column.
+    /// The first message of its thread; nil in the main conversation.
     let thread: SequenceNumber?
 }
 
-/// The newest messages of a chat that may be unread. The chat's row has them since format 4.
+/// The newest messages of a chat that may be unread. The chat's state has this list since format 4.
 ///
-/// A badge counts in all chats of a user, and `apply` cannot wait for a disk, so counts never read
-/// history. A counter for each member would not do either: whether a message counts depends on the
-/// clock and on blocks, which change without a command of the chat, and each send would have to
-/// visit all members. So a send appends one element here, and a count judges the list when it is
-/// asked for.
+/// The number on an app's icon covers all chats of a user, and `apply` cannot wait for a disk, so
+/// counts never read history. A counter for each member would not do either: whether a message
+/// counts depends on the clock and on blocks, which change without a command of the chat, and each
+/// send would have to visit all members. So a send appends one element here, and a count judges the
+/// list when it is asked for.
 ///
 /// The list has every message after `completeAfter` that is unread for some member. Whenever a
 /// batch of messages has been added, the batch before it leaves the list and goes into the members'
-/// `OlderMessages`. So the list has between one and two batches. Seals also drop what everybody has
-/// read, which changes no count.
+/// `OlderMessages`. So the list has between one and two batches. Flushes also drop what everybody
+/// has read, which changes no count.
 struct RecentMessages: Sendable {
     /// A position in the chat, with the number of messages up to it.
     struct Border: Sendable {
@@ -29,15 +29,16 @@ struct RecentMessages: Sendable {
         let ord: UInt64
     }
 
-    /// The chat's head at its first command in format 4. Earlier replies belong to the main column.
+    /// The chat's head at its first command in format 4. Earlier replies count as part of the main
+    /// conversation.
     let start: SequenceNumber
     private(set) var completeAfter: Border
     /// Where the present batch begins, and how many messages it has.
     private var batchAfter: Border
     private var batchCount = 0
-    /// Ascending. Commits and imports are never among them.
+    /// Ascending. MLS commits and imported messages are never among them.
     private(set) var messages: [RecentMessage] = []
-    /// The times of the newest joins and messages in the main column.
+    /// The times of the newest joins and messages in the main conversation.
     var activity = Activity()
 
     /// An empty list for a chat that ends at `end`. All earlier unread messages must be in the
@@ -84,7 +85,7 @@ struct RecentMessages: Sendable {
         return Array(messages[..<count])
     }
 
-    /// Puts a message back if a seal has dropped it.
+    /// Puts a message back if a flush has dropped it.
     mutating func restore(_ message: RecentMessage) {
         if self[message.seq] == nil { messages.insert(message, at: place(after: message.seq)) }
     }
@@ -95,7 +96,7 @@ struct RecentMessages: Sendable {
 
     mutating func keepUnread(for members: [MemberState]) {
         guard let newest = messages.last?.seq else { return }
-        // Members are the outer loop, because each access copies one.
+        // The outer loop is over the members, because each access copies a `MemberState`.
         var dropped: ArraySlice<RecentMessage> = messages[...]
         for index in members.indices where members[index].unreadAfter < newest {
             let member: MemberState = members[index]
@@ -110,9 +111,9 @@ struct RecentMessages: Sendable {
     }
 }
 
-/// The bytes in a row. The messages come last and have a length, so that a reader can skip them.
-/// Each begins with its distance from the one before and three flags, which say what follows its
-/// time.
+/// The encoding in a packed chat. The messages come last and have a length, so that a reader can
+/// skip them. Each message begins with its distance from the previous one and three flags, which
+/// say what follows its time.
 extension RecentMessages {
     private static let authorBit: UInt64 = 1
     private static let threadBit: UInt64 = 2

@@ -1,7 +1,7 @@
 internal import Base
 internal import ChatTypes
 
-/// Says for a page how far its reader has read each thread.
+/// Adds to a page how far its reader has read each thread.
 struct ThreadFollower: Sendable {
     let concerns: Concerns
     /// True in a direct chat, whose members follow every thread.

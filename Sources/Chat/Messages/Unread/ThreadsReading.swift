@@ -4,9 +4,9 @@ internal import MessageWire
 
 /// One page of a user's threads.
 ///
-/// A thread of which she can read no reply is left out, with two exceptions. Its older replies may
-/// still count, and she must be able to find and clear every count. Or she has made a choice about
-/// it, which no page of messages shows until there is a reply.
+/// A thread in which the user can read no reply is left out, with two exceptions. Its older replies
+/// may still count as unread, and the user must be able to find and clear every count. Or the user
+/// has followed or unfollowed it, which no page of messages shows until there is a reply.
 struct ThreadsReading: EntryReading {
     struct Source: Sendable {
         let place: EntryPlace
@@ -17,7 +17,7 @@ struct ThreadsReading: EntryReading {
     }
 
     fileprivate static let threadsMaximum = 50
-    /// A page ends with the first message that reaches this size.
+    /// A page ends once the threads' first messages reach this size.
     private static let bytesMaximum = 512 << 10
 
     /// The newest first.
@@ -53,11 +53,11 @@ struct ThreadsReading: EntryReading {
 }
 
 extension MessageMachine {
-    /// Nil if the query names a chat in which the user is no member.
+    /// Nil if the query names a chat in which the user is not a member.
     func threads(_ query: ThreadQuery) -> ThreadsReading? {
         let user = query.shown.counted.user
         var found: [(place: EntryPlace, state: ThreadState, isOnlyChosen: Bool)] = []
-        // Only used for look-ups.
+        // Used only for lookups, so its order does not matter.
         let leftOut = Set(query.shown.counted.except)
         for chat in query.chat.map({ [$0] }) ?? userChats[user].filter({ !leftOut.contains($0) }) {
             guard let concerns = chats.concerns(of: user, in: chat, without: query.shown[chat])
