@@ -5,8 +5,8 @@ import MessageWire
 extension ClusterRequest {
     /// Deletes the messages of a chat that a recovered membership group has lost.
     ///
-    /// Such a chat has no outbox, so the change goes directly to the message group. It skips the
-    /// version with which `ChatReconciliation` may be removing the members.
+    /// Such a chat has no outbox, so the change goes directly to the message group. It skips one
+    /// version, because `ChatReconciliation` may be using that one to remove the members.
     public static func deleteLostChat(_ chat: ChatID, after version: UInt64, by actor: UserID)
         -> ClusterRequest
     {

@@ -12,9 +12,9 @@ public enum ClusterRequest: Hashable, Sendable {
     indirect case decide(MembershipCommand)
     /// Answered when the command is committed. Only for commands that change no chat's members.
     indirect case record(MembershipCommand)
-    /// Linearizable.
+    /// A linearizable read of the membership groups.
     indirect case lookUp(MembershipQuery)
-    /// Linearizable, at this membership group.
+    /// A linearizable read of this membership group.
     indirect case lookUpIn(MembershipQuery, ReplicaGroupID)
     /// Answered when this membership group has committed the command.
     indirect case recordIn(MembershipCommand, ReplicaGroupID)
@@ -22,28 +22,31 @@ public enum ClusterRequest: Hashable, Sendable {
     case command(MessageCommand, chat: ChatID)
     /// Answered when this message group has committed the command.
     indirect case groupCommand(MessageCommand, ReplicaGroupID)
-    /// Answered at once. The node collects marks and proposes them together.
+    /// Moves a member's delivered or read position. It is answered at once: the node collects marks
+    /// and proposes them together.
     case mark(Mark)
-    /// Linearizable, at the chat's group.
+    /// A linearizable read of the chat's message group.
     indirect case query(MessageQuery, chat: ChatID)
-    /// Linearizable, at this message group.
+    /// A linearizable read of this message group.
     indirect case groupQuery(MessageQuery, ReplicaGroupID)
     /// A search, a list of threads or unread totals. `partitions` says where the chats of each user
     /// in the query are. Only their groups are asked, and the answers are merged.
     indirect case merged(MessageQuery, partitions: [[PartitionID]])
     /// A page of a chat list. The answers of the user's groups are merged.
     indirect case list(ListRequest)
-    /// This node reads the bytes from the bucket, and answers as to `AttachmentQuery.bytes`.
+    /// This node reads a range of an attachment from the bucket. The answer is the same as for
+    /// `AttachmentQuery.bytes`.
     indirect case coldBytes(ColdRange)
-    /// The log index through which a replica of the coordination tree must have applied to give
-    /// linearizable answers.
+    /// Asks for the log index up to which a replica of the coordination group must have applied its
+    /// log to give linearizable answers.
     case treeIndex
 }
 
 /// A page of the chats of `user` that changed after `since`, the newest first.
 public struct ListRequest: Hashable, Sendable {
     public var user: UserID
-    /// A group that is missing here counts from 0.
+    /// For each group, the log index after which changes are wanted. A group that is missing here
+    /// counts from 0.
     public var since: [HeadsPosition]
     /// Only chats below this place; nil for the first page.
     public var before: ListPlace?
@@ -66,23 +69,25 @@ public struct ListedChats: Hashable, Sendable {
     public var positions: [HeadsPosition]
     /// The newest first, at most as many as requested.
     public var heads: [ChatHead]
-    /// Whether there are no more below.
+    /// Whether this is the last page.
     public var isDone: Bool
-    /// Groups that did not answer in time, with the index from which their part is missing.
+    /// Groups that did not answer in time, each with the log index after which its changes are
+    /// missing.
     public var missing: [HeadsPosition] = []
-    /// Groups of the request that no longer serve, or in which the user has left the last chat. New
+    /// Groups of the request that were split, or in which the user has left the last chat. New
     /// cursors leave them out.
     public var ended: [ReplicaGroupID] = []
-    /// Personal settings of the user's chats, where there are some. Only used for look-ups.
+    /// Personal settings of the user's chats, where there are some. Used only for lookups, so its
+    /// order does not matter.
     public var settings: [ChatID: ChatSettings] = [:]
     /// What has changed for the user besides the chats.
     public var updates: [UserUpdate] = []
-    /// The client must read everything again: a position is of another timeline, or that of the
-    /// membership group is too old.
+    /// Whether the client must read everything again. That is so if its cursor is from before a
+    /// restore or a recovery, or if the membership group no longer has all updates since.
     public var isOutdated = false
     /// Nil if a group is missing.
     public var totals: UnreadTotals?
-    /// A count for each of the user's devices that have stored some.
+    /// A count for each of the user's devices that has stored key packages.
     public var keyPackages: [KeyPackageCount] = []
     /// See `AccessStatus.version`.
     public var accountVersion: UInt64 = 0
@@ -117,17 +122,15 @@ public struct HeadsPosition: Hashable, Comparable, Sendable {
 
 /// The answer to a `ClusterRequest`: the case that belongs to it, or `.failed`.
 public enum ClusterResponse: Hashable, Sendable {
-    /// To `decide`, `record` and `recordIn`.
+    /// Answers `decide`, `record` and `recordIn`.
     indirect case membership(MembershipReply)
-    /// To `lookUp` and `lookUpIn`.
+    /// Answers `lookUp` and `lookUpIn`.
     indirect case found(MembershipAnswer)
-    /// To `command`, `groupCommand` and `mark`.
+    /// Answers `command`, `groupCommand` and `mark`.
     case message(MessageReply)
-    /// To `query`, `groupQuery`, `merged` and `coldBytes`.
+    /// Answers `query`, `groupQuery`, `merged` and `coldBytes`.
     indirect case page(MessageAnswer)
-    /// To `list`.
     indirect case list(ListedChats)
-    /// To `treeIndex`.
     case treeIndex(LogIndex)
     case failed(GatewayFailure)
 }
@@ -147,7 +150,8 @@ public enum GatewayFailure: Hashable, Sendable {
     /// This node has not caught up since it started, or the cluster's format is too old for the
     /// command. Nothing was changed.
     case notReady
-    /// The request named a group that has ended. The node's partition map has its successors, so
-    /// the caller can begin anew at once. Requests about one chat never fail in this way.
+    /// The request named a group that has ended in a split. The node's partition map has its
+    /// successors, so the caller can begin anew at once. Requests about one chat never fail in this
+    /// way.
     case groupEnded
 }

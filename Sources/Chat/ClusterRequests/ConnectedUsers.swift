@@ -2,8 +2,8 @@ public import Base
 
 /// Which users have a socket on which node, as far as this node was told.
 ///
-/// The leaders of message groups stream entries by it. A node numbers the changes among its own
-/// users, and the other nodes acknowledge them.
+/// The leaders of message groups use it to stream entries only to the nodes of their readers. Each
+/// node numbers the changes among its own users, and the other nodes acknowledge these numbers.
 public struct ConnectedUsers: Sendable {
     /// The users with a session on one node.
     public struct OnNode: Sendable {
@@ -15,7 +15,8 @@ public struct ConnectedUsers: Sendable {
         /// Always false in a large cluster, where sessions are not counted for each node.
         @inlinable public var isEmpty: Bool { hasTable && table.isEmpty }
 
-        /// Whether the user has a socket, or only a session that may be resumed.
+        /// True if the user has a socket, false if the user only has a session that may be resumed,
+        /// and nil without a session.
         @inlinable public subscript(user: UserID) -> Bool? { hasTable ? table[user] : lookUp(user) }
 
         @usableFromInline @inline(never)
@@ -24,19 +25,20 @@ public struct ConnectedUsers: Sendable {
         }
     }
 
-    /// Boxed, so that the copy for each turn's streams costs one reference.
+    /// Boxed, so that the copy which the streams get in each iteration of the event loop costs only
+    /// one reference.
     private var locations: Boxed<SessionLocations> = Boxed(SessionLocations())
     /// A small cluster also keeps a table for each node, which is quicker to ask about each reader
-    /// of an entry. Only used for look-ups.
+    /// of an entry. Used only for lookups, so its order does not matter.
     private var byNode: SortedMap<NodeID, HashTable<UserID, Bool>> = SortedMap()
     private let smallClusterNodesMaximum: Int
-    /// Whether this node has had as many links at once as only a large cluster has.
+    /// Whether this node has ever had so many links at once that the cluster counts as large.
     public private(set) var isLarge = false
     /// The number of the last change among this node's own users.
     public private(set) var lastChange: UInt64 = 0
     /// The last change that each linked node has acknowledged.
     private var acknowledged: SortedMap<NodeID, UInt64> = SortedMap()
-    /// The lowest of these, and how many nodes are there.
+    /// The lowest number in `acknowledged`, and how many nodes are at that number.
     private var slowest: (change: UInt64?, count: Int) = (nil, 0)
 
     public init(smallClusterNodesMaximum: Int = Limits.smallClusterNodesMaximum) {
@@ -130,7 +132,8 @@ public struct ConnectedUsers: Sendable {
         for user in suspended { update(user, on: node) { _ in false } }
     }
 
-    /// Each node does this for all sessions of the cluster, so it searches the table only once.
+    /// Each node runs this for every session change in the cluster, so it searches the table only
+    /// once.
     @inline(__always) @discardableResult
     private mutating func update(
         _ user: UserID, on node: NodeID, _ change: (_ hasSocket: Bool?) -> Bool?
@@ -142,7 +145,8 @@ public struct ConnectedUsers: Sendable {
 
     // MARK: - Lost nodes
 
-    /// Nobody knows what has become of the node's users.
+    /// Call it when the link to a node breaks. It is then unknown whether that node's users are
+    /// still connected.
     public mutating func lost(_ node: NodeID, at now: Moment) {
         acknowledged.removeValue(forKey: node)
         findSlowest()
@@ -158,7 +162,8 @@ public struct ConnectedUsers: Sendable {
     /// When `takeLostUsers` has work.
     public var nextDeadline: Instant? { locations.read { $0.nextSweep } }
 
-    /// Takes some users of lost nodes whose time to come back is over, with the time of the loss.
+    /// Removes and returns some users of lost nodes who have not reconnected in time, each with the
+    /// time at which the node was lost.
     public mutating func takeLostUsers(at now: Instant) -> HashTable<UserID, WallTime> {
         locations.call { $0.sweepSegment(at: now) }
     }

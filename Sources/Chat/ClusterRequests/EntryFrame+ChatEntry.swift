@@ -19,7 +19,8 @@ extension EntryFrame {
         users = entry.users
         role = entry.role
         for detail in entry.details { show(detail) }
-        // Clients cannot get the bytes of `data` back from its value.
+        // Clients need the hash for the digest, because they cannot get the exact bytes of `data`
+        // back from its parsed value.
         if data != nil || hasNewerFields { bodyHash = EntryDigest.bodyHash(of: entry) }
     }
 
@@ -60,7 +61,8 @@ extension EntryFrame {
         }
     }
 
-    /// A list shows a preview of a large text, which needs the hash of the whole one.
+    /// The entry for a chat list. A list shortens a long text to a preview, so the client needs the
+    /// hash of the whole text.
     public init(listing entry: ChatEntry, chat: ChatID) {
         self.init(entry, chat: chat)
         if text?.count ?? 0 >= Self.previewScalarsCount {
@@ -68,7 +70,8 @@ extension EntryFrame {
         }
     }
 
-    /// The entry as it is pushed, without `op` and `push`. A large one is replaced by its preview.
+    /// The entry's JSON as it is pushed, without the opening brace and the fields `op` and `push`.
+    /// A large entry is replaced by its preview.
     public static func pushedTail(of entry: ChatEntry, chat: ChatID) -> Bytes {
         var frame = EntryFrame(entry, chat: chat)
         let tail = frame.encodedTail()
@@ -79,7 +82,7 @@ extension EntryFrame {
 }
 
 extension FoundEntry {
-    /// As in the client protocol, such as `message`.
+    /// The name of the entry's kind in the client protocol, such as `message`.
     public var kindName: String { EntryKind(entry.kind).rawValue }
 
     /// The JSON object with the whole text.
@@ -94,7 +97,7 @@ extension FoundEntry {
         return frame.hasLongCiphertext ? Self.object(frame.preview().encodedTail()) : shortDocument
     }
 
-    /// What `notifyingDocument` has in `sealed`.
+    /// The ciphertext that `notifyingDocument` has in its field `sealed`.
     public var notifyingCiphertext: Bytes? {
         let frame = EntryFrame(entry, chat: chat)
         return frame.hasLongCiphertext ? nil : frame.sealed

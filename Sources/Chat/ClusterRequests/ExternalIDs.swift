@@ -3,7 +3,7 @@ import MembershipWire
 
 /// The app's ids of some users and chats, from the answer to `lookUp(users:chats:)`.
 public struct ExternalIDs: Sendable {
-    /// Both are only used for look-ups.
+    /// Both tables are used only for lookups, so their order does not matter.
     public private(set) var users: [UserID: String] = [:]
     public private(set) var chats: [ChatID: String] = [:]
 
@@ -21,13 +21,13 @@ public struct ExternalIDs: Sendable {
     }
 }
 
-/// The chat and the users that an event is about. A hook with `externalIDs` gets the app's ids of
-/// them in the member `external`.
+/// The chat and the users that an event is about. A hook with `externalIDs` gets the app's own ids
+/// for them in the event's field `external`.
 public struct EventSubjects: Hashable, Sendable {
     private let chat: ChatID?
     /// The user who has acted.
     private let from: UserID?
-    /// The user whom the event concerns.
+    /// The user who is affected.
     private let user: UserID?
 
     public init(chat: ChatID? = nil, from: UserID? = nil, user: UserID? = nil) {
@@ -41,9 +41,9 @@ public struct EventSubjects: Hashable, Sendable {
             users: Set(users).sorted(), chats: Set(events.compactMap(\.chat)).sorted())
     }
 
-    /// Returns the event with the member `external` at its end.
+    /// Returns the event with the field `external` at its end.
     ///
-    /// - Precondition: `event` is a JSON object that has a member, and ends with its brace.
+    /// - Precondition: `event` is a JSON object that has a field, and ends with its brace.
     public func adding(_ ids: ExternalIDs, to event: Bytes) -> Bytes {
         var writer = ByteWriter(reserving: event.count + 128)
         writer.writeRaw(event.slice(0..<event.count - 1))

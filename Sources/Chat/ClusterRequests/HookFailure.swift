@@ -1,6 +1,6 @@
 public import Base
 
-/// The last request to a hook that has failed, as a node remembers it for operators.
+/// The most recent failed request to a hook. A node remembers it for operators.
 public struct HookFailure: Sendable {
     public let reason: String
     public let time: Instant

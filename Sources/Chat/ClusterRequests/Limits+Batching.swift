@@ -1,7 +1,8 @@
 public import Base
 
 extension Limits {
-    /// From this size on, changes of sessions and the queries of chat lists and notifications wait
-    /// to share frames. Each of them goes to many peers, and would otherwise cost a frame for each.
+    /// In a cluster with at least this many nodes, changes of sessions and the queries for chat
+    /// lists and notifications wait briefly, so that several share one frame. Each of them goes to
+    /// many peers, and would otherwise cost a frame for each peer.
     public static let batchingNodesMinimum = 6
 }

@@ -2,9 +2,10 @@ import Base
 
 /// The nodes on which each user has a session, and the sessions of recently lost nodes.
 ///
-/// A session is a tag of its user: the number of the link that reported it, and a bit for an open
-/// socket. Losing a link only marks its number, so a lost zone takes no time. Its sessions stay
-/// until a sweep removes them, one segment at a time. Only then is the number used again.
+/// Each session is stored as a 16-bit tag of its user. The tag has the number of the link to the
+/// session's node, and a bit that says whether the socket is open. Losing a link only marks its
+/// number as lost, so even the loss of a whole zone takes no time. The link's sessions stay until a
+/// sweep removes them, one segment of `UserTags` at a time. Only then is the number used again.
 struct SessionLocations: Sendable {
     private enum Link: Equatable, Sendable {
         case unused
@@ -12,9 +13,11 @@ struct SessionLocations: Sendable {
         case lost
     }
 
-    /// A dead node's registration ends after 6 s. Its clients have 30 s more to come back.
+    /// How long the sessions of a lost link are kept. A dead node's registration ends after 6 s,
+    /// and its clients have 30 s more to reconnect.
     private static let lostLinkDelay: Duration = .seconds(36)
-    /// A tag has room for this many lost links and all open ones.
+    /// The most lost links that wait for their sweep. The number in a tag has room for these and
+    /// for all open links.
     private static let unsweptLinksMaximum = 16_384
 
     private var tags = UserTags()
@@ -22,8 +25,8 @@ struct SessionLocations: Sendable {
     private var openLinks = HashTable<NodeID, Int>()
     /// The oldest first. A link leaves this list when its sweep ends.
     private var lostLinks: [(link: Int, at: Moment)] = []
-    /// If links break more often than this within the delay, the oldest are swept early. It grows
-    /// with the cluster, so that a whole zone fits.
+    /// If more links than this break within `lostLinkDelay`, the oldest are swept early. The limit
+    /// grows with the cluster, so that a whole zone fits.
     private var lostLinksMaximum = 32
     /// The running sweep covers the first `linksCount` lost links.
     private var sweep: (linksCount: Int, nextSegment: Int)?
@@ -83,7 +86,8 @@ struct SessionLocations: Sendable {
         return link
     }
 
-    /// Reads all segments if the node has reported a session since its link opened.
+    /// Removes the node's sessions at once. That reads all segments, unless the node has reported
+    /// no session since its link opened.
     mutating func removeAll(on node: NodeID) {
         guard let link = openLinks.removeValue(forKey: node) else { return }
         for segment in 0..<tags.segmentsCount {

@@ -3,7 +3,7 @@ public import MembershipWire
 public import MessageWire
 
 extension ShownChats {
-    /// What message groups must know of the user's account to count for her.
+    /// What message groups must know of the user's account to count unread messages.
     ///
     /// - Parameter uncounted: the chats that the totals leave out, ascending.
     public init(_ account: UserChatList, of user: UserID, except uncounted: [ChatID] = []) {

@@ -1,6 +1,6 @@
 public import Base
 
-/// A small counter for each user. Only those above 0 take memory.
+/// A small counter for each user. Only counters above 0 take memory.
 public struct UserCounts: Sendable {
     private var counts = UserTags()
 

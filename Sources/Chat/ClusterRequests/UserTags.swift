@@ -4,7 +4,8 @@ import Base
 ///
 /// User ids are mostly dense. So each range of 65,536 ids has a hash table of its own, a segment,
 /// which stores only the low 16 bits of an id. All tags of a user lie side by side, so an access
-/// usually misses the processor's cache once. A segment is small enough to grow within a turn.
+/// usually misses the processor's cache once. A segment is small enough to grow within one
+/// iteration of the event loop.
 struct UserTags: Sendable {
     /// Any number but 0, which marks a free slot.
     typealias Tag = UInt16
@@ -63,7 +64,8 @@ struct UserTags: Sendable {
             count += 1
         }
 
-        /// Moves later slots back into the hole, so that no search ends there too early.
+        /// Empties a slot, and moves later slots back into the hole, so that no search stops there
+        /// too early.
         mutating func remove(at place: Int) {
             var (hole, next) = (place, wrapped(place + 1))
             while slots[next].tag != 0 {
@@ -79,9 +81,9 @@ struct UserTags: Sendable {
     }
 
     private var segments: [Segment] = []
-    /// The place in `segments`, by the high bits of an id.
+    /// The index in `segments` for the high bits of an id.
     private var numbers = HashTable<UserID, Int>()
-    /// What `prefetch` has read, so that the compiler keeps the reads.
+    /// A sum of what `prefetch` has read. Storing it keeps the compiler from removing the reads.
     private var prefetched: Tag = 0
 
     var segmentsCount: Int { segments.count }
