@@ -2,7 +2,8 @@ internal import Base
 
 /// The state of the membership group at one log index, as references to its users and chats.
 struct MembershipSnapshot: MachineSnapshot {
-    /// As long as no command of format 2 was applied, the bytes are those of format 1.
+    /// A state keeps this version, and so the bytes of format 1, until a command of a later format
+    /// is applied.
     static let firstVersion: UInt8 = 1
     static let accountsVersion: UInt8 = 2
 
@@ -16,7 +17,8 @@ struct MembershipSnapshot: MachineSnapshot {
     let chats: ChunkedArray<ChatRecord>
 
     func encode(into writer: inout ByteWriter) {
-        // More than most states need: pages that stay unused cost nothing, and growing copies all.
+        // Reserves more than most states need. Unused pages cost no memory, whereas growing the
+        // buffer would copy all of it.
         writer.expect(1 << 16 + 512 * (users.count + chats.count))
         writer.write(version | apps.snapshotFlags)
         writer.write(applied.index, applied.time, devicesCreated, UInt32(users.count))

@@ -1,19 +1,21 @@
 internal import Base
 internal import MembershipWire
 
-/// The devices of one user. The one that was not used for the longest time is the first.
+/// The devices of one user, the least recently used first.
 struct DeviceList: Sendable {
     private(set) var all: [Device] = []
 
     func index(of device: DeviceID) -> Int? { all.firstIndex { $0.id == device } }
 
-    /// As in format 1: the first device makes room for a new one, and its tokens stay valid.
+    /// Adds a device. If the list is full, the first device is dropped and its tokens stay valid,
+    /// as format 1 requires. Later commands call `makeRoom` first.
     mutating func add(_ id: DeviceID, label: String) {
         if all.count == MembershipBounds.devicesMaximum { all.removeFirst() }
         all.append(Device(id: id, label: label))
     }
 
-    /// Records another log-in. Returns false if the user has no such device.
+    /// Records a further log-in on a known device, with a new label. Returns false if the user has
+    /// no such device.
     mutating func rename(_ id: DeviceID, label: String) -> Bool {
         guard let place = index(of: id) else { return false }
         all[place].label = label
@@ -21,8 +23,8 @@ struct DeviceList: Sendable {
         return true
     }
 
-    /// Removes a device if there is no room for another one: first of those without push
-    /// notifications. Returns whether it removed one.
+    /// If the list is full, removes the least recently used device, preferring those without push
+    /// notifications. Returns whether it removed a device.
     mutating func makeRoom() -> Bool {
         guard all.count >= MembershipBounds.devicesMaximum else { return false }
         all.remove(at: all.firstIndex { $0.push == nil } ?? 0)
@@ -49,14 +51,15 @@ struct DeviceList: Sendable {
         index(of: logIn.device).map { all[$0].accepts(logIn.generation) } ?? false
     }
 
-    /// Nil if it has ended, or is from before format 4.
+    /// Nil if the log-in has ended, or is from before format 4.
     func logIn(_ id: LogInID) -> LogIn? {
         index(of: id.device).flatMap {
             all[$0].logIns?.all.first { $0.generation == id.generation }
         }
     }
 
-    /// Those of the living log-ins. Empty if the user has no such device.
+    /// The generations of the device's log-ins that have not ended. Empty if the user has no such
+    /// device.
     func generations(of device: DeviceID) -> [UInt32] {
         index(of: device).map { all[$0].generations } ?? []
     }
@@ -67,16 +70,18 @@ struct DeviceList: Sendable {
         return opened
     }
 
-    /// The asking node leaves out the rows that have ended by its own clock. Log-ins from before
-    /// format 4 have no times for that, so they are left out here when their device has expired.
+    /// The user's list of log-ins. The node that asks leaves out those that have ended, by its own
+    /// clock. Log-ins from before format 4 have no times for that, so they are left out here once
+    /// their device has expired.
     func listedLogIns(at now: WallTime) -> [ListedLogIn] {
         all.reversed().flatMap { device in
             device.listed.filter { $0.began != nil || !device.isExpired(at: now) }
         }
     }
 
-    /// All tokens are void, so no list may show their log-ins. Devices from before format 4 stay as
-    /// they are, because earlier releases apply that command too.
+    /// Ends all log-ins after `voidTokens`, so that lists no longer show them. Devices without a
+    /// `LogInList` stay as they are, because nodes of earlier releases apply that command too, and
+    /// must reach the same state.
     mutating func endListedLogIns() {
         for place in all.indices where all[place].logIns != nil {
             all[place].endSharedLogIns()
@@ -101,13 +106,13 @@ struct DeviceList: Sendable {
         }
     }
 
-    /// For `Revocation.valid`.
+    /// For each device, the generation from which on all log-ins are valid.
     var valid: [LogInID] {
         all.map { LogInID(device: $0.id, generation: $0.logIns?.next ?? $0.generation) }
             .sorted { $0.device < $1.device }
     }
 
-    /// For `Revocation.living`.
+    /// The log-ins below the generations in `valid` that have not ended.
     var living: [LogInID] {
         all.filter { $0.logIns != nil }.flatMap { device in
             device.generations.map { LogInID(device: device.id, generation: $0) }

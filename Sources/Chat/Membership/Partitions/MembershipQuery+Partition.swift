@@ -59,8 +59,9 @@ extension MembershipQuery {
         }
     }
 
-    /// The subrequest for some of the users. A group leaves out the users of other groups by
-    /// itself, so this only saves bytes and keeps the bounds.
+    /// The query for those of the users who are in one group. A group would ignore the users of
+    /// other groups anyway, so this only saves bytes and keeps each query within its limit of
+    /// users.
     public func subrequest(for users: [UserID]) -> MembershipQuery {
         switch self {
         case .profiles: .profiles(users)
@@ -80,8 +81,8 @@ extension MembershipQuery {
         }
     }
 
-    /// The viewer, if the viewer may find only users who share a chat with them and the query does
-    /// not have the viewer's chats yet.
+    /// The user whose chats the call must first read and add to this query; nil if it need not.
+    /// That is necessary if the viewer may find only users who share a chat with them.
     public var viewerWithoutChats: UserID? {
         switch self {
         case .privacy(.profiles(_, let viewer)), .privacy(.directoryMatches(_, _, let viewer)),

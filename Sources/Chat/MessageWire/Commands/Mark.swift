@@ -9,18 +9,19 @@ public struct Mark: Hashable, Sendable {
         case likeRead
         case unchanged
         case all(through: SequenceNumber)
-        /// The thread of this first message.
+        /// Only the thread with this first message is read.
         case one(SequenceNumber, through: SequenceNumber)
     }
 
     public var chat: ChatID
     public var user: UserID
     public var delivered: SequenceNumber?
-    /// The position in the main column.
+    /// The read position in the main conversation.
     public var read: SequenceNumber?
     public var threads = Threads.likeRead
 
-    /// - Parameter readScopes: where the user has read up to `read`.
+    /// - Parameter readScopes: what the user has read up to `read`: the main conversation, one
+    ///   thread, or everything.
     public init(
         chat: ChatID, user: UserID, delivered: SequenceNumber? = nil, read: SequenceNumber? = nil,
         in readScopes: ThreadFilter = .everything
@@ -50,7 +51,7 @@ public struct Mark: Hashable, Sendable {
         }
     }
 
-    /// Combines this mark with an earlier one of the same member and `thread`.
+    /// Combines this mark with an earlier mark of the same member and `thread`.
     public func merged(with earlier: Mark) -> Mark {
         func later(_ one: SequenceNumber?, _ other: SequenceNumber?) -> SequenceNumber? {
             one.map { max($0, other ?? $0) } ?? other
