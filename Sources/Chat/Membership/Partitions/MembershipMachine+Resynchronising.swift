@@ -47,13 +47,28 @@ extension MembershipMachine {
         )
         while left > end, crossPartitionQueue.count < full {
             left -= 1
-            for command in statements(of: table, at: left)
-            where receivers.contains(command.ends.receiver) {
-                enqueue(command)
+            for command in statements(of: table, at: left) {
+                if receivers.contains(command.ends.receiver) {
+                    enqueue(command)
+                } else if case .right(let right) = command, format.has(.resentBlocks) {
+                    resend(right, ofUser: left, ifChatIsIn: receivers)
+                }
             }
         }
         guard left == 0 else { return table.rawValue << 32 | UInt64(left) }
         return table == .pointers ? nil : (table.rawValue + 1) << 32 | UInt64(UInt32.max)
+    }
+
+    /// A right to write travels to its direct chat through the partition of the two users' pair. A
+    /// chat from before the first split need not be in that partition's group. So the right must
+    /// also be sent if only the chat is among the receivers, or the chat would lose a block.
+    private mutating func resend(
+        _ right: WritingRight, ofUser index: Int, ifChatIsIn receivers: PartitionRange
+    ) {
+        guard let chat = directChat(of: index, with: right.writer),
+            receivers.contains(.inAccounts(chat))
+        else { return }
+        enqueue(partitions.contains(right.pair.partition) ? .mayWrite(chat, right) : .right(right))
     }
 
     private mutating func statements(of table: Table, at place: Int) -> [CrossPartitionCommand] {

@@ -175,6 +175,9 @@ extension Feature {
     /// A message group keeps the stamp of each flush, and a purged history file names the stamp of
     /// its purge. Before, the group kept only its last stamp.
     @inlinable public static var recordedStamps: Self { Self(since: .seventh) }
+    /// After a recovery, blocks are also sent again to the groups that have the direct chats.
+    /// Before, a recovered group with a chat from before a split could lose a block for good.
+    @inlinable public static var resentBlocks: Self { Self(since: .seventh) }
     /// Receipts from several API calls can share one command. A leader of an older release would
     /// not report a non-member's receipt among those of members, so that call would succeed.
     @inlinable public static var sharedMarkCalls: Self { Self(since: .seventh) }

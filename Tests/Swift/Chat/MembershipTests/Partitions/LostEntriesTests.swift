@@ -81,6 +81,46 @@ struct LostEntriesTests {
         }
     }
 
+    @Test(
+        "gets the blocks of its direct chats again, also of those from before a split",
+        arguments: [ClusterFormat.sixth, Feature.resentBlocks.format])
+    func blocks(format: ClusterFormat) throws {
+        var cluster = SplitRegistry()
+        cluster.groups[0].registry.rules.version = MachineRules.newestVersion(in: format)
+        var others = try cluster.register(0..<40)
+        // A pair belongs to the partition of its lower id, so both kinds of pairs occur.
+        let blocker = others.remove(at: 20)
+        var chats: [UserID: ChatID] = [:]
+        for other in others {
+            let reply = try cluster.decide(.createDirect(actor: blocker, other: other))
+            guard case .settled(let chat, _, _, _) = reply else {
+                throw SplitRegistry.Unexpected(outcome: .reply(reply))
+            }
+            chats[other] = chat
+        }
+        try cluster.split(0)
+        try cluster.split(0)
+        let place = (cluster.place(of: .inAccounts(blocker)) + 1) % 3
+        let older = cluster.groups[place].registry
+        for other in others {
+            try cluster.decide(.account(AccountCommand(blocker, .block(other))))
+        }
+        try cluster.settle()
+        recover(older, at: place, in: &cluster)
+        #expect(try resynchronise(in: &cluster) == 4)
+        var lostCount = 0
+        for (other, chat) in chats {
+            let registry = cluster.groups[cluster.place(of: .inAccounts(chat))].registry
+            let answer = try registry.ask(.image(chat))
+            guard case .image(let image) = answer else {
+                throw SplitRegistry.Unexpected(outcome: .answer(answer))
+            }
+            if image.blocked != [other] { lostCount += 1 }
+        }
+        // Older logs must replay as they did.
+        #expect((lostCount == 0) == format.has(.resentBlocks))
+    }
+
     private func recover(_ state: Registry, at place: Int, in cluster: inout SplitRegistry) {
         var older = state
         cluster.now += 60_000
