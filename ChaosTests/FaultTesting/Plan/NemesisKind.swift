@@ -73,7 +73,7 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     case logStall
     /// One node ends and starts again after 10 to 25 seconds.
     case stayAway
-    /// Two voters of a message group stay away like that, while the coordination and membership
+    /// Two voters of a message group are down for 10 to 25 s, while the coordination and membership
     /// groups keep their majorities. It needs at least five nodes.
     case loseQuorum
     /// Like `loseQuorum`, but afterwards clients only log in again and send nothing. So no later
@@ -89,21 +89,21 @@ public enum NemesisKind: String, CaseIterable, Sendable {
     /// A bit flips in a history file of one node, or the file is lost. Groups must keep their
     /// voters.
     case harmRun
-    /// For a while, one node's reads of history files and attachment parts do not return.
+    /// For 40 s, one node's reads of history files and attachment parts do not return.
     case readsHang
-    /// For a while, one node's writes of history files, attachment parts and snapshots hang.
+    /// For 40 s, one node's writes of history files, attachment parts and snapshots hang.
     case filesHang
-    /// For a while, one node's writes to its write-ahead log hang.
+    /// For 40 s, one node's writes to its write-ahead log hang.
     case logHangs
     /// Each read of one node's history files and attachment parts takes seconds, but none hangs.
     case slowDiskReads
-    /// For a while, one node cannot write history files and attachment parts, although its disk
+    /// For 40 s, one node cannot write history files and attachment parts, although its disk
     /// reports free space.
     case filesRefused
     /// The open connections between one node and the others pass nothing any more. New ones work.
     case linksStick
-    /// For half a minute, the connections of one node, or of one link, pass nothing from their
-    /// first large frame on.
+    /// The connections of one node, or of one link, pass nothing from their first large frame on,
+    /// as with a wrong MTU.
     case largeFramesLost
     /// One node stays away, and must then catch up over slow links while clients write.
     case fallBehind

@@ -289,7 +289,7 @@ public struct PlanKey: Sendable {
         PlanKey(
             "steadyClients", .count(\.steadyClients, 0...1_000),
             """
-            only in chaos: at least 6 further users, who send five messages a second each over \
+            only in chaos: further users, at least 6, who send five messages a second each over \
             WebSockets. Not with `tls` or `rotateSecrets`
             """,
             drawn: .never),
@@ -356,8 +356,9 @@ public struct PlanKey: Sendable {
         PlanKey(
             "push", .flag(\.hasPush),
             """
-            nodes send to simulated push services, and `NotificationsAreRight` judges the scenes \
-            instead, as in the plan `notifications`. It needs `scenes`
+            nodes send to simulated push services, and the scenes test notifications instead of \
+            privacy, as in the plan `notifications`. `NotificationsAreRight` judges them. It needs \
+            `scenes`
             """,
             drawn: .sometimes()),
         PlanKey(

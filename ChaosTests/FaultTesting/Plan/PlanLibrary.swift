@@ -66,8 +66,8 @@ public struct PlanLibrary: Sendable {
     private func path(of name: String) throws(PlanFailure) -> String {
         let own: String = PathResolver.current.resolve(name)
         if name.contains("/") || Self.name(of: name) != name {
-            // Also try the path from the root of the checkout, because documented commands give it
-            // so.
+            // Also try the path relative to the root of the checkout, so that a command with such a
+            // path works in any folder.
             let paths: [String?] = [name, own, pathInCheckout(name)]
             return paths.compactMap(\.self).first(where: Self.isFile) ?? name
         }

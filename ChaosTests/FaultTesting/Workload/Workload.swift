@@ -150,7 +150,7 @@ public struct Workload: Sendable {
         }
     }
 
-    /// Adds the amendments and files that the cluster has acknowledged.
+    /// Adds the edits, deletions, reactions, pins and files that the cluster has acknowledged.
     public func countWork(in tally: inout Tally) {
         tally.count(.amendments, history.amendments.count { $0.answeredAt != nil })
         tally.count(

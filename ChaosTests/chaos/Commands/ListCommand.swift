@@ -1,3 +1,4 @@
+import Base
 import FaultTesting
 import SystemIO
 
@@ -56,10 +57,13 @@ enum ListCommand {
         }
     }
 
-    /// Empty if `value` only chooses among 0, 1 and 2, which the summary explains.
+    /// The range of `value`, as it follows the summary. Empty if `value` only chooses among 0, 1
+    /// and 2, which the summary explains.
     private static func valueRange(_ kind: NemesisKind) -> String {
         guard let range = kind.values, range.upperBound > 2 else { return "" }
-        return " (`value`: \(range.lowerBound) to \(range.upperBound))"
+        let sign: String = range.lowerBound < 0 ? "-" : ""
+        let lowest: String = sign + Int(abs(range.lowerBound)).groupedDigits
+        return " (`value`: \(lowest) to \(Int(range.upperBound).groupedDigits))"
     }
 
     /// What the simulator does not take in a step of a nemesis that both suites have.

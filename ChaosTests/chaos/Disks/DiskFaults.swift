@@ -17,7 +17,8 @@ final class DiskFaults: RunPart {
             .killMidWrite, .lasting(3_000...4_000), keys: [.on, .files, .value],
             """
             kills a node before its `value`-th write, sync or change of a file name, if that comes \
-            within `seconds`. Without `value`, the steps count from 1 to 24
+            within `seconds`. Without `value`, the first such fault takes 1, the next one 2, and \
+            so on up to 24
             """),
         Nemesis(
             .failSync, .lasting(3_000...4_000), keys: [.on, .files, .value],
@@ -28,8 +29,8 @@ final class DiskFaults: RunPart {
         Nemesis(
             .slowDiskReads, .lasting(30_000...40_000), keys: [.on, .files, .value],
             """
-            each read from a node's disk takes `value` ms longer, by default 1 to 2 s for 30 to 40 \
-            s
+            each read from a node's disk takes `value` ms longer. By default that is 1 to 2 s, and \
+            the fault lasts 30 to 40 s
             """),
         Nemesis(
             .diskStall, .lasting(100...3_000), keys: [.on, .files],
@@ -37,12 +38,14 @@ final class DiskFaults: RunPart {
         Nemesis(.logStall, .lasting(100...2_000), "a node's syncs of its write-ahead log hang"),
         Nemesis(
             .readStall, .lasting(1_000...6_000), keys: [.on, .files],
-            "a node's reads from its disk hang; a scrub makes it read"),
+            """
+            a node's reads from its disk hang. The step starts a scrub, so that the node reads
+            """),
         Nemesis(
             .readError, .lasting(1_000...4_000), keys: [.on, .files],
             """
-            a node's reads of history files or attachment parts fail with EIO; a scrub makes it \
-            read
+            a node's reads of history files or attachment parts fail with EIO. The step starts a \
+            scrub, so that the node reads
             """),
         Nemesis(
             .diskFull, .lasting(1_500...5_000), keys: [.on, .files, .value],

@@ -14,8 +14,8 @@ final class GroupWipes: RunPart {
         Nemesis(
             .wipeGroup, .operators, on: .leader,
             """
-            the voters of the group of `on` get empty disks, and later their old ones. It needs \
-            five nodes, and a voter of `g0` outside the group
+            the voters of the group of `on` get empty disks, and later their old ones. It needs at \
+            least five nodes, and a voter of `g0` outside the group. Not with `upgrade`
             """)
     ]
 

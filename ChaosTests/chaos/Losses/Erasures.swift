@@ -11,8 +11,8 @@ final class Erasures: RunPart {
             .erase, .operators, on: .nobody, keys: [.on],
             """
             a new account writes texts, edits and files, some of which are flushed into a history \
-            file; another one deletes single messages. Then `user erase` and `storage purge` run. \
-            The nodes `on` are down until the others have purged
+            file; another account deletes single messages. Then `user erase` and `storage purge` \
+            run. The nodes `on` are down from the erasure until the others have purged
             """)
     ]
 

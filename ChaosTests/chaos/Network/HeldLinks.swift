@@ -20,9 +20,9 @@ final class HeldLinks: RunPart {
         Nemesis(
             .holdLink, .lasting(1_500...3_500), on: .leader, keys: [.on, .value],
             """
-            the link from (`value` 0) or to (1) the leader `on` holds its bytes while the \
-            leadership moves to a third voter and back, so that messages of an old term arrive in \
-            a new one. Keep `seconds` below 5, or the nodes give the link up
+            the link from the leader `on` to a follower (`value` 0), or the way back (1), holds \
+            its bytes while the leadership moves to a third voter and back. Messages of an old \
+            term then arrive in a new one. Keep `seconds` below 5, or the nodes give the link up
             """)
     ]
 

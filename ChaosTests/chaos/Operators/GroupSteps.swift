@@ -15,8 +15,9 @@ final class GroupSteps: RunPart {
         Nemesis(
             .changeMembers, .operators, on: .leader, keys: [.on, .to, .value],
             """
-            `to` leaves the group of `on` (`value` 0), or becomes its learner (1) or voter (2). If \
-            too few voters are left, it then becomes a voter again
+            `to` leaves the group of `on` (`value` 0), or becomes its learner (1) or voter (2). A \
+            voter gets its vote back afterwards if the group is `g0`, or would have fewer voters \
+            than the cluster's `replicas`, usually three
             """),
     ]
 

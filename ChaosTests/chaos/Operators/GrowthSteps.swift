@@ -19,14 +19,14 @@ final class GrowthSteps: RunPart {
         Nemesis(
             .splitGroups, .operators, on: .nobody, keys: [.to, .value],
             """
-            splits the message group with the most partitions until there are `value` of them, at \
-            most 64; `to` is killed once meanwhile. Later steps may name the new groups
+            splits the message group with the most partitions until there are `value` message \
+            groups, at most 64; `to` is killed once meanwhile. Later steps may name the new groups
             """),
         Nemesis(
             .splitAccounts, .operators, on: .nobody, keys: [.to, .value],
             """
-            splits the membership group with the most partitions until there are `value` of them, \
-            2 to 64; `to` is killed once meanwhile
+            splits the membership group with the most partitions until there are `value` \
+            membership groups, 2 to 64; `to` is killed once meanwhile
             """),
         Nemesis(
             .dismissNodes, .operators, on: .nobody, keys: [.on, .to],

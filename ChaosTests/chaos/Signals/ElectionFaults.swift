@@ -11,8 +11,8 @@ final class ElectionFaults: RunPart {
         Nemesis(
             .killVoter, .lasting(3_000...8_000), on: .nobody, keys: [],
             """
-            kills the next node that takes part in an election within `seconds`, for up to 1.5 s; \
-            in chaos, only a candidate. Another fault must cause the election
+            kills the next node that takes part in an election within `seconds` (in chaos, only a \
+            candidate); it stays down for up to 1.5 s. Another fault must cause the election
             """),
         Nemesis(
             .isolateNextLeader, .lasting(3_000...8_000), on: .nobody, keys: [],
