@@ -5,8 +5,8 @@ extension MessageCommand {
     ///
     /// Idempotence is not enough, because a retry can arrive after a later command. Suppose that a
     /// user follows a thread and then unfollows it. A late retry of the first command would follow
-    /// the thread again. So a command may be retried only if the retry cannot undo a later one,
-    /// even if the first attempt found nothing to change.
+    /// the thread again. So a command may be retried only if the retry cannot undo a later one.
+    /// That must also hold if the first attempt found nothing to change.
     public var isRepeatable: Bool {
         switch self {
         case .post(let post): post.isRepeatable

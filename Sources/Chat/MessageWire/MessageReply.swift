@@ -43,8 +43,8 @@ public enum MessageRefusal: Hashable, Error {
     /// The chat does not exist, or the user is not a member. Users cannot tell these apart.
     case notFound
     case notAllowed
-    /// The time in the client id is too far in the future or, for the next case, in the past.
-    /// `time` is the group's log time.
+    /// The time in the client id is too far in the future. For `clientIDExpired`, it is too far in
+    /// the past. `time` is the group's log time.
     case clientIDEarly(time: WallTime)
     case clientIDExpired(time: WallTime)
     case clientIDConflict

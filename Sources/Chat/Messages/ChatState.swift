@@ -111,7 +111,7 @@ struct ChatState: Sendable {
 
     // MARK: Client ids of flushed messages
 
-    /// Call it for the first command after a flush, when all of the chat's entries are flushed.
+    /// Call it for the chat's first command after a flush, when all of its entries are flushed.
     mutating func reopen() {
         for member in members.indices { members[member].newestFlushedID = members[member].newestID }
     }

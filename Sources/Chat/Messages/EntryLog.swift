@@ -7,7 +7,7 @@ internal import MessageWire
 /// are added, kept and encoded by copying memory. The bytes are stored in pieces. So after a
 /// snapshot has shared the log, the next change copies one piece and the list of pieces, and not
 /// all entries. `seq`, `ord` and `digest` are not in the encoded bytes, because they follow from
-/// the earlier entries.
+/// the earlier entries. An entry's `Place` provides them in memory.
 struct EntryLog: Sendable {
     private struct Place: Sendable {
         let digest: UInt64

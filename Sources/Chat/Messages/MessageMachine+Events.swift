@@ -116,8 +116,8 @@ extension MessageMachine {
         return .marked(mark, left: left, others: others, membersCount: UInt16(audience.count))
     }
 
-    /// Whether the stored entry can be pushed unchanged to every reader, because no later amendment
-    /// or erasure can affect it. Gateways check its lifetime when they send it.
+    /// Whether the stored entry can be pushed unchanged to every reader, because no amendment or
+    /// erasure so far can have changed it. Gateways check its lifetime when they send it.
     private static func isPushedAsStored(
         _ seq: SequenceNumber, of log: borrowing EntryLog, _ erased: SortedMap<UserID, UInt64>
     ) -> Bool {

@@ -74,7 +74,7 @@ public struct MessageMachine: ReplicatedMachine {
     /// How much searches have scanned since the last flush. Only leaders count this, so it is not
     /// replicated state.
     var openScans = OpenScans()
-    /// The unread totals that this leader has calculated for notifications since the last
+    /// The chats that this leader has counted in unread totals for notifications since the last
     /// `takeBadges`. They are not replicated state.
     var badges: [BadgeShare] = []
 

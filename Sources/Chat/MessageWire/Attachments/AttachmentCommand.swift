@@ -2,7 +2,8 @@ public import Base
 
 /// Where an attachment may be in use.
 public enum AttachmentPlace: Hashable, Sendable {
-    /// A fresh upload. This place keeps the attachment only until it is used somewhere else.
+    /// A fresh upload. This place keeps the attachment for a day by default, which gives its owner
+    /// time to use it in a message or as a picture.
     case upload
     case messages(of: ChatID)
     case groupPicture(ChatID)
@@ -63,7 +64,7 @@ public struct AttachmentHold: Hashable, Sendable {
     }
 }
 
-/// What the owner has declared about an attachment when the upload began.
+/// What the owner declared about an attachment when the upload began.
 public struct Upload: Hashable, Sendable {
     public let owner: UserID
     public let name: Bytes

@@ -3,12 +3,12 @@ public import Base
 /// What leaders and operators tell a group about expired messages.
 public enum ExpiryCommand: Hashable, Sendable {
     /// Moves log time forward, so that a day without commands does not look like a jump of the
-    /// clocks. If the state lacks the times of some messages, the leader looks them up and proposes
-    /// `date` instead.
+    /// clocks. If a retention is set and the state lacks the times of some messages with
+    /// attachments, the leader looks them up and proposes `date` instead.
     case tick
     /// Like `MessageCommand.purge`, and also destroys expired messages.
     case purge(ExpiryOrder)
-    /// Destroys expired messages, without counting as the purge that deleted texts wait for.
+    /// Destroys expired messages. Unlike `purge`, it does not order the purge of deleted texts.
     case purgeExpired(ExpiryOrder)
     /// The operator says that log time is right, although it has jumped.
     case acceptTime

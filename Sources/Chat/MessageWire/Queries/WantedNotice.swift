@@ -5,8 +5,8 @@ public import Base
 public struct WantedNotice: Hashable, Sendable, ByteCodable {
     /// How a chat notifies while it is a chat request to the member.
     public enum Request: UInt8, Hashable, Sendable, ByteCodable {
-        /// The chat notifies only once: not if a message between the member's join and `after` may
-        /// have caused a notification already.
+        /// The chat notifies only once. It stays silent if a message between the member's join and
+        /// `after` may have caused a notification already.
         case ringsOnce = 0
         case silent = 1
     }

@@ -141,8 +141,9 @@ extension MessageMachine {
         return .now(.attachment(.notShown(elsewhere: others)))
     }
 
-    /// Whether the place still has the attachment, and it has not expired there. False for the
-    /// places of other groups.
+    /// Whether the attachment has not expired in this place. That is also true if no message there
+    /// has the attachment, unless the claim is listed for release. False for the places of other
+    /// groups.
     private func isUnexpired(_ claim: AttachmentClaim) -> Bool {
         guard let chat = claim.place.chat, isHere(chat) else { return false }
         guard !claim.place.isPicture, uses.newest(of: claim.attachment, in: chat) != nil else {

@@ -4,8 +4,8 @@ internal import MessageWire
 /// The newest edits of each message that was edited since format 3. A purge removes the texts that
 /// these edits have replaced.
 ///
-/// It keeps about 12 bytes for each message and each flush before which that message was edited,
-/// however many edits there were.
+/// Each flush adds about 12 bytes for each message that was edited since the previous flush,
+/// however often it was edited.
 struct ReplacedTexts: Sendable {
     /// By flush, for each message: its chat, its position and its `AmendedState`.
     private(set) var flushed = SortedMap<UInt64, Bytes>()

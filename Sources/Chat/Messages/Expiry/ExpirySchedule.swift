@@ -4,10 +4,10 @@ internal import Settings
 
 /// When a group must purge expired messages, and how far it has (see `Expiry`).
 ///
-/// Flushed messages are not in memory, so the schedule keeps nothing for a single message. It has
-/// two times and a flush for each day on which something expires. That is enough to say when a
-/// purge is due and which history files it can spare, and the purge finds the messages as it reads
-/// the others.
+/// Flushed messages are not in memory, so the schedule keeps nothing for a single message. For each
+/// day on which something expires, it has the first and the last such time, and the earliest flush
+/// with such a message. That is enough to say when a purge is due and which history files it can
+/// spare, and the purge finds the messages as it reads the others.
 ///
 /// A leader orders a purge with an `ExpiryOrder`, and the next flush turns that into an
 /// `ExpiryHorizon`. The clocks of a majority can be wrong together, so the schedule has two
@@ -85,8 +85,8 @@ struct ExpirySchedule: Sendable {
         return min(own ?? retained, retained)
     }
 
-    /// Stores the order for the next flush. Returns false instead if no message is due, or if
-    /// purges wait after a jump of the clocks.
+    /// Stores the order for the next flush. Returns false instead if no message is due and there is
+    /// no retention, or if purges wait after a jump of the clocks.
     mutating func take(_ wanted: ExpiryOrder, at now: WallTime) -> Bool {
         let isDue = days.first.map { $0.value.ends.lowerBound <= min(wanted.through, now) } == true
         guard jumpedFrom == nil, isDue || retentionSeconds > 0 else { return false }

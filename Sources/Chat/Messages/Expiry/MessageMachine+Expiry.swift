@@ -121,7 +121,8 @@ extension MessageMachine {
 
     var needsDates: Bool { chats.retentionSeconds > 0 && uses.undatedCount > 0 }
 
-    /// The lookup that turns a `tick` into a `date`; nil if no message lacks its time.
+    /// The lookup that turns a `tick` into a `date`; nil unless a retention is set and some message
+    /// with attachments lacks its time.
     var dateLookup: MachineResponse? {
         guard needsDates else { return nil }
         let sources = uses.undated(limit: Self.expiryBatchMaximum).compactMap { chat, messages in

@@ -26,7 +26,8 @@ extension ChatState {
         let end: ChatPosition
         let changedAt: LogIndex
         let member: MemberState
-        /// Its messages are left packed, and so are missing here, if the member has read them all.
+        /// If the summary was read from a packed row and the member has read everything, this list
+        /// lacks its messages.
         let recent: RecentMessages?
         /// Empty if the summary was read from a packed row.
         var mentioning = MentioningMessages()

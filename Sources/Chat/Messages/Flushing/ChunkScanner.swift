@@ -68,7 +68,7 @@ struct ChunkScanner {
         return reader.offset - count..<reader.offset
     }
 
-    /// Writes the present entry as `ChatEntry.encodeContent` does, without checking `rest`.
+    /// Writes the current entry as `ChatEntry.encodeContent` does, without checking `rest`.
     @inline(__always) func writeContent(into writer: inout ByteWriter) {
         if form.isExpired { return expiredEntry.encodeContent(into: &writer) }
         let maximum = ChatEntry.textOffset + text.count + rest.count + ChatEntry.emptyFieldsBytes
@@ -92,7 +92,7 @@ struct ChunkScanner {
         }
     }
 
-    /// The client id of the present entry, if it has one.
+    /// The client id of the current entry, if it has one.
     func clientID() throws(DecodeFailure) -> ClientMessageID? {
         form == .other ? try entry().clientID : id
     }
@@ -110,7 +110,7 @@ struct ChunkScanner {
         return entry.expired
     }
 
-    /// The present entry. `ord` and `digest` are 0 until the caller sets them.
+    /// The current entry. `ord` and `digest` are 0 until the caller sets them.
     func entry() throws(DecodeFailure) -> ChatEntry {
         if form.isExpired { return expiredEntry }
         var entry = plainEntry

@@ -17,8 +17,8 @@ struct HookPositions: Sendable {
         var postponed = SortedMap<ChatID, Postponement>()
     }
 
-    /// A configuration can have up to 19 readers. Beyond this limit, a new reader replaces the one
-    /// that has been idle longest.
+    /// Beyond this count, a new reader replaces the one that has been idle longest. A configuration
+    /// can have only 19 readers at a time.
     private static let readersMaximum = 32
     /// This bit in the count of readers says that postponements are stored. Without them, the bytes
     /// are those of format 4.

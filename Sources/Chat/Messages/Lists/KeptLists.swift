@@ -2,8 +2,9 @@ internal import Base
 internal import MessageWire
 internal import Settings
 
-/// A cache of the chat lists that this replica has served lately, with their newest rows. They are
-/// derived from the state, so no snapshot has them and no answer depends on them.
+/// A cache of the chat lists that this replica has served lately. Each list has a small
+/// `UserList.Line` for each chat and complete rows for the newest chats. The lists are derived from
+/// the state, so no snapshot has them and no answer depends on them.
 ///
 /// Each cached list watches its chats. The first change of a chat marks it as changed in all those
 /// lists, and ends their watches. So a message costs one lookup, and the next page recalculates

@@ -16,8 +16,8 @@ struct UnansweredRequest: Sendable {
     private let joined: SequenceNumber
     private let ringsWithJoin: Bool
 
-    /// Nil if the chat is not a chat request, or if the member has accepted it by writing or
-    /// reading. The chat knows of that before `Membership` does.
+    /// Nil if the chat is not a chat request, or if the member has accepted it by writing in it or,
+    /// for a group chat, by reading. The chat knows of that before `Membership` does.
     init?(_ wanted: WantedNotice, in chat: borrowing ChatState, to member: Int) {
         guard wanted.request != nil, !chat.hasAnswered(member) else { return nil }
         self.wanted = wanted

@@ -8,7 +8,7 @@ internal import MessageWire
 /// A message is relevant if all of this holds:
 ///
 /// - The member may read it, has not cleared it, did not write it, and has not blocked its sender.
-/// - It is not deleted, erased or expired, and is neither an MLS commit nor imported.
+/// - It is not deleted, erased or expired, and is not imported or an MLS commit or proposal.
 /// - It is in the main conversation or in a thread that the member follows, or it mentions the
 ///   member.
 ///
@@ -41,7 +41,7 @@ struct Concerns: Sendable {
     }
 
     /// The fields of an entry that decide whether it is relevant. Nil if it is relevant to nobody,
-    /// because it is an MLS commit or is not a message with content.
+    /// because it is an MLS commit or proposal, or is not a message with content.
     func message(in entry: ChatEntry) -> RecentMessage? {
         guard entry.kind == .message, entry.body != nil, let lifetime = entry.lifetime else {
             return nil

@@ -27,12 +27,13 @@ struct MemberThread: Sendable {
     /// The thread's first message.
     let first: SequenceNumber
     var position: ReadPosition
-    /// The member follows the replies after this position; nil if the member does not follow. It is
-    /// separate from the read position, because the member has not read the earlier replies, and no
-    /// read receipt may say so.
+    /// The member follows the replies after this position; nil if the member does not follow, or
+    /// follows only through `firstMention`. It is separate from the read position, because the
+    /// member has not read the earlier replies, and no read receipt may say so.
     private(set) var followsAfter: SequenceNumber?
     /// True if the member has chosen to follow or a reply has mentioned the member by name, and
-    /// false after an unfollow. If it is nil, the member follows by having written in the thread.
+    /// false after an unfollow. If it is nil, the default applies: members follow the threads in
+    /// which they have written, and all threads of a direct chat.
     private(set) var choice: Bool?
     /// This is stored apart from `followsAfter`, so that a query can ignore it if the member has
     /// blocked its author. `apply` does not know the member's blocks.

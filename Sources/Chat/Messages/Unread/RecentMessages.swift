@@ -36,7 +36,7 @@ struct RecentMessages: Sendable {
     /// Where the present batch begins, and how many messages it has.
     private var batchAfter: Border
     private var batchCount = 0
-    /// Ascending. MLS commits and imported messages are never among them.
+    /// Ascending. MLS commits, proposals and imported messages are never among them.
     private(set) var messages: [RecentMessage] = []
     /// The times of the newest joins and messages in the main conversation.
     var activity = Activity()
