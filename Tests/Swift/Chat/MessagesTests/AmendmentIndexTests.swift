@@ -37,7 +37,7 @@ struct AmendmentIndexTests {
         }
     }
 
-    /// The model stays in format 2 and has no seals, so it has only records in memory.
+    /// The model stays in format 2 and never flushes, so it has only records in memory.
     @Test(arguments: 1...6 as ClosedRange<UInt64>)
     func `gives what records give, wherever flushes and the upgrade lie`(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
@@ -67,7 +67,7 @@ struct AmendmentIndexTests {
         }
     }
 
-    /// Entry 70 is sealed, and shares its node of the index with open entries. The only open
+    /// Entry 70 is flushed, and shares its node of the index with open entries. The only open
     /// amendment changes another node.
     @Test func `shows flushed reactions on a page that begins in memory`() throws {
         var group = TestGroup(upgrading: try TestGroup(users: [1, 2]))

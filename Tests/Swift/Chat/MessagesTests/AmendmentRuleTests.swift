@@ -5,7 +5,7 @@ import Messages
 import Placement
 import Testing
 
-/// User 1 owns the group, and entry 2 is a message of user 2 that mentions user 3.
+/// User 1 owns the group chat, and entry 2 is a message of user 2 that mentions user 3.
 @Suite("Amendments since format 3")
 struct AmendmentRuleTests {
     private static let message = SequenceNumber(2)
@@ -38,7 +38,7 @@ struct AmendmentRuleTests {
         return rows.first?.details
     }
 
-    /// Of the users 1 to 4.
+    /// The numbers of unread mentions of the users 1 to 4.
     private func mentions(in group: TestGroup) throws -> [Int] {
         try (1...4).map { Int(try #require(try details(of: $0, in: group)).mentions) }
     }

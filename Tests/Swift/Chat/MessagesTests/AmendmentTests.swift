@@ -45,7 +45,7 @@ extension TestGroup {
     }
 }
 
-/// User 1 owns the group, and entry 2 is a message of user 2.
+/// User 1 owns the group chat, and entry 2 is a message of user 2.
 @Suite("Amendments")
 struct AmendmentTests {
     private static let like = Amendment.Action.react(emoji: "+", isOn: true)

@@ -34,7 +34,8 @@ struct CheckTests {
         return extras
     }
 
-    /// With one seal the entries are held in memory. A restart leaves them only in runs.
+    /// After one flush the entries are still in memory. A restart leaves them only in history
+    /// files.
     @Test(arguments: ["open", "held", "in a run"])
     func `a dry run answers as the command would, and changes nothing`(place: String) throws {
         var group = try TestGroup.counting()

@@ -4,7 +4,8 @@ import Messages
 import TestSupport
 import Testing
 
-/// Each test begins with four sealed files of three bytes, and a bucket that has none of them.
+/// Each test begins with four flushed attachments of three bytes, and a bucket that has none of
+/// them.
 @Suite("A group with a bucket")
 struct ColdPartTests {
     private static let address = "s3://files/chat"

@@ -4,7 +4,7 @@ import MessageWire
 import Messages
 import Testing
 
-/// Users 1 to 3 have a group with a secret in each kind of entry.
+/// Users 1 to 3 have a group chat with a secret in each kind of entry.
 @Suite("A deleted chat in its message group")
 struct DeletedChatTests {
     private static let chat = TestGroup.chat
@@ -35,7 +35,7 @@ struct DeletedChatTests {
 
     private mutating func delete() throws { try group.decide(.delete(members: Self.members)) }
 
-    /// As a hook gets them.
+    /// The chat's entries as a hook gets them.
     private func entries() throws -> [ChatEntry] {
         let span = ChatSpan(chat: Self.chat, after: .zero, through: SequenceNumber(100))
         guard case .entries(let found) = try group.ask(.entries([span])) else { return [] }
@@ -123,7 +123,7 @@ struct DeletedChatTests {
         try delete()
         try group.restart(isFlushed: true)
         #expect(try report(by: 3)?.body?.text == "secret edit" && report(by: 4) == nil)
-        // A replica that has not rewritten its runs yet gives the same answer.
+        // A replica that has not rewritten its history files yet gives the same answer.
         let unpurged = group.chunks
         try group.purge()
         for chunks in [group.chunks, unpurged] {

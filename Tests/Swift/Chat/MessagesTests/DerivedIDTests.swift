@@ -7,7 +7,7 @@ import Testing
 struct DerivedIDTests {
     enum Place: CaseIterable { case open, held, inRun }
 
-    /// An attempt of a gateway for which the key's period began so many days before the group.
+    /// An attempt of one post, whose derived id has a time `daysAgo` days before the test's start.
     private func attempt(daysAgo: Int64, _ text: Bytes = "shipped", by user: UInt64 = 1) -> Post {
         let time = TestGroup.start - daysAgo * Post.derivedIDPeriodMilliseconds
         var post = Post(

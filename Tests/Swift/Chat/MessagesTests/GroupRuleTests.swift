@@ -192,7 +192,7 @@ struct GroupRuleTests {
                 #expect(try other.post(by: user, id: id) == reply)
                 if case .refused(.tooSoon) = reply { refusalsCount += 1 }
             }
-            // Until the first seal, snapshots have all entries and no rules.
+            // Until the first flush, snapshots have all entries and no rules.
             if step > 100, random.chance(0.05) { other.flush() }
             if random.chance(0.05) {
                 while other.writeRun() {}

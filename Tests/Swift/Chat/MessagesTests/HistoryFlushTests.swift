@@ -7,8 +7,8 @@ import Testing
 
 @Suite("Flushes of history")
 struct HistoryFlushTests {
-    /// The same commands go to a group that keeps everything in memory and to two that seal. These
-    /// write their runs at different times, and one is restored now and then.
+    /// The same commands go to a group that keeps everything in memory and to two that flush. These
+    /// write their history files at different times, and one is restored now and then.
     struct Shadow {
         static let chats = [ChatID(1), ChatID(2)]
         static let users = (1...4).map { UserID($0) }

@@ -4,7 +4,7 @@ import MessageWire
 import Messages
 import Testing
 
-/// User 1 owns the group, and user 9 is the bot of a key that is no member.
+/// User 1 owns the group chat. User 9 is the bot of a server key, and is not a member.
 @Suite("Keys that manage all chats")
 struct KeyTests {
     private static let (chat, bot) = (TestGroup.chat, UserID(9))

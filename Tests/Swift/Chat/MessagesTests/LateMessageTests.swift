@@ -9,7 +9,7 @@ struct LateMessageTests {
 
     init() throws { group = try TestGroup(users: [1, 2]) }
 
-    /// Afterwards only runs have the entries.
+    /// Afterwards only history files have the entries.
     private mutating func moveToRuns() {
         for _ in 1...2 {
             group.flush()
@@ -55,7 +55,8 @@ struct LateMessageTests {
         }
     }
 
-    /// The first ids precede the filters. Slow messages outlive theirs, and quick ones fill all.
+    /// The first ids are stored before the Bloom filters begin. With the long interval, old filters
+    /// are dropped for their age. With the short interval, the number of filters reaches its limit.
     @Test(arguments: [(1_000, 200), (1, 10_000)] as [(Int64, Int)])
     mutating func `a repeat is never stored`(intervalMilliseconds: Int64, count: Int) throws {
         var ids: [ClientMessageID] = []

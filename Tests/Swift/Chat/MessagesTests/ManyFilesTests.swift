@@ -14,8 +14,8 @@ extension TestGroup {
     }
 }
 
-/// Each test begins in format 4 with 1,200 sealed files in messages. From format 5 on, a state of
-/// that size pauses its removals for 4 s.
+/// Each test begins in format 4 with 1,200 flushed attachments in messages. From format 5 on, a
+/// state of that size pauses its removals for 4 s.
 @Suite("A group with many files")
 struct ManyFilesTests {
     private let ids = (1...1_200).map { AttachmentID(XXH64.hash(UInt64($0), seed: 1)) }
@@ -38,7 +38,7 @@ struct ManyFilesTests {
         for id in ids[files] { _ = try group.apply(.attachment(.delete(id, by: UserID(1)))) }
     }
 
-    /// Seals and restarts. Returns the number of parts that the seal removes.
+    /// Flushes and restarts. Returns the number of attachment parts that the flush removes.
     private mutating func flush() throws -> Int? {
         group.flush()
         let count = group.machine.pendingFlush?.changes.removedParts.count

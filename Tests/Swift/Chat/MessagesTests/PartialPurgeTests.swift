@@ -5,7 +5,7 @@ import Messages
 import Settings
 import Testing
 
-/// Each test begins in format 4, with a lasting message in seal 1. Later messages last a minute.
+/// Each test begins in format 4, with a lasting message in flush 1. Later messages last a minute.
 @Suite("The runs that a purge rewrites")
 struct PartialPurgeTests {
     private var group: TestGroup
@@ -18,7 +18,7 @@ struct PartialPurgeTests {
         try group.restart(isFlushed: true)
     }
 
-    /// Seals a message, and purges it with a second seal, as a leader would.
+    /// Flushes a message, and purges it with a second flush, as a leader would.
     private mutating func expireMessage() throws {
         _ = try group.post("ferry", by: 1)
         try group.restart(isFlushed: true)
@@ -35,7 +35,7 @@ struct PartialPurgeTests {
         group.machine.flushedContents.purge?.lowestFlush(ofPurgesAfter: flush)
     }
 
-    /// Seal 2 is a full purge, and seal 4 a partial one from seal 3 on.
+    /// Flush 2 begins a full purge, and flush 4 a partial purge from flush 3 on.
     private mutating func purgeFullyThenPartly() throws {
         group.beginFifthFormat()
         _ = try group.amend(2, .delete, by: 1)

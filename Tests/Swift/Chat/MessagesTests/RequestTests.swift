@@ -4,7 +4,7 @@ import MessageWire
 import Messages
 import Testing
 
-/// User 1 has added users 2 and 3 to a group. Its first entry is their join.
+/// User 1 has added users 2 and 3 to a group chat. Its first entry is their join.
 @Suite("Chats that are requests")
 struct RequestTests {
     private var group: TestGroup
@@ -163,7 +163,7 @@ struct RequestTests {
         #expect(try texts(threat) == ["threat", "nothing"])
         #expect(try texts(threat, isRequest: false) == [])
         #expect(try group.shownEntry(threat, to: 2).body == nil)
-        // This replica has not rewritten its runs yet.
+        // This replica has not rewritten its history files yet.
         _ = try group.apply(.purge)
         try group.restart(isFlushed: true)
         #expect(try texts(threat) == [])

@@ -47,7 +47,7 @@ struct SuccessorRecordTests {
         #expect(after.map(\.entriesCount) == [before[0].entriesCount + 2, 0])
     }
 
-    /// It has sealed and unsealed notes, which no purge covers.
+    /// A group with flushed and unflushed records of deletions and edits, which no purge covers.
     private static func parent(in format: ClusterFormat) throws -> TestGroup {
         var group = try TestGroup.current()
         group.rules.version = MachineRules.newestVersion(in: format)

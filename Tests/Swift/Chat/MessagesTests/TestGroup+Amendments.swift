@@ -25,14 +25,14 @@ extension TestGroup {
         return try apply(.post(post))
     }
 
-    /// Restores the group from a snapshot, after a seal if `isFlushed`.
+    /// Restores the group from a snapshot, after a flush if `isFlushed`.
     mutating func restart(isFlushed: Bool) throws {
         if isFlushed { flush() }
         while writeRun() {}
         let digest = machine.digest
         self = try restored()
         machine.follow(rules)
-        // New ids are later than the sealed ones, so the leader need not look for them.
+        // New ids are later than the flushed ones, so the leader need not look for them.
         now += 1
         #expect(machine.digest == digest)
     }

@@ -37,7 +37,7 @@ extension TestGroup {
         return try send(MessageBody(text: text), extras, by: user, id: id)
     }
 
-    /// Orders a purge, seals, and takes all runs through the newest purge.
+    /// Orders a purge, flushes, and applies the newest purge to all history files.
     mutating func purge(through time: Int64? = nil, graceSeconds: UInt32? = nil) throws {
         let order = ExpiryOrder(
             through: WallTime(milliseconds: time ?? now), graceSeconds: graceSeconds)
@@ -48,7 +48,7 @@ extension TestGroup {
         chunks = try chunks.map { try purge.purged($0, cleanThrough: 0) }
     }
 
-    /// Those of the texts that the runs have.
+    /// Those of the texts that the history files have.
     func stored(_ texts: String...) -> [String] {
         let bytes = chunks.flatMap(\.bytes.array)
         return texts.filter { bytes.firstRange(of: Array($0.utf8)) != nil }
@@ -65,7 +65,7 @@ extension TestGroup {
         if case .page(let entries, _) = try ask(query) { entries.map(\.decoded) } else { nil }
     }
 
-    /// The message that would ring for the user.
+    /// The message that a notification would show to the user.
     func ringing(for user: UInt64) throws -> UInt64? {
         let wanted = WantedNotice(
             chat: Self.chat, user: UserID(user), after: .zero, isMentionsOnly: false, blocked: [])

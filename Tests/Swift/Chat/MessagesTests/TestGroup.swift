@@ -13,11 +13,11 @@ struct TestGroup {
     var index: UInt64 = 0
     /// Log time, in milliseconds since 1970.
     var now = TestGroup.start
-    /// Of the last command.
+    /// The events of the last command.
     var effects: [DeliveryEvent] = []
-    /// Of all commands, for a leader that streams late.
+    /// The effects of all commands, for a leader that streams late.
     private(set) var changes: [AppliedChange] = []
-    /// What its runs hold, and how often they were read.
+    /// The contents of the group's history files, and how often they were read.
     var chunks: [EntryChunk] = []
     private(set) var loadsCount = 0
     private var idsMade: UInt64 = 0
@@ -69,7 +69,7 @@ struct TestGroup {
 
     mutating func flush() { _ = apply(bytes: machine.flushCommand(stamp: index)) }
 
-    /// Writes the oldest seal without a run; false if there is none.
+    /// Writes the history file of the oldest flush that has none yet; false if there is none.
     @discardableResult
     mutating func writeRun() -> Bool {
         guard var pendingFlush = machine.pendingFlush else { return false }

@@ -340,7 +340,7 @@ struct ThreadPositionTests {
         let second = try group.write(by: 2, in: 2)
         try group.write(6, by: 1)
         try group.remove(second, by: 2)
-        // The sum cannot tell that she has cleared the reply that is left.
+        // The sum cannot tell that the user has cleared the reply that is left.
         let shown = TestGroup.shown(to: 1, cleared: second - 1)
         let listed = try group.threadPage(ThreadQuery(shown, isUnreadOnly: true, limit: 9))?.threads
         #expect(try group.unread(for: 1, cleared: second - 1) == 1)

@@ -19,10 +19,10 @@ struct UnreadModel {
         let joined: UInt64
         var read: UInt64
         var allThreadsRead: UInt64
-        /// The next five know each thread by its first message.
+        /// The next five fields identify each thread by its first message.
         var threadsRead: [UInt64: UInt64] = [:]
         var followsFrom: [UInt64: UInt64] = [:]
-        /// The author of a first message that names her, and the first reply.
+        /// The author of a first message that mentions the member by name, and the first reply.
         var firstMentions: [UInt64: (author: UInt64, from: UInt64)] = [:]
         var unfollowed: Set<UInt64> = []
         /// The threads for which the chat may have needed a position.
@@ -113,7 +113,8 @@ struct UnreadModel {
         }
     }
 
-    /// Whether she has passed all but the newest messages, in every column that she has to do with.
+    /// Whether the member has read all but the newest `count` messages, in the main conversation
+    /// and in each thread of `touched`.
     func isCaughtUp(_ member: Member, but count: Int) -> Bool {
         messages.dropLast(count).allSatisfy {
             $0.seq <= member.position(in: $0.thread)

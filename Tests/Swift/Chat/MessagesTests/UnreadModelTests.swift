@@ -9,11 +9,11 @@ import Testing
 struct UnreadModelTests {
     /// Three replicas get the same commands, and must give the same answers.
     private struct Story {
-        /// This replica never seals and keeps no list.
+        /// This replica never flushes and keeps no list.
         var plain: TestGroup
         /// This replica decodes every message.
         var decoding: TestGroup
-        /// This replica seals, restarts and keeps lists.
+        /// This replica flushes, restarts and keeps lists.
         var busy: TestGroup
         var model = UnreadModel()
         var random: SeededRandom

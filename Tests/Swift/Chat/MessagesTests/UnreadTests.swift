@@ -320,7 +320,7 @@ struct UnreadTests {
         try group.restart(isFlushed: isFlushed)
         #expect(try numbers() == before)
 
-        // The earlier reply counts in the main column.
+        // The earlier reply counts in the main conversation.
         try group.write(6, by: 2)
         #expect(try group.unread(for: 1) == 11)
         try group.read(by: 1, in: .withoutReplies)
