@@ -11,10 +11,10 @@ internal import MembershipWire
 /// groups at once.
 ///
 /// So this state machine decides each change, gives it the chat's next version, and puts it into
-/// the chat's outbox, all in one command. The leader sends the chat's oldest change to the message
-/// group. The change takes effect when that group adds it to the chat as an entry, and the command
-/// `delivered` then removes it from the outbox. The outbox is replicated, so a new leader sends
-/// what is left. The message group recognises a duplicate by its version.
+/// the chat's outbox, all in one command. The leader sends the chat's oldest pending change to the
+/// message group. The change takes effect when that group adds it to the chat as an entry, and the
+/// command `delivered` then removes it from the outbox. The outbox is replicated, so a new leader
+/// sends what is left. The message group recognises a duplicate by its version.
 ///
 /// For example, chat 17 has version 4, and Anna removes Ben. The reply is `pending` with version 5.
 /// The message group adds the `leave` as entry 120, and Ben can read nothing from that entry on.

@@ -50,7 +50,7 @@ public enum FieldRules {
         case "hook":
             "must have \(AppBounds.hookNameBytesMaximum) bytes at most, and be at a known report"
         case "version": "must be that of the chat's oldest change in the outbox"
-        // A newer leader may check more fields.
+        // A leader of a newer release may refuse a field that this node does not know.
         default: unknown
         }
     }

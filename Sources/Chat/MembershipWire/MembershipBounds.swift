@@ -61,7 +61,7 @@ public enum MembershipBounds {
     public static let valueBytesMaximum = 16 << 10
     /// The most `UserUpdate`s that are kept for one user's offline devices.
     public static let updatesMaximum = 256
-    /// The most group chats that one command leaves when an account is deleted.
+    /// The most group chats from which one command removes a user whose account is being deleted.
     public static let groupsLeftMaximum = 64
     public static let profilesMaximum = 100
     /// The most short profiles in one answer: of friends, or of the users in a page.

@@ -132,9 +132,9 @@ extension MembershipMachine {
 
     // MARK: Deletion
 
-    /// Deletes an account. Each command leaves a limited number of group chats, and returns
-    /// `unfinished` while more remain. The last command empties the account. The name stays taken,
-    /// so that nobody else can be mistaken for this user.
+    /// Deletes an account. Each command takes the user out of a limited number of group chats, and
+    /// returns `unfinished` while more remain. The last command empties the account. The name stays
+    /// taken, so that nobody else can be mistaken for this user.
     private mutating func delete(
         _ index: Int, into effects: inout [MembershipEffect]
     ) -> MembershipReply {

@@ -5,9 +5,10 @@ public import MembershipWire
 // Keeps deleted accounts from using up the limits of other users.
 //
 // A deletion tells the other member of each of the account's direct chats. But the account does not
-// know who has blocked or banned it, and deletions before format 6 told nobody. So a call that
-// reaches a limit looks for deleted accounts in the full list (`LimitReview`). Chats with such
-// accounts become "exempt": they no longer count towards a limit.
+// know who has blocked, banned or silenced it, or who has a request from it to join a group chat.
+// And deletions before format 6 told nobody. So a call that reaches a limit looks for deleted
+// accounts in the full list (`LimitReview`). Direct chats with such accounts, and chat requests
+// from them, become "exempt": they no longer count towards a limit.
 extension MembershipMachine {
     /// The most blocks or chat settings that one command removes, because each removal sends an
     /// update to the user's devices.

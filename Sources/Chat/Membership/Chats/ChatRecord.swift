@@ -9,8 +9,9 @@ struct ChatRecord: Sendable {
     struct Member: Sendable {
         let user: UserID
         var role: ChatRole
-        /// What the chat was told about a member whose account is in another membership group. For
-        /// an account in this group, the account itself is read instead.
+        /// A copy of what the chat must know from an account in another membership group: the
+        /// member's own account or, in a direct chat, the other member's. If that account is in
+        /// this group, it is read instead.
         var marks: MemberMarks = []
         /// The version of the change that added the member.
         let joinVersion: UInt64
@@ -139,7 +140,8 @@ struct ChatRecord: Sendable {
         return kind == .group ? .owner : .member
     }
 
-    /// Nil for a direct chat, and for a group chat that a server key has left without an owner.
+    /// Nil for a direct chat, and for a group chat without an owner, such as one that a server key
+    /// has created.
     var owner: UserID? { members.first { $0.role == .owner }?.user }
 
     /// The other member of a direct chat; nil for a group chat.

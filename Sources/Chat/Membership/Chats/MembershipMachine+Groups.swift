@@ -115,7 +115,7 @@ extension MembershipMachine {
         return silences.count < GroupExtras.silencesMaximum || silences[user] != nil
     }
 
-    /// The message group knows nothing of bans, because only the membership group enforces them. So
+    /// Only the membership group keeps the list of bans, and checks it when a user joins. So
     /// banning a user who is not a member adds no change to the outbox.
     private mutating func ban(
         _ user: UserID, from index: Int, by actor: ChatActor,

@@ -8,7 +8,7 @@ extension MembershipMachine {
     /// Adds a chat to a user's chat list.
     /// - Parameters:
     ///   - peer: the other member of a direct chat.
-    ///   - sender: if it is set and is not the user's friend, the chat becomes a chat request.
+    ///   - sender: if it is set and `needsConsent` holds for it, the chat becomes a chat request.
     mutating func list(
         _ chat: ChatID, for user: UserID, peer: UserID?, sender: UserID?,
         into effects: inout [MembershipEffect]
@@ -121,8 +121,9 @@ extension MembershipMachine {
         return apps.isBot(user(at: index)) ? disabled.union(.bot) : disabled
     }
 
-    /// The marks are computed from the account if it is in this membership group. Otherwise they
-    /// are the copy that the chat has stored.
+    /// In a group chat the marks come from the member's own account, and in a direct chat from the
+    /// other member's. If that account is in another membership group, they are the copy that the
+    /// chat has stored.
     func marks(of member: ChatRecord.Member, in record: ChatRecord) -> MemberMarks {
         guard let peer = record.peer(of: member.user) else {
             return index(of: member.user).map(marks(of:)) ?? member.marks

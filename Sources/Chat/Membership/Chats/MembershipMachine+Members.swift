@@ -30,7 +30,7 @@ extension MembershipMachine {
             return chats[index].reply(version: version, isNew: false)
         }
         // Only the owner changes roles, and an owner steps down only by naming a new owner. A
-        // server key may also leave the group chat without an owner.
+        // server key may also demote the owner without naming a new one.
         guard actorRole == .owner, user != actor.user || actor.isKey else {
             return .refused(.notAllowed)
         }

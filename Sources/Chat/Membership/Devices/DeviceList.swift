@@ -8,7 +8,7 @@ struct DeviceList: Sendable {
     func index(of device: DeviceID) -> Int? { all.firstIndex { $0.id == device } }
 
     /// Adds a device. If the list is full, the first device is dropped and its tokens stay valid,
-    /// as format 1 requires. Later commands call `makeRoom` first.
+    /// as format 1 requires. Commands of later formats call `makeRoom` first.
     mutating func add(_ id: DeviceID, label: String) {
         if all.count == MembershipBounds.devicesMaximum { all.removeFirst() }
         all.append(Device(id: id, label: label))

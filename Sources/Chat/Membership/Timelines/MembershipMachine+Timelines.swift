@@ -60,10 +60,10 @@ extension MembershipMachine {
 
     /// Moves all ids beyond those that were lost.
     ///
-    /// The state does not show how many ids the lost timeline gave out, or another restore of the
-    /// same backup. So ids go on at about the present time in milliseconds. No other timeline has
-    /// reached that number, if the clock is right and ids grew by less than 1,000 a second on
-    /// average.
+    /// The state does not show how many ids were given out by the lost log entries, or after
+    /// another restore of the same backup. So ids go on at about the present time in milliseconds.
+    /// No other timeline has reached that number, if the clock is right and ids grew by less than
+    /// 1,000 a second on average.
     ///
     /// Each counter of ids first rises by a minimum step, and at least to the state's time in
     /// milliseconds. Then the milliseconds from that time until now are added to it. So two
@@ -89,8 +89,9 @@ extension MembershipMachine {
         apps.audit.skip(to: jump(from: apps.audit.count))
     }
 
-    /// Converts a time to an id: the milliseconds since 2020. That keeps chat ids below 2^40, which
-    /// leaves bits for threads within the 2^53 that clients can handle.
+    /// Converts a time to an id: the milliseconds since 2020. Counting from 2020 keeps chat ids
+    /// below 2^40, which leaves room for threads. The time is capped, because clients need numbers
+    /// below 2^53.
     private static func id(at time: WallTime) -> UInt64 {
         let milliseconds = min(UInt64(clamping: time.milliseconds), 1 << 43)
         return milliseconds - min(milliseconds, 1_577_836_800_000)

@@ -2,7 +2,7 @@ public import Base
 
 /// A change that could hand an account to somebody else, or lock its user out.
 public enum AccessChange: Hashable, Sendable {
-    /// Removes devices, disables or deletes the account, or sets a password for the operator.
+    /// Removes devices, disables or deletes the account, or lets the operator set its password.
     /// Unlike the plain `AccountCommand`, this change can require the user's password, and can
     /// invalidate mailed codes and earlier assertions.
     case account(AccountCommand.Change)

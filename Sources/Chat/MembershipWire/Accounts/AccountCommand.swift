@@ -24,8 +24,8 @@ public struct AccountCommand: Hashable, Sendable {
         case setPassword(hash: Bytes, replacing: PasswordMark?, keeping: DeviceID?)
         case setDisabled(Bool)
         case editProfile(ProfileChange)
-        /// Deletes the account. One command leaves only a limited number of group chats, so the
-        /// caller must send it again until the reply is `revoked`.
+        /// Deletes the account. One command takes the user out of only a limited number of group
+        /// chats, so the caller must send it again until the reply is `revoked`.
         case delete
         /// Like `delete`, but also removes the name and the copies of the user's messages in
         /// reports. It works on an account that is already deleted, too.

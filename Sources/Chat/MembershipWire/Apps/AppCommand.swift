@@ -9,8 +9,8 @@ public enum AppCommand: Hashable, Sendable {
     /// If the account exists, it is returned unchanged. `name` and `hash` are both empty for an
     /// account without a password.
     case createUser(AppUser, name: String, hash: Bytes)
-    /// Like `createDirect`, it returns the existing chat if one has this external id. `time` is
-    /// when an imported chat began.
+    /// This command and `createDirect` return the existing chat if one has this external id. `time`
+    /// is when an imported chat began.
     case createGroup(CreateGroup, external: Bytes, time: WallTime? = nil)
     case createDirect(actor: UserID, other: UserID, external: Bytes, time: WallTime? = nil)
     case editProfile(UserID, ProfileChange, avatar: Bytes)

@@ -19,7 +19,7 @@ public struct CallContext: Hashable, Sendable {
 /// Redirects a command to another partition.
 public struct Referral: Hashable, Sendable {
     public let partition: PartitionID
-    /// The user or chat to which the command's unique key, such as a name, belongs.
+    /// The user or chat to which the command is redirected, such as the owner of a name.
     public var id: UInt64?
     /// The group chat that a creation has found or made, if another membership group stores it.
     public var chat: FoundChat?

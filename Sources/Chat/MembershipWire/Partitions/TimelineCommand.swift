@@ -10,8 +10,9 @@ public enum TimelineCommand: Hashable, Sendable {
     /// Puts a repair of each chat into the outbox. The digests describe the chats as their message
     /// group has them.
     case repair([ChatDigest])
-    /// Records that the reconciliation with this message group, or the resynchronisation of this
-    /// membership group, is done. The timeline is that of the named group.
+    /// Records that the repair after a loss is done for the named group: the reconciliation if that
+    /// is a message group, or the resynchronisation if it is a membership group. The timeline is
+    /// that of the named group.
     case agree(ReplicaGroupID, Timeline)
 }
 

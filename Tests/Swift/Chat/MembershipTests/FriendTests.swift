@@ -158,7 +158,7 @@ struct FriendTests {
         try registry.deliverAll()
         #expect(try registry.change(1, .block(UserID(2))) == pending(1, 2))
         #expect(registry.records.map(\.action) == [.mayWrite(UserID(2), false)])
-        // A repeat waits for the same change.
+        // A retry waits for the same change.
         #expect(try registry.change(1, .block(UserID(2))) == pending(1, 2))
         try registry.deliverAll()
         #expect(try registry.change(1, .block(UserID(2))) == settled(1, 2, at: 20))

@@ -79,7 +79,7 @@ struct KeyPackageTests {
             return all.compactMap(\.bytes.text).joined(separator: " ")
         }
 
-        /// Of each of Anna's devices that has a stock.
+        /// The number of one-time packages of each of Anna's devices that has a stock.
         mutating func counts() throws -> [UInt8] {
             let answer = try cluster.lookUp(.chatList(user: anna, since: .zero))
             guard case .chatList(let list) = answer else {

@@ -10,7 +10,7 @@ struct Registry {
     var index: UInt64 = 0
     /// Log time, in milliseconds since 1970.
     var now: Int64 = 1_700_000_000_000
-    /// Of the last command.
+    /// The effects of the last command.
     var effects: [MembershipEffect] = []
     /// Changes that are announced and not yet delivered, in order.
     var announced: [MembershipChange] = []

@@ -15,7 +15,7 @@ struct AccessScene {
 
     var cluster = SplitRegistry()
     let anna: UserID
-    /// With four groups, he is not in Anna's.
+    /// With four membership groups, Ben is in another one than Anna.
     let ben: UserID
     var terms = LogInTerms(ip: "203.0.113.7")
     /// Those that have come with replies, since the test cleared them.

@@ -34,11 +34,11 @@ struct AnswerTests {
             let atAnswer = try Sight(crowd)
             try crowd.cluster.settle()
             if case .refused? = crowd.replies.last?.reply { continue }
-            // Nobody waits for the notes of `answered`.
+            // Nobody waits for the cross-partition commands of `answered`.
             if case .answered = command { continue }
             let atRest = try Sight(crowd)
             #expect(atRest.facts == atAnswer.facts, "\(command)")
-            // As in a whole group, a repeat need not wait for each change, such as an heir's.
+            // As in a whole group, a retry need not wait for each change, such as an heir's.
             if !isRepeat { #expect(atRest.versions == atAnswer.versions, "\(command)") }
             if command.setsRight { #expect(atRest.barred == atAnswer.barred, "\(command)") }
         }

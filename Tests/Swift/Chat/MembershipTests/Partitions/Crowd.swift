@@ -10,7 +10,8 @@ import Testing
 let partitionSeeds = Array(
     1...(ProcessInfo.processInfo.environment["ROOKERY_SEEDS"].flatMap { UInt64($0) } ?? 5))
 
-/// Calls that overlap, while notes are late or repeated, and groups split and restart.
+/// Calls that overlap, while cross-partition commands are late or duplicated, and groups split and
+/// restart.
 struct Crowd {
     var values: RandomValues
     var cluster = SplitRegistry()
@@ -54,7 +55,7 @@ struct Crowd {
         throw SplitRegistry.Endless(what: "\(calls.map(\.request))")
     }
 
-    /// Runs one call, and returns at its answer, however many notes wait then.
+    /// Runs one call, and returns at its answer, however many cross-partition commands wait then.
     mutating func runAlone(_ command: MembershipCommand) throws {
         begin(command)
         for _ in 0..<20_000 {
@@ -64,7 +65,7 @@ struct Crowd {
         throw SplitRegistry.Endless(what: "\(command)")
     }
 
-    /// Commits a call whose node then gives up, and leaves its notes waiting.
+    /// Commits a call whose node then gives up, and leaves its cross-partition commands waiting.
     mutating func abandon(_ command: MembershipCommand) throws {
         var call = RunningCall(.record(command), among: cluster.shares)
         while try call.proceed(in: &cluster) == nil, !call.isPaused {}
@@ -130,7 +131,7 @@ struct Crowd {
         if !unblocks.contains(block) { try expectInForce(block) }
     }
 
-    /// Only what is applied by now counts: no further note travels.
+    /// Only what is applied by now counts: no further cross-partition command is delivered.
     private mutating func expectInForce(_ block: UserBlock) throws {
         guard case .account(let account) = try cluster.ask(block.by, .user(block.by)),
             !account.isDeleted

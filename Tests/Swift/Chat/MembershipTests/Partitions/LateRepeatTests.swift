@@ -6,7 +6,7 @@ import MembershipWire
 import Testing
 
 /// Each test runs a call and its opposite. Then the groups get all commands of the call again that
-/// a node may repeat after a lost reply.
+/// a node may retry after a lost reply.
 @Suite("A late repeat in the membership groups")
 struct LateRepeatTests {
     private var cluster = SplitRegistry()

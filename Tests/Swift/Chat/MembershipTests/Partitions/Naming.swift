@@ -38,7 +38,8 @@ struct Naming {
         return "\(label)(\(parts.joined(separator: " ")))"
     }
 
-    /// Whether the order of a list depends on the ids of chats, or on the way of notes.
+    /// Whether the order of a list depends on the ids of chats, or on when cross-partition commands
+    /// arrive.
     private static func followsIDs(_ list: Any) -> Bool {
         list is [ChatID] || list is [ListedChat] || list is [ClearedChat]
             || list is [ServerKey] || list is [MembershipEffect]

@@ -7,7 +7,7 @@ import Testing
 /// The bytes are those of a real history, damaged or sent to the wrong group.
 @Suite("Any bytes in a group with some of the partitions")
 struct PartitionBytesTests {
-    /// With notes that wait.
+    /// Groups in which cross-partition commands are queued.
     private func crowd(seed: UInt64) throws -> Crowd {
         var crowd = try Crowd(seed: seed)
         try crowd.run(100) { $0.call() }

@@ -8,7 +8,7 @@ struct KnownIDs {
     static let nobody: UInt64 = 1 << 62
 
     var users: [UserID] = []
-    /// Of each user.
+    /// The chats of each user, in the order of `users`.
     var chats: [[ChatID]] = []
     var devices: [[DeviceID]] = []
     var access: [AccessStatus?] = []
@@ -148,7 +148,8 @@ extension RandomValues {
         }
     }
 
-    /// One of each kind, but for those that concern one group, and for that of format 1.
+    /// One query of each kind, except those that are about a single membership group, and the one
+    /// from format 1.
     mutating func questions(at now: WallTime) -> [MembershipQuery] {
         let (user, chat) = (user(), chat())
         let pairs = users().map { UserBlock(by: $0, user: self.user()) }

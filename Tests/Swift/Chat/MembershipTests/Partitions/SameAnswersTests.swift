@@ -79,7 +79,8 @@ struct SameAnswersTests {
             admitNewUser()
         }
 
-        /// Nodes refuse that before. Only a split group would close the chat.
+        /// Whether a deleted account creates a direct chat. Nodes refuse such a call before it
+        /// reaches a group, and only a split group would close the chat.
         private func isDirectChatOfDeleted(_ command: MembershipCommand) throws -> Bool {
             switch command {
             case .createDirect(let actor, _), .privacy(.createDirect(let actor, _)),

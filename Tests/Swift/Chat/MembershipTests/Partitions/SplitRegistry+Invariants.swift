@@ -4,7 +4,7 @@ import Membership
 import MembershipWire
 import Testing
 
-/// What must hold when no call runs and no note waits.
+/// What must hold when no call runs and no cross-partition command waits.
 extension SplitRegistry {
     /// What the groups say about these users.
     mutating func facts(of users: [UserID]) throws -> [MembershipAnswer] {

@@ -5,13 +5,14 @@ import Membership
 import MembershipWire
 import Testing
 
-/// Several membership groups. The test decides when calls, notes and changes go on, and when a
-/// group splits.
+/// Several membership groups. The test decides when calls, cross-partition commands and changes go
+/// on, and when a group splits.
 struct SplitRegistry {
     struct Group {
         let share: GroupShare
         var registry: Registry
-        /// Of a successor: a replica that was restored from its first snapshot. Both behave alike.
+        /// For a successor, a second replica that was restored from its first snapshot. It must
+        /// behave like `registry`.
         var twin: Registry?
     }
 
@@ -38,10 +39,10 @@ struct SplitRegistry {
         var devices: [DeviceChange] = []
     }
 
-    /// Those that serve, in the order of their partitions.
+    /// The groups that have not split, in the order of their partitions.
     var groups: [Group]
     var now = Registry().now
-    /// Of all groups, since the test cleared them.
+    /// The effects of all groups, since the test cleared them.
     var effects: [MembershipEffect] = []
     var parcels: [Parcel] = []
     /// All that the groups were told and asked, since the test cleared it.
@@ -123,9 +124,9 @@ struct SplitRegistry {
         #expect(groups[place].registry.machine.snapshot.encode() == bytes)
     }
 
-    // MARK: Notes and changes
+    // MARK: Cross-partition commands and changes
 
-    /// Nil if no note waits.
+    /// Nil if no cross-partition command waits.
     func parcel(from sender: Int, to receiver: Int) -> Parcel? {
         let share = groups[receiver].share
         return groups[sender].registry.machine.crossPartitionBatch(for: share.partitions).map {
@@ -156,7 +157,7 @@ struct SplitRegistry {
         return true
     }
 
-    /// Delivers until no note and no change waits.
+    /// Delivers until no cross-partition command and no change waits.
     mutating func settle() throws {
         for _ in 0..<1_000 {
             let chats = machines.flatMap(\.chatsInOutbox)
@@ -200,7 +201,7 @@ struct SplitRegistry {
         return .reply(reply.with(decision: reply.decision.settled))
     }
 
-    /// Runs a call alone. Notes travel only while it pauses.
+    /// Runs a call alone. Cross-partition commands are delivered only while it pauses.
     mutating func run(_ request: AccountCall.Request) throws -> AccountCall.Outcome {
         var call = RunningCall(request, among: shares)
         for _ in 0..<1_000 {
