@@ -111,6 +111,9 @@ extension SimulatedCluster {
 
     /// A process measures its disk once a second, and at once when the nemesis has changed it.
     mutating func measureDisk(_ node: Int) {
+        if nodes[node].staysFull, let capacity = nodes[node].capacityBytes {
+            nodes[node].capacityBytes = min(capacity, nodes[node].disk.usedBytes)
+        }
         nodes[node].nextMeasurement = now.advanced(by: Nanoseconds.second)
         notify(node, .diskMeasured(nodes[node].space))
     }

@@ -76,6 +76,8 @@ struct SimulatedNode: Sendable {
     var startsFailUntil: WorldTime = .start
     /// The size of the disk; nil if it is never full.
     var capacityBytes: Int?
+    /// Another program takes whatever space the node frees.
+    var staysFull: Bool = false
     /// The number of the disk's inodes; nil if there is no limit.
     var capacityFiles: Int?
     /// When the process measures its disk again.

@@ -28,7 +28,7 @@ struct ClusterBlueprint: Sendable {
         var settings = Self.ordinarySettings()
         if hasSmallLimits { Self.shrink(&settings, &random) }
         // At one entry for each round trip of 220 ms, a follower could never catch up.
-        if hasSmallLimits, plan.hasRegions { settings.replica.raft.windowAppendsMaximum = 8 }
+        if hasSmallLimits, plan.hasRegions { Self.allowForDistance(&settings) }
         if hasSmallLimits { Self.shrinkHistory(&settings, chance) }
         // Plans with scenes or phones keep the default limits. Their checkers expect exact unread
         // counts, and beyond these limits the counts are only bounds.
@@ -229,6 +229,13 @@ struct ClusterBlueprint: Sendable {
         settings.history.stepBytes = random.choice(of: [256, 64 << 10])
         settings.history.scrubInterval = .seconds(random.choice(of: [3, 10]))
         settings.history.answerTimeout = .milliseconds(500)
+    }
+
+    /// Between regions, the smallest limits would carry less than the clients write. A snapshot in
+    /// pieces of 256 bytes, one for each round trip, would be outdated whenever it has arrived.
+    private static func allowForDistance(_ settings: inout NodeSettings) {
+        settings.replica.raft.windowAppendsMaximum = 8
+        settings.replica.snapshotPartBytes = 4 << 10
     }
 
     private static func lowerLargeThreshold(

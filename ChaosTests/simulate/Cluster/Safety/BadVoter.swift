@@ -95,6 +95,7 @@ struct BadVoter: Caller {
         switch trouble {
         case .full, .nearlyFull:
             cluster.nodes[bad].capacityBytes = cluster.nodes[bad].disk.usedBytes
+            cluster.nodes[bad].staysFull = true
             cluster.measureDisk(bad)
         case .logHangs: cluster.nodes[bad].lanes[StorageLane.log.number].stalledUntil = never
         case .diskHangs:

@@ -60,7 +60,7 @@ extension Caller where World == Simulation {
     }
 
     mutating func heal(_ node: Int) {
-        cluster.nodes[node].capacityBytes = nil
+        (cluster.nodes[node].capacityBytes, cluster.nodes[node].staysFull) = (nil, false)
         // A node whose disk hangs is restarted, because the end of its pending sync is already
         // scheduled for the far future.
         let hangs = cluster.nodes[node].lanes.contains { $0.stalledUntil > cluster.now }
