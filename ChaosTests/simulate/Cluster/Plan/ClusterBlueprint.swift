@@ -27,7 +27,6 @@ struct ClusterBlueprint: Sendable {
         hasSmallLimits = random.chance(plan.smallLimitsProbability) && !plan.has(.overload)
         var settings = Self.ordinarySettings()
         if hasSmallLimits { Self.shrink(&settings, &random) }
-        // At one entry for each round trip of 220 ms, a follower could never catch up.
         if hasSmallLimits, plan.hasRegions { Self.allowForDistance(&settings) }
         if hasSmallLimits { Self.shrinkHistory(&settings, chance) }
         // Plans with scenes or phones keep the default limits. Their checkers expect exact unread
@@ -231,8 +230,8 @@ struct ClusterBlueprint: Sendable {
         settings.history.answerTimeout = .milliseconds(500)
     }
 
-    /// Between regions, the smallest limits would carry less than the clients write. A snapshot in
-    /// pieces of 256 bytes, one for each round trip, would be outdated whenever it has arrived.
+    /// With one entry for each round trip of 220 ms, a follower could never catch up. Nor could it
+    /// with 256 bytes of a snapshot for each round trip: the snapshot would arrive outdated.
     private static func allowForDistance(_ settings: inout NodeSettings) {
         settings.replica.raft.windowAppendsMaximum = 8
         settings.replica.snapshotPartBytes = 4 << 10
