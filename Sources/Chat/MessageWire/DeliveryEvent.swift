@@ -6,8 +6,8 @@ public enum DeliveryEvent: Hashable, Sendable {
     /// `entry` was added to a chat. `readers` are the members as of that entry, in order. `removed`
     /// can read nothing from this entry on.
     case appended(chat: ChatID, entry: ChatEntry, readers: [UserID], removed: UserID?)
-    /// A user's positions moved forward to these values. `others` are the other members who get a
-    /// receipt, of `membersCount` in all.
+    /// A user's positions moved forward to these values, and `left` is what remains unread.
+    /// `others` are the other members who get a receipt, of `membersCount` in all.
     case marked(
         Mark, left: UnreadCounts = UnreadCounts(), others: [UserID] = [], membersCount: UInt16 = 0)
     case threadChanged(ThreadUpdate)

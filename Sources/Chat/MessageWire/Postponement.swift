@@ -1,8 +1,8 @@
 public import Base
 
-/// Records that a reader which sends notifications is done with a chat up to `through`, except for
-/// some members whose notification is postponed. That statement stays true, so it does no harm if
-/// it arrives late or twice.
+/// Records that the sender of notifications (a hook's reader) is done with a chat up to `through`,
+/// except for some members. Their notification is postponed, because they seem to be using the app.
+/// That statement stays true, so it does no harm if it arrives late or twice.
 public struct Postponement: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var through: SequenceNumber

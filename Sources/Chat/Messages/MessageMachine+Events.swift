@@ -8,8 +8,9 @@ extension MessageMachine {
     /// Changes up to this log index have no events any more: their entries have left memory.
     public var forgottenThrough: LogIndex { chats.forgottenThrough }
 
-    /// Adds the events for those readers for whom `isHere` holds. A change becomes two events if
-    /// only some of these readers may see the entry's content.
+    /// Adds the events for the readers on one node: `isHere` says whether a user is connected
+    /// there. A change becomes two events if only some of these readers may see the entry's
+    /// content.
     public func addEvents(
         of change: AppliedChange, where isHere: (UserID) -> Bool, to events: inout [DeliveryEvent]
     ) {
@@ -26,11 +27,13 @@ extension MessageMachine {
                     ? state.entries.encoded(at: seq) : nil
             }
             guard let stored else {
+                // The entry may have been edited, deleted or erased since, or may have expired.
                 return events += presentEvents(at: seq, of: chat, here, removed: removedHere)
             }
             events.append(
                 .appended(chat: chat, entry: stored.decoded, readers: here, removed: removedHere))
         case .marked(let mark, let left, hasReceipt: true):
+            // `left` is what the user has left unread in the chat.
             if let event = event(of: mark, left: left, where: isHere) { events.append(event) }
         case .marked(let mark, let left, hasReceipt: false):
             let hasRead = mark.read != nil || mark.threadRead != nil
@@ -107,6 +110,10 @@ extension MessageMachine {
         return events.count
     }
 
+    /// The event that tells how far a user has received and read a chat. It goes to that user's
+    /// devices, and as a receipt to other members. Nil if none of these users is on the node.
+    ///
+    /// - Parameter left: what the user has left unread in the chat.
     private func event(
         of mark: Mark, left: UnreadCounts, where isHere: (UserID) -> Bool
     ) -> DeliveryEvent? {
@@ -132,6 +139,8 @@ extension MessageMachine {
         }
     }
 
+    /// The events for an entry as it is at present: with the edits, deletions, erasures and expiry
+    /// since it was stored. Readers who may not see an edit's text get a second event without it.
     @inline(never) private func presentEvents(
         at seq: SequenceNumber, of chat: ChatID, _ readers: [UserID], removed: UserID?
     ) -> [DeliveryEvent] {
@@ -165,6 +174,8 @@ extension MessageMachine {
         }
     }
 
+    /// The entry as it is at present, with its later edits or its deletion applied.
+    ///
     /// - Precondition: the entry was added after `forgottenThrough`.
     private func presentEntry(at seq: SequenceNumber, in history: ChatHistory) -> ChatEntry {
         var (cursor, present) = (EntryCursor(history), PresentEntries(history))

@@ -27,7 +27,9 @@ public enum ReplicaDirective: Sendable {
     indirect case lookUp(RequestID, any HistoryReading)
     /// Write the history file of a flush; report with `historyFlushWritten`.
     indirect case flushHistory(any PendingFlush)
-    /// The durable snapshot includes this flush, so the history files up to it may now be merged.
+    /// The durable snapshot now includes this flush, so a restart will keep what the history files
+    /// (runs) hold up to it. The files themselves need not stay: from now on they may be merged.
+    /// Later files may not, because a restart trusts files only as far as its snapshot reaches.
     case keepRuns(through: HistoryFlush)
     /// A received snapshot needs the history files up to this flush; report with `runsArrived` or
     /// `runsOutdated`. Nil means that no snapshot waits any more.
@@ -57,6 +59,7 @@ public enum ReplicaDirective: Sendable {
 
 /// What waits for records to be durable.
 public enum AwaitedRecords: Hashable, Sendable {
+    /// The records of a write that Raft has asked for, such as log entries or a vote.
     case write(WriteToken)
     /// The record of a snapshot that this node has made.
     case kept(SnapshotPosition)

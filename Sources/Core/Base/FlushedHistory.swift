@@ -2,7 +2,8 @@
 //
 // A message group cannot keep all entries of its chats in memory. From time to time it flushes them
 // to an immutable history file, as an LSM tree flushes its memtable. The code calls such a file a
-// run, and calls the entries that are still in memory open.
+// run, and calls the entries that are still in memory open. What remains of a chat without
+// its entries, such as its members and their positions, is packed into a few bytes, its row.
 
 /// Identifies a flush: the command at which a group's entries move from memory to a history file.
 public struct HistoryFlush: Hashable, Sendable {
@@ -120,6 +121,8 @@ public struct FlushedPlace: Hashable, Error {
     }
 
     public init(_ part: AttachmentPart) {
+        // An attachment belongs to no chat here. `route` is its id as a chat id, which leads to the
+        // message group that stores it.
         chat = part.attachment.route
         seq = SequenceNumber(1)
         flush = part.flush
@@ -167,7 +170,8 @@ public protocol PendingFlush: Sendable {
     /// Returns the chunks in ascending order of chat and position, and nil after the last.
     mutating func nextChunk() -> EntryChunk?
 
-    /// Packs what remains of the chats without their entries, for `ReplicatedMachine.adopt`.
+    /// Packs the state of each chat, without its entries, into a short string of bytes: the chat's
+    /// row. `ReplicatedMachine.adopt` takes the result.
     func packRows() -> any Sendable
 
     /// What the flush changes on the disk besides adding its history file.
@@ -185,8 +189,12 @@ public protocol HistoryPurge: Sendable {
     /// deleted before that flush.
     var generation: UInt64 { get }
 
-    /// The oldest flush whose entries must be rewritten by any purge that was ordered after
-    /// `flush`, up to and including this purge.
+    /// How far back history files must be rewritten, if they have had all purges up to `flush`.
+    ///
+    /// A file may have missed earlier purges, so all that were ordered after `flush` count, and not
+    /// only this one. The result is the oldest flush whose entries one of them changes. Suppose
+    /// that the purge of flush 10 reaches back to flush 3, and this one, of flush 12, to flush 8.
+    /// Then the result is 3 for `flush` 9, and 8 for `flush` 10.
     ///
     /// - Precondition: `flush < generation`.
     func lowestFlush(ofPurgesAfter flush: UInt64) -> UInt64
@@ -204,7 +212,9 @@ extension HistoryPurge {
     public func lowestFlush(ofPurgesAfter flush: UInt64) -> UInt64 { 0 }
 }
 
+/// What a flush changes on the disk besides adding its history file.
 public struct FlushChanges: Sendable {
+    /// The attachment parts that this flush moves from memory to files of their own.
     public var addedParts: [(part: AttachmentPart, bytes: Bytes)] = []
     /// Attachment parts of earlier flushes that are no longer needed.
     public var removedParts: [AttachmentPart] = []
@@ -246,7 +256,8 @@ public struct FlushedContents: Sendable {
 /// The result of `ReplicatedMachine.adopt`: the state at a flush whose history file is written.
 public struct AdoptedFlush: Sendable {
     public let snapshot: any MachineSnapshot
-    /// About the size of the snapshot.
+    /// About the size of the snapshot in bytes: the packed chats (rows) and the rest of the state.
+    /// A replica saves a snapshot when its log has grown by more than this since the last one.
     public let rowBytes: Int
     /// What the state no longer needs. A worker frees it.
     public let released: any Sendable

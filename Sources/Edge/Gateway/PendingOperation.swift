@@ -8,6 +8,7 @@ import MessageWire
 enum PendingOperation: Sendable {
     // Most cases are indirect, so that those of the hot path stay small and quick to copy.
     indirect case operation(any RunningOperation, RequestContext)
+    /// A look-up for the check of a server key: of the key, or of the user for whom it acts.
     indirect case key(KeyCheck)
     /// An operation that waits for an issuer's worker.
     indirect case signature(any RunningOperation, RequestContext)
@@ -24,12 +25,13 @@ enum PendingOperation: Sendable {
     /// The look-up of the author of a deleted message, for the audit log.
     indirect case deleted(Post, RequestContext)
     indirect case download(Download, RequestContext)
+    /// The command that stores one part of an uploaded attachment.
     indirect case part(PendingPart, since: Instant)
     /// The refusal of a call that revokes tokens, until all nodes know of earlier revocations.
     indirect case refusal(ErrorReport, RequestContext)
     /// The look-up of the account that is to get a mailed code. The client is already answered.
     case code(AccountCode.Purpose)
-    /// Nobody waits for the answer.
+    /// Nobody waits for the answer, so it is ignored.
     case unanswered
 
     // Sessions.
@@ -37,6 +39,7 @@ enum PendingOperation: Sendable {
     case join(ConnectionID)
     /// The query for what a user may have missed of a replica group's stream.
     case updates(UserID, ReplicaGroupID)
+    /// A step in finding out which chats have come back from a user's archive.
     indirect case archive(ArchiveReview)
 
     // Requests for things that clients can do without if the request fails.
@@ -44,6 +47,7 @@ enum PendingOperation: Sendable {
     case lostHome
     /// The query for whose presence a session may see.
     case watch(ConnectionID)
+    /// The query for who gets a `typing` frame, or a `signal` frame with an app's own data.
     indirect case signal(PendingSignal)
     /// The query for which of these recipients must not get a signal because of a block.
     indirect case audience(PendingSignal, [UserID])

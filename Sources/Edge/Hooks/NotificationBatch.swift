@@ -24,7 +24,9 @@ struct NotificationBatch: Sendable {
         var isOnlyJoin = false
         /// Whether the member gets a silent event, which has a new unread total and no message.
         var isSilent = false
-        /// Whether the id of the silent event needs the time, because `after` may not have moved.
+        /// Whether the silent event's id must include the time. The id is otherwise made of the
+        /// chat, `after` and the device. But the total can change while `after` stays the same, as
+        /// when the member reads a thread, and the new event would then look like a duplicate.
         var needsTime = false
         /// Whether the silent event is left out if it would have no total.
         var needsTotal = false
@@ -44,12 +46,17 @@ struct NotificationBatch: Sendable {
 
     private enum Phase: Sendable { case devices, messages, names, totals }
 
+    /// The notification for one member, while the batch collects what it shows.
     private struct Notice: Sendable {
         let member: Member
+        /// What the message group is asked, to find the message to show.
         let wanted: WantedNotice
         let devices: [PushDevice]
+        /// Which of the user's chats and messages count for the unread total.
         let counted: ShownChats
+        /// The partitions with the user's chats. Their message groups are asked for the total.
         let partitions: [PartitionID]
+        /// The friends who may have added the user to a group chat within the last day.
         let addingFriends: [UserID]
         var message: NoticeMessage?
 
@@ -64,6 +71,7 @@ struct NotificationBatch: Sendable {
 
     let members: [Member]
     private let group: ReplicaGroupID
+    /// Where the notifications go. It decides which devices are served, and makes their events.
     private let target: NotificationTarget
     private var phase = Phase.devices
     /// Whether the batch has asked for unread totals and has not got them.
@@ -87,6 +95,7 @@ struct NotificationBatch: Sendable {
         return .ask(.lookUp(.filteringRecipients(among: users, at: time)))
     }
 
+    /// Takes the answer to the last step's request, and returns the next step.
     mutating func next(_ answer: ClusterResponse?) -> Step {
         switch (phase, answer) {
         case (.devices, .found(.filteringRecipients(let recipients))):

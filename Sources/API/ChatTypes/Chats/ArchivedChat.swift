@@ -3,7 +3,8 @@ public import Base
 /// A chat that a user has archived until its next message.
 public struct ArchivedChat: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
-    /// The chat is archived until its activity passes this point.
+    /// The place in the chat's history at which the user archived it. A message after that place
+    /// brings the chat back from the archive.
     public var point: ActivityPoint
 
     public init(chat: ChatID, point: ActivityPoint) {

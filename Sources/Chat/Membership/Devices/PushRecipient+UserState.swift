@@ -17,6 +17,8 @@ extension PushRecipient {
             mentionsOnly: chats(\.notifiesMentionsOnly),
             uncounted: chats { !$0.mayBeCounted(at: now) }
         )
+        // The chats that are archived only until their next message. `point` is the place in the
+        // chat's history after which a message brings the chat back from the archive.
         archived = state.settings.compactMap { chat, own in
             own.returnsAfter(at: now).map { ArchivedChat(chat: chat, point: $0) }
         }
@@ -25,6 +27,7 @@ extension PushRecipient {
 
 extension FilteringRecipient {
     init(_ recipient: PushRecipient, _ state: UserState) {
+        // The chats whose history the user has cleared, which hides it from this user only.
         let cleared = state.settings.filter { $0.value.hiddenThrough > .zero }
         self.init(
             recipient, blocked: state.friends.blocked,
@@ -35,6 +38,8 @@ extension FilteringRecipient {
 extension RequestedChats {
     init(to user: UserState, at now: WallTime) {
         self.init()
+        // The friends who may have added the user to a group chat within the last day. The account
+        // keeps them in one list with the senders of chat requests, so pick out the friends.
         addingFriends = user.privacy.recentSenders(at: now).filter {
             user.friends.relations[$0] == .friend
         }

@@ -14,6 +14,7 @@ public struct ChatSettings: Hashable, Sendable {
     public var archivedAt: ActivityPoint?
     /// The user has cleared the chat up to and including this entry.
     public var hiddenThrough = SequenceNumber.zero
+    /// Set if the chat is a chat request that the user has not accepted. It may have been declined.
     public var request: ChatRequest?
 
     public init() {}
@@ -26,8 +27,9 @@ public struct ChatSettings: Hashable, Sendable {
         isCounted(at: now) || returnsAfter(at: now) != nil
     }
 
-    /// A message after this point brings the chat back from the archive. Nil if the chat is not
-    /// archived, or if no message would bring it back now.
+    /// For a chat that is archived until its next message: the place in its history after which a
+    /// message brings it back from the archive. Nil for any other chat, and also while the chat is
+    /// muted or is a declined chat request, because no message brings it back then.
     public func returnsAfter(at now: WallTime) -> ActivityPoint? {
         mutedUntil <= now && request?.isDeclined != true ? archivedAt : nil
     }

@@ -23,6 +23,7 @@ public struct PushRecipient: Hashable, Sendable, ByteCodable {
     public var user: UserID
     public var devices: [PushDevice]
     public var muted: [ChatID]
+    /// Chats that notify only of messages that mention the user.
     public var mentionsOnly: [ChatID]
     /// Chats that unread totals leave out.
     public var uncounted: [ChatID]
@@ -62,6 +63,7 @@ public struct FilteringRecipient: Hashable, Sendable, ByteCodable {
     public var recipient: PushRecipient
     /// The users whom this user has blocked. This list and `cleared` are ascending.
     public var blocked: [UserID]
+    /// The chats whose history the user has cleared, each with the last hidden entry.
     public var cleared: [ClearedChat]
     /// This field is encoded by `MembershipAnswer`, so that answers without chat requests keep the
     /// bytes of earlier formats.

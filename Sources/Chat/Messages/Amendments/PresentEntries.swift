@@ -2,14 +2,16 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// Applies later edits, deletions and reactions to the entries of one chat, for one reader. Stored
-/// entries are not changed by these, so all code that shows, counts or passes on a message calls
-/// `show`.
+/// Shows the entries of one chat as they are at present, for one reader: with their later edits,
+/// deletions and reactions (amendments) applied. Stored entries are not changed by these, so all
+/// code that shows, counts or passes on a message calls `show`.
 struct PresentEntries {
     var amendments: AmendmentCursor
     private var edits: EntryCursor
+    /// The position of the chat's newest amendment. No later entry can have been amended.
     private let lastAmendment: SequenceNumber
     private let reader: UserID?
+    /// The first entry that the reader may read.
     private let first: SequenceNumber
     /// Set by a caller that cannot read files. An edit from before format 3 is then shown without
     /// checking whether its message has expired.

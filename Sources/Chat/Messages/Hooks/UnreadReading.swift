@@ -5,6 +5,7 @@ internal import MessageWire
 /// has joined within it. This only selects the members for whom a notification is worth checking
 /// (`NoticeReading`), so it ignores blocks and expiry.
 struct UnreadReading: EntryReading {
+    /// A span of one chat's entries, and what is needed of that chat's state to check it.
     struct Source: Sendable {
         var span: ChatSpan
         let isDirect: Bool
@@ -12,8 +13,12 @@ struct UnreadReading: EntryReading {
         let recent: RecentMessages?
         let history: ChatHistory
 
-        /// Divides the work: the postponed members are checked for the whole span, and the others
-        /// only for the entries after the postponement.
+        /// Leaves out the work that is done already.
+        ///
+        /// A notification is postponed while its member seems to be using the app. A `Postponement`
+        /// names these members, and says up to which entry all others have been dealt with. So the
+        /// postponed members are checked for the whole span, and the others only for the later
+        /// entries.
         func parts(leftBy postponement: Postponement?) -> [Source] {
             guard let postponement, postponement.through > span.after else { return [self] }
             let users = Set(postponement.users)
@@ -24,6 +29,7 @@ struct UnreadReading: EntryReading {
             return postponement.through < span.through ? [postponed, others] : [postponed]
         }
 
+        /// Finds the unread messages from the chat's state alone, without reading entries.
         fileprivate func found(in recent: RecentMessages) -> [UnreadMessage] {
             let messages = recent.messages(after: span.after)
             let inSpan = messages.prefix { $0.seq <= span.through }
@@ -36,6 +42,7 @@ struct UnreadReading: EntryReading {
             }
         }
 
+        /// The member's addition to a group chat, if it lies in the span. It may notify too.
         private func join(of member: MemberState) -> UnreadMessage? {
             guard !isDirect, member.joined > span.after, member.joined <= span.through else {
                 return nil
@@ -46,7 +53,9 @@ struct UnreadReading: EntryReading {
             return join
         }
 
-        /// Reads the entries of a chat that has had no command in format 4.
+        /// Finds the unread messages by reading the chat's entries. This is for a chat whose state
+        /// has no `RecentMessages`. A chat gets that list with its first command after the cluster
+        /// has reached format 4 (`ClusterFormat`).
         fileprivate func found(_ load: ChunkLoader) throws(FlushedPlace) -> [UnreadMessage] {
             var (all, cursor) = ([UnreadMessage](), EntryCursor(history))
             let last = try cursor.lastMessage(upTo: min(span.through, history.head), load)
@@ -72,6 +81,7 @@ struct UnreadReading: EntryReading {
 
     let sources: [Source]
 
+    /// The node's main thread may answer this itself, unless a history file is needed.
     var isQuick: Bool { true }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
@@ -88,16 +98,18 @@ struct UnreadReading: EntryReading {
 }
 
 extension MemberState {
-    /// The newest position in the member's `OlderMessages`, over the main conversation and all
-    /// threads.
+    /// The newest position in the member's `OlderMessages`, which sum up the unread messages that
+    /// have left `RecentMessages`. It covers the main conversation and all threads.
     fileprivate var lastOlder: SequenceNumber {
         threads.reduce(main.older?.last ?? .zero) { max($0, $1.position.older?.last ?? .zero) }
     }
 }
 
 extension EntryCursor {
-    /// The newest message up to `last` that the member has not written. It skips only the member's
-    /// own messages after `read`, because the state lists no others.
+    /// The newest message up to `last` that the member has not written.
+    ///
+    /// `member.own` lists the member's own messages only after the read position. So a result at or
+    /// before that position may be the member's own. That does no harm, because it is not unread.
     fileprivate mutating func message(
         notOf member: MemberState, upTo last: SequenceNumber?, _ load: ChunkLoader
     ) throws(FlushedPlace) -> SequenceNumber? {

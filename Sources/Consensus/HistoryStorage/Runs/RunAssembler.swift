@@ -5,12 +5,19 @@ import LogStorage
 /// replicas as possible. It checks every byte, so it need not trust any source, and each source may
 /// be damaged.
 ///
+/// A history file keeps its entries in blocks, and has a directory of two levels (`RunLayout`). A
+/// page of the directory lists some blocks with their checksums. The table lists all pages with
+/// their checksums, and the footer has the table's place and checksum. So the assembler gets the
+/// footer and the table first, and each page before its blocks.
+///
 /// - If this node has a damaged copy of the history file, the table and each page and block come
 ///   from that copy, unless their checksum is wrong.
 /// - Otherwise a block begins with the chunks that other files of this node have (its donors), and
 ///   only its rest is fetched. If its checksum is wrong then, the chunks may be of another history
 ///   or purge, and the whole block is fetched.
 /// - What was fetched whole and is wrong stays wanted, so that the next replica can supply it.
+///
+/// These are the stages. In `directories`, the assembler gets the next few pages.
 ///
 ///     own table ──▶ footer ◀──▶ table ──▶ directories ◀──▶ blocks ──▶ end
 struct RunAssembler: Sendable {
@@ -31,12 +38,17 @@ struct RunAssembler: Sendable {
     }
 
     private enum Stage: Sendable {
+        /// Asks first for the page or block at which the last attempt failed.
         case obstacle(Segment)
+        /// Tries the table and the footer of this node's own copy.
         case ownTable
         case footer
         case table(Range<Int>)
+        /// Gets these pages of the directory. There is one segment for each page.
         case directories([PagePlace], [Segment])
+        /// Gets the blocks that those pages list. The segments include the pages, in file order.
         case blocks([Segment])
+        /// Writes the table and the footer.
         case end
     }
 
@@ -71,14 +83,18 @@ struct RunAssembler: Sendable {
     }
 
     private let file: RunFile
+    /// About how many bytes of blocks one step handles.
     private let stepBytes: Int
     private let donors: [Run]
-    /// Whether this node has a damaged or unconfirmed copy of the same file.
+    /// Whether this node already has a file of the same name, which the assembler then repairs.
+    /// That copy is damaged, or no replica has confirmed yet that it belongs to the group's history
+    /// (`RunSet.ahead`).
     private let hasCopy: Bool
     private var chunks: DonorChunks
     private var stage = Stage.ownTable
     /// How many bytes of the new file are written.
     private var offset: Int
+    /// The pages that the table lists and that no step has begun yet.
     private var pages: ArraySlice<PagePlace> = []
     /// The footers of all copies so far. One copy may have the right footer, and another one the
     /// right table.
@@ -105,8 +121,9 @@ struct RunAssembler: Sendable {
         case .ownTable, .obstacle, .directories, .blocks: segments.map(\.missing)
         case .footer: [footerRange]
         case .table(let range): [range]
-        // Asking for the last bytes tells the source that it need not keep the file any longer. A
-        // repair does not ask, so that it cannot fail for lack of an answer.
+        // The footer is known by now. Asking for it again only tells the source that it need not
+        // keep the file any longer. A node that repairs its own copy does not ask, so that the
+        // repair cannot fail for lack of an answer.
         case .end: hasCopy ? [] : [footerRange]
         }
     }
@@ -221,6 +238,7 @@ struct RunAssembler: Sendable {
         return false
     }
 
+    /// Goes on to the next pages, whose blocks have about `stepBytes`, or to the end.
     private mutating func beginPages(in files: some RunFiles) {
         let start = pages.first?.blocks.lowerBound ?? 0
         let next = Array(pages.prefix { $0.blocks.lowerBound - start < stepBytes })
@@ -229,6 +247,10 @@ struct RunAssembler: Sendable {
         stage = next.isEmpty ? .end : .directories(next, directories)
     }
 
+    /// Returns the blocks of these pages and the pages themselves, in file order, each with the
+    /// bytes that this node has of it.
+    ///
+    /// - Parameter directories: the contents of the pages.
     private mutating func plan(
         _ pages: [PagePlace], _ directories: [Segment], _ files: some RunFiles
     ) throws(RunDamage) -> [Segment] {

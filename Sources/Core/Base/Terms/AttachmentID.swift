@@ -26,7 +26,8 @@ public struct AttachmentID: Identifier, ByteCodable {
     /// The id as clients know it: `a-` and 16 hexadecimal digits.
     public var text: String { "a-" + HexDigits.encode(rawValue) }
 
-    /// The chat id by which requests about the attachment are routed to a message group.
+    /// The attachment's id as a chat id. Requests reach a message group by a chat id, so those
+    /// about the attachment are routed by this one. No such chat need exist.
     public var route: ChatID { ChatID(rawValue) }
 }
 
@@ -37,8 +38,10 @@ public struct AttachmentPart: Hashable, Comparable, Sendable {
     public static let bytesMaximum = 448 << 10
 
     public let group: ReplicaGroupID
+    /// The number of the flush that writes the part to its file.
     public let flush: UInt64
     public let attachment: AttachmentID
+    /// Where the part begins in the attachment, in bytes.
     public let offset: UInt32
     public let bytesCount: UInt32
     /// XXH64 of the bytes.

@@ -33,6 +33,7 @@ public struct StreamSocket: ~Copyable, Pollable {
         return stream
     }
 
+    /// The `type` argument of `socket(2)`: a stream that never blocks, and is closed on `exec`.
     static let kind = Int32(
         SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue)
 
@@ -128,6 +129,7 @@ public struct StreamSocket: ~Copyable, Pollable {
 }
 
 extension SocketAddress {
+    /// The address that a system call such as `getpeername` writes; nil if the call fails.
     static func filled(
         by call: (UnsafeMutablePointer<sockaddr>, UnsafeMutablePointer<socklen_t>) -> Int32
     ) -> SocketAddress? {
@@ -142,6 +144,7 @@ extension SocketAddress {
 
 /// The buffer that sockets read into, together with the TLS buffers. Each thread has one.
 public struct ReadBuffer: ~Copyable {
+    /// The memory that each read overwrites.
     let space: UnsafeMutableRawBufferPointer
     let tls = TLSBuffers()
 
@@ -156,7 +159,8 @@ public struct ReadBuffer: ~Copyable {
 
     /// Copies the first `count` bytes.
     public func bytes(_ count: Int) -> Bytes {
-        // An array that is made from raw bytes looks up its own type each time.
+        // Treat the memory as `UInt8` first. Making the array directly from a raw buffer is slower,
+        // because the Swift runtime then looks up the array's type on each call.
         withBytes(count) { Bytes([UInt8]($0.assumingMemoryBound(to: UInt8.self))) }
     }
 }

@@ -32,8 +32,10 @@ struct ArchiveWatch: Sendable {
 
     /// The users with a session here, except those known to have no chat archived until a message.
     private var users = HashTable<UserID, Watched>()
+    /// The users whose review is under way.
     private var running = HashTable<UserID, Bool>()
     private var reviews = DeadlineQueue<UserID>()
+    /// For each user, when the next muting of an archived chat ends. The chat may come back then.
     private var muteEnds = DeadlineQueue<UserID>()
 
     var isEmpty: Bool { users.isEmpty }
@@ -55,8 +57,8 @@ struct ArchiveWatch: Sendable {
         muteEnds.cancel(user)
     }
 
-    /// Corrects the settings of the returned chats in a list, and returns the commands that store
-    /// the corrections.
+    /// Finds the chats of a chat list that new activity has brought back from the archive, and
+    /// unarchives them in the list. Returns the commands that store this in the user's account.
     mutating func recordReturns(in list: inout ListedChats, at now: Moment) -> [ClusterRequest] {
         // Do not learn from the list while a review runs: a slow list can predate the archiving
         // that caused the review.
@@ -92,7 +94,7 @@ struct ArchiveWatch: Sendable {
             guard let time = own.archivedAt?.time else { continue }
             archived[chat] = own.mutedUntil
             // A muting may have ended while the user was away. That can bring the chat back without
-            // changing its row, so `sync` would not show it.
+            // changing its row in the chat list, so `sync` would not show it.
             if isFirst, own.mutedUntil > time, own.mutedUntil <= now.wall {
                 review(chat, of: user, at: now.monotonic + Self.delay)
             }

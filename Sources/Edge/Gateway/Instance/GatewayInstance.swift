@@ -26,7 +26,9 @@ public struct GatewayInstance: Sendable {
     var connections = ConnectionTable()
     var exchanges = SlotTable<ConnectionID, HTTPSession>()
     var sockets = SlotTable<ConnectionID, SocketSession>()
+    /// The sessions of clients that use long polling in place of a WebSocket.
     var polls = PollTable()
+    /// Passes a long-polling request on to the node that has its session.
     var relay = PollRelay()
     var clients: ClientTable
     var availability = Availability()
@@ -36,8 +38,11 @@ public struct GatewayInstance: Sendable {
     var operations: OperationFactory
     var pending = PendingRequests()
     var responses = HTTPResponses()
+    /// The files that the client port serves: the web client and the manual.
     var pages = StaticPages()
+    /// The messages that wait for the app's server to allow or refuse them.
     var checks = MessageChecks()
+    /// Sends codes and notices about accounts to the hooks and to the mail server.
     var notices: NoticeSender
     var uploads = UploadPace<PendingPart>()
     /// The downloads that wait until their client has read the previous bytes.
@@ -48,12 +53,17 @@ public struct GatewayInstance: Sendable {
     /// Which users have a session on which node. The leaders of message groups on this node use it
     /// to choose the nodes that get an entry.
     public internal(set) var connected: ConnectedUsers
+    /// The changes of this node's sessions that the other nodes have not been told yet.
     var unannounced = SessionChangeBatch()
+    /// Finds the chats in which a user may have missed pushed entries.
     var gaps: StreamGaps
     var presence = PresenceTracker()
     var receipts = ReceiptQueue()
+    /// Notices when a message brings a chat back from a user's archive.
     var archives = ArchiveWatch()
+    /// Each user's home node, which is where the user's devices are asked to connect.
     var homes: HomeNodes
+    /// The clients that are to be sent to their home nodes.
     var relocations: RelocationQueue
 
     public internal(set) var counters = GatewayCounters()
@@ -65,10 +75,10 @@ public struct GatewayInstance: Sendable {
     /// How many milliseconds the time that the nodes agree on is ahead of this node's clock.
     /// Clients are told the agreed time, and tokens are checked by it.
     public var clockOffsetMilliseconds: Int64 = 0
-    /// The time of the present event. Its wall time is the one that the nodes agree on.
+    /// The time of the current event. Its wall time is the one that the nodes agree on.
     private(set) var now = Moment(
         monotonic: Instant(nanoseconds: 0), wall: WallTime(milliseconds: 0))
-    /// The directives for the present event. Empty between events.
+    /// The directives for the current event. Empty between events.
     var directives: [GatewayDirective] = []
 
     /// - Parameter urls: the address of each node for clients, as `http://host:port`.
@@ -95,6 +105,7 @@ public struct GatewayInstance: Sendable {
     /// A separate stream of random numbers for secret seeds. Clients see numbers of `random`
     /// itself.
     private static let secretsStream: UInt64 = 1
+    /// The stream of random numbers for `checks`.
     static let checksStream: UInt64 = 2
 
     // MARK: - Clients
@@ -159,8 +170,12 @@ public struct GatewayInstance: Sendable {
 
     // MARK: - Answers
 
-    /// Whether `request` may wait briefly to be batched with others. Queries for typing and for
-    /// receipts may. Those for signals may not, because signals set up voice and video calls.
+    /// Whether `request` may wait briefly to be batched with others. Queries for typing indicators
+    /// and for receipts may, unless a batch of receipts is full.
+    ///
+    /// A `signal` frame carries an app's own data to the members of a chat, for example to set up a
+    /// voice call, so its queries may not wait. Typing indicators take the same path as signals,
+    /// and `isTyping` tells the two apart.
     public func isDeferrable(_ request: RequestID) -> Bool {
         let operation = pending[request]
         if case .signal(let signal)? = operation { return signal.isTyping }
@@ -177,6 +192,9 @@ public struct GatewayInstance: Sendable {
         if let operation = pending.take(request) {
             if case .list(var found) = answer {
                 if gaps.recordMissing(in: found, for: sessions) { askForMissed() }
+                // The list may show that new messages have brought chats back from the user's
+                // archive. Correct the list, and store that in the account. The client's answer
+                // does not wait for these commands, and their results are ignored.
                 for command in archives.recordReturns(in: &found, at: self.now) {
                     ask(command, .unanswered)
                 }
@@ -292,6 +310,8 @@ public struct GatewayInstance: Sendable {
 
     // MARK: - One event
 
+    /// Begins to handle an event. It borrows the caller's array of directives, and `end` returns
+    /// it.
     mutating func begin(at now: Moment, _ directives: inout [GatewayDirective]) {
         self.now = Moment(monotonic: now.monotonic, wall: agreedTime(at: now))
         swap(&self.directives, &directives)
@@ -301,6 +321,7 @@ public struct GatewayInstance: Sendable {
         swap(&self.directives, &directives)
     }
 
+    /// Sends a request to the cluster. `operation` says what to do with the answer.
     mutating func ask(_ request: consuming ClusterRequest, _ operation: consuming PendingOperation)
     {
         let id = pending.add(operation)

@@ -1,8 +1,8 @@
 public import Base
 
-/// Decides from the waiting times of unread clients whether the node is overloaded, and which
-/// clients are overdue, that is, have waited so long that their messages are refused. It holds the
-/// same clients as the `FairQueue`.
+/// Decides whether the node is overloaded, by how long clients wait until it reads their sockets.
+/// It also decides which clients are overdue, that is, have waited so long that their messages are
+/// refused. It holds the same clients as the `FairQueue`.
 ///
 /// The node is behind while many ordinary clients wait, and one of them has waited long. Time spent
 /// behind adds to the pressure, and all other time subtracts from it. At a pressure of 0.5 s the
@@ -17,22 +17,25 @@ public struct OverloadControl {
     }
 
     public enum ClientKind: Int, CaseIterable, Sendable {
-        /// A chat client that is quiet or brings real work (`ReadPattern.isOrdinary`). Only the
-        /// wait of these clients is a sign of overload.
+        /// A chat client that sends little at a time, or whose recent bytes have caused requests to
+        /// the cluster, as messages do (`ReadPattern.isOrdinary`). Only the wait of these clients
+        /// is a sign of overload.
         case ordinary
         case admin
         /// A connection that has never been read, so it may be the probe of a load balancer.
         case new
-        /// Any other client, such as a ZooKeeper client, or one that floods without bringing work.
-        /// The `FairQueue` may hold it back on purpose.
+        /// Any other client, such as a ZooKeeper client, or one that sends a flood of bytes that
+        /// cause no request to the cluster. The `FairQueue` may hold it back on purpose.
         case other
     }
 
+    /// With so many ordinary clients waiting, throughput matters more than latency.
     private static let backlogClientsCount = 32
     /// Up to this many waiting clients never count as an overload, however fast they send and
     /// however slow the node is.
     private static let toleratedClientsCount = 256
-    /// Below `overdueWait`, so that the node still counts as behind while refusals bound the wait.
+    /// The node is behind only if an ordinary client has waited this long. It is below
+    /// `overdueWait`, so that the node still counts as behind while refusals bound the wait.
     private static let toleratedWait: Duration = .milliseconds(100)
     private static let overdueWait: Duration = .milliseconds(200)
     /// A longer loop iteration is a stall of the disk or the process, and says nothing about the
@@ -50,9 +53,10 @@ public struct OverloadControl {
     /// The share of the thread's time for overdue clients. Refused messages come back, so without
     /// a limit their refusals would in the end take the time of all others.
     private static let overduePercent: Int64 = 20
-    /// The smaller share for overdue clients with a backlog. Their batches are the cheapest
-    /// messages to store, and a refused batch only comes back, with a check for duplicates for each
-    /// message.
+    /// Replaces `overduePercent` for a client with a backlog: several messages wait in its socket.
+    /// It is smaller, because refusing these saves little. Messages that arrive together are the
+    /// cheapest to store. If they are refused, the client sends them again, and each then needs a
+    /// check for duplicates.
     private static let backlogPercent: Int64 = 5
     /// With so many messages in one read, a client has a backlog.
     private static let backlogMessagesCount = 4
@@ -60,6 +64,7 @@ public struct OverloadControl {
     /// One queue for each `ClientKind`, ordered by the start of the wait.
     private var queues = ClientKind.allCases.map { _ in DeadlineQueue<ConnectionID>() }
     private var overdueBudget = TimeBudget()
+    /// Overdue clients have used up their share of the time, and are not read first until then.
     private var overdueRestEnd = Instant(nanoseconds: .min)
     private var pressure = Duration.zero
     private var lastTurnEnd = Instant(nanoseconds: 0)
@@ -70,8 +75,12 @@ public struct OverloadControl {
 
     public init() {}
 
-    /// Whether iterations must read for their full time, unless `hasReadTooMuch`. Short ones cost
-    /// throughput, so on a slow machine they would sustain the queue that has caused them.
+    /// Whether throughput now matters more than latency.
+    ///
+    /// While a few clients wait, the event loop shortens the time for which each iteration reads
+    /// sockets, so that answers leave sooner. But every iteration has a fixed cost, so with short
+    /// ones a slow machine might never work off its queue. While this is true, iterations therefore
+    /// read for their full time, unless `hasReadTooMuch`.
     public var needsThroughput: Bool {
         stage != .normal || queues[ClientKind.ordinary.rawValue].count >= Self.backlogClientsCount
     }

@@ -7,14 +7,16 @@ public struct ReadPattern {
     private static let bytesMinimum = 1 << 10
     private static let bytesMaximum = 64 << 10
     private static let backlogBytes = 4 << 10
+    /// A full read that takes less time than this makes the next one larger.
     private static let cheapCost: Duration = .microseconds(30)
     private static let floodCost: Duration = .microseconds(150)
     /// The size of the largest command, so that a long message fits between two requests.
     private static let creditBytesMaximum = 512 << 10
 
+    /// The most bytes that the next read may take.
     public private(set) var nextBytes = Self.bytesMinimum
-    /// Whether the last read was short. It is false before the first read, so that a client gains
-    /// nothing by connecting again.
+    /// Whether the last read was short: it got less than `nextBytes`. It is false before the first
+    /// read, so that a client gains nothing by connecting again.
     public private(set) var isQuiet = false
     /// The time spent on the current series of reads: some full ones, and the short one that ends
     /// them. Zero for a single short read.
@@ -28,8 +30,9 @@ public struct ReadPattern {
     /// Whether the client sends faster than it is read, or its last request was long and expensive.
     public var isFlooding: Bool { cost > Self.floodCost }
     /// Whether the client's wait is a sign of overload. When the node is behind, every client sends
-    /// faster than it is read, so one that brings real work for the cluster stays ordinary. Any
-    /// other flooding client is not ordinary, even while it is quiet between two requests.
+    /// faster than it is read. So a client stays ordinary as long as its bytes cause requests to
+    /// the cluster. Any other flooding client is not ordinary, even while it is quiet between two
+    /// requests.
     public var isOrdinary: Bool { creditBytes > 0 || isQuiet && !isFlooding }
 
     /// Enlarges the next read of a client that brings work for the cluster. The messages of one

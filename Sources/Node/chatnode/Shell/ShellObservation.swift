@@ -7,28 +7,39 @@ public enum ShellObservation: Loggable, Sendable {
     case startFailed(reason: String)
     /// The process may open fewer descriptors than the configured number of connections needs.
     case descriptorsLimited(to: Int, needed: Int, connections: Int)
+    /// The process may open `limit` file descriptors, and `clients` of them are for clients.
     case descriptorsFound(limit: Int, clients: Int)
     /// `nodesCount` nodes share this host, and `processors` are this one's share.
     case configurationRead(path: String, nodesCount: Int, processors: Int)
     /// The descriptors for connections of this kind are used up.
     case connectionRefused(NodePort, limit: Int)
     case acceptFailed(SystemCallFailure)
+    /// The process cannot read how much of the machine's resources it uses.
     case usageUnreadable(SystemCallFailure)
     /// The configuration file was read again. `changed` counts at once, `postponed` at the next
     /// start.
     case reloaded(path: String, changed: [SettingKey], postponed: [SettingKey])
     case reloadFailed(reason: String)
+    /// The reloaded configuration has another section `tls`, which applies only at the next start.
     case tlsPostponed
     case tlsFailed(NodePort, address: String, reason: String)
     case certificatesReloaded
     case certificatesUnusable(reason: String)
     /// With its files as they are now, the node would not start again or not rejoin.
     case restartEndangered(reason: String)
+    /// At its start, the node has found a probable mistake in its secret files, such as a blank
+    /// around a password, or a token key that it must ignore. It starts anyway.
     case secretDoubted(reason: String)
+    /// The host name of a peer could not be resolved.
     case nameUnknown(NodeID, reason: String)
+    /// The host name of a seed, an address at which a node first contacts the cluster, could not be
+    /// resolved.
     case seedUnknown(reason: String)
+    /// A password could not be hashed.
     case hashingFailed(reason: String)
+    /// The public keys of an issuer (an identity provider) could not be read, or none is usable.
     case keysUnread(issuer: String, reason: String)
+    /// An issuer did not exchange the authorization code of an OpenID Connect log-in for a token.
     case codeUnexchanged(issuer: String, reason: String)
     /// The process ends at once.
     case halted(reason: String)

@@ -5,7 +5,9 @@ public import Base
 /// `{"op":"ok","id":7,"seq":12,...` and `{"op":"entry","push":3,...`, as servers write them. For
 /// other frames the initializers return nil, and the caller decodes the whole frame.
 public enum QuickFrame: Hashable, Sendable {
+    /// The server has stored the message of the request `id`, at the position `seq` of its chat.
     case acknowledged(id: UInt64, seq: UInt64)
+    /// A chat's entry. `push` is the frame's number among those pushed to the session.
     case entry(push: UInt64)
 
     /// The latest offset at which `client_id` can begin, since only numbers and a kind precede it.

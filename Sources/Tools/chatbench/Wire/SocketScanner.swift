@@ -3,13 +3,18 @@ public import HTTPWire
 
 /// Reads a server's WebSocket messages at the least cost.
 ///
-/// Finds plain text frames and reads their first JSON fields in place. Passes everything else
-/// (control frames, fragments, damage) to the strict `WebSocketDecoder`, until that decoder is
-/// between two messages again. Skipped text is not checked for UTF-8.
+/// Finds plain frames, each of which holds a whole text message of less than 64 KiB, and reads
+/// their first JSON fields in place. Passes everything else (control frames, fragments, damage) to
+/// the strict `WebSocketDecoder`, until that decoder is between two messages again. Skipped text is
+/// not checked for UTF-8.
 public struct SocketScanner: Sendable {
     public enum Found: Hashable, Sendable {
+        /// The server has stored the message of the request `id`, at the position `seq` of its
+        /// chat.
         case acknowledged(id: UInt64, seq: UInt64)
-        /// `clientID` and `seq` are nil unless requested and found where servers write them.
+        /// The server has pushed a chat's entry. It numbers the frames that it pushes to a session,
+        /// and `push` is this frame's number. `clientID` and `seq` are nil unless `readsClientIDs`
+        /// is set and the frame has them where servers write them.
         case entry(push: UInt64, clientID: ClientMessageID?, seq: UInt64?)
         /// Any other message.
         case message(WebSocketMessage)
@@ -17,15 +22,20 @@ public struct SocketScanner: Sendable {
 
     /// The first bytes that are not parsed yet.
     private enum Front {
+        /// A frame that `QuickFrame` can read. `bytes` is its length, with the header.
         case quick(Found, bytes: Int)
+        /// Any other whole text frame.
         case text(Bytes, bytes: Int)
+        /// The frame has not arrived completely.
         case partial
+        /// A frame that only the strict decoder can read.
         case notPlain
     }
 
     private let readsClientIDs: Bool
     private var arrived = ArrivedBytes()
     private var decoder: WebSocketDecoder
+    /// Whether arriving bytes go to the strict `decoder` at present.
     private var isStrict = false
 
     /// - Parameters:
