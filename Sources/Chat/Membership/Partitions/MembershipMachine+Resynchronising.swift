@@ -60,8 +60,8 @@ extension MembershipMachine {
     }
 
     /// A right to write travels to its direct chat through the partition of the two users' pair. A
-    /// chat from before the first split need not be in that partition's group. So the right must
-    /// also be sent if only the chat is among the receivers, or the chat would lose a block.
+    /// chat from before a split need not be in that partition's group. So the right must also
+    /// be sent if only the chat is among the receivers, or the chat would lose a block.
     private mutating func resend(
         _ right: WritingRight, ofUser index: Int, ifChatIsIn receivers: PartitionRange
     ) {
