@@ -111,7 +111,7 @@ struct LostEntriesTests {
         var lostCount = 0
         for (other, chat) in chats {
             let registry = cluster.groups[cluster.place(of: .inAccounts(chat))].registry
-            let answer = try registry.ask(.image(chat))
+            let answer = try registry.ask(.image(of: chat))
             guard case .image(let image) = answer else {
                 throw SplitRegistry.Unexpected(outcome: .answer(answer))
             }
