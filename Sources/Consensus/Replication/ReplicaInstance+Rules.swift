@@ -9,12 +9,14 @@ import Settings
 /// the same index.
 ///
 /// - Until the log has rules, each replica follows version 1 with the limits of its own
-///   configuration file, as programs of format 1 do.
+///   configuration file. A log that was written in cluster format 1 has no rules.
 /// - The node says which rules the cluster wants. A leader that has applied all entries of earlier
 ///   terms proposes them, if they supersede those in its log. The first commands of a new group
 ///   wait for that.
 /// - A replica that does not know the rules at an index applies nothing from there on and neither
 ///   sends nor accepts anything, until a newer program opens its log.
+/// - A split ends a group with an entry of the same kind, which sets `end` (`GroupEnd`). The rules
+///   never change after that.
 extension ReplicaInstance {
     /// The rules that `apply` follows at the next index.
     var rules: MachineRules {
@@ -33,11 +35,14 @@ extension ReplicaInstance {
     /// Nodes build commands for `oldestServed` or a later format. After an upgrade from older data,
     /// the log still has old rules, which would ignore the newer fields of such a command.
     var awaitsServedRules: Bool {
+        // Nothing waits if no new rules will come: the log has the wanted ones already
+        // (`hasWantedRules`), or a split has ended the group.
         !hasWantedRules && isLeader && loggedRules?.format ?? .first < .oldestServed
             && wantedRules?.format ?? .first >= .oldestServed && loggedRules?.end == nil
     }
 
-    /// The cluster follows these rules from now on.
+    /// Records the rules that the cluster's tables ask for. A leader proposes them if they are
+    /// newer than those in its log.
     mutating func wantRules(
         _ wanted: MachineRules, at now: Instant, into directives: inout [ReplicaDirective]
     ) {
@@ -71,9 +76,11 @@ extension ReplicaInstance {
             proposedRules?.term != term || proposedRules?.rules != next
         else { return }
         if awaitsTimeline, !isNew, term.era == .first, loggedRules?.has(.timelines) != true {
-            // After an upgrade, begin the timeline without waiting for a request. Data of format 1
-            // is due for its first flush, and a group without commands would later look like a new
-            // one.
+            // The group was upgraded from a format without timelines. Begin its first timeline
+            // together with the new rules, and not at the next request, for two reasons. Flushes
+            // wait for the timeline, and a group from format 1 has never flushed, so all its
+            // entries are in memory. And once the log has the new rules, `isNew` could no longer
+            // tell an upgraded group that has had no command from a new group.
             let clock = GroupClock(time: stamped, majority: nil)
             return proposeTimeline(clock: clock, at: now, into: &directives)
         }
@@ -85,6 +92,7 @@ extension ReplicaInstance {
     ) {
         guard propose(RulesEntry(next), at: now) else { return }
         proposedRules = (term, next)
+        // Carry out the directives that Raft has returned, such as writing and sending the entry.
         translate(at: now, into: &directives)
     }
 
@@ -103,12 +111,13 @@ extension ReplicaInstance {
             let next = try RulesEntry(decoding: entry.payload)
             guard loggedRules?.end == nil else { return true }
             if let end = next.rules.end {
-                // Take only the end from this entry. Its other fields may be older than rules that
-                // were still uncommitted when the leader proposed the end.
+                // This entry ends the group for a split. Take only `end` from it: its other fields
+                // may be older than rules that were still uncommitted when the leader proposed it.
                 loggedRules?.end = end
                 return true
             }
             if let time = next.time {
+                // The entry sets log time back: see `stamp`.
                 directives.append(.observeCorrectedTime(from: logTime, to: time))
                 logTime = time
             }

@@ -35,7 +35,9 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     /// The rules that the cluster's tables ask for, as far as this node knows; nil while the node
     /// writes format 1.
     var wantedRules: MachineRules?
-    /// The log has the wanted rules or newer ones, so a leader need not compare them again.
+    /// True if the leader has compared `wantedRules` with the rules in the log, and has nothing to
+    /// propose. It only saves repeating that comparison, and is reset when either of them changes
+    /// or this replica becomes the leader.
     var hasWantedRules = false
     /// The rules that this node has last proposed as a leader.
     var proposedRules: (term: Term, rules: MachineRules)?

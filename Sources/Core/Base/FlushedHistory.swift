@@ -257,7 +257,7 @@ public struct FlushedContents: Sendable {
 public struct AdoptedFlush: Sendable {
     public let snapshot: any MachineSnapshot
     /// About the size of the snapshot in bytes: the packed chats (rows) and the rest of the state.
-    /// A replica saves a snapshot when its log has grown by more than this since the last one.
+    /// The replica saves this snapshot if its log has grown by more than that since the last one.
     public let rowBytes: Int
     /// What the state no longer needs. A worker frees it.
     public let released: any Sendable

@@ -1,7 +1,8 @@
 import Base
 import Settings
 
-/// This node's subscription to one group, wherever that group's leader is.
+/// This node's subscription to the events of one replica group, such as new entries of its chats.
+/// The group's leader streams them in batches, and the subscription moves to each new leader.
 ///
 ///     idle ──leader known──▶ asked(leader) ──first batch──▶ active(leader)
 ///       ▲                       │silence, link lost, other leader │
@@ -28,11 +29,14 @@ struct DeliverySubscription: Sendable {
     private(set) var state: State
     /// The last log index received; nil before the first batch ever.
     private(set) var cursor: LogIndex?
-    /// Nil for a message group until this node has read the tables.
+    /// The group's partitions. Nil for a message group until this node has read them in the
+    /// cluster's tables (`ClusterTables`).
     var partitions: PartitionRange?
-    /// The number of the stream that it asked for last.
+    /// The number of the stream that this node asked for last. Each batch names its stream, so late
+    /// batches of an earlier stream can be ignored.
     private var stream: UInt32 = 0
-    /// The group's latest era in the cluster's tables. Each recovery of the group begins a new era.
+    /// The group's latest era that this node has read in the cluster's tables. Each recovery of the
+    /// group begins a new era.
     private var era = Era.first
     /// Whether the next batch is the first after a recovery, and clients here may still have
     /// entries from before that recovery.
@@ -40,11 +44,12 @@ struct DeliverySubscription: Sendable {
 
     init(at now: Instant) { state = .idle(retryAt: now) }
 
-    /// Whether it has asked a leader, and waits for the answer.
+    /// Whether this node has asked a leader for a stream, and waits for the first batch.
     var isAsking: Bool {
         if case .asked = state { true } else { false }
     }
 
+    /// The leader that this node has asked, or from which it gets batches.
     var source: NodeID? {
         switch state {
         case .idle: nil
@@ -75,6 +80,9 @@ struct DeliverySubscription: Sendable {
 
     /// Starts again without a cursor if the group was recovered, because a recovered group may
     /// reuse its log indexes for other entries. Returns whether `era` is a new one.
+    ///
+    /// - Parameter isServing: whether this node serves clients, that is, is not fenced. Its clients
+    ///   may then have entries that the recovery has lost, even if no batch has arrived yet.
     mutating func follow(_ era: Era, isServing: Bool, at now: Instant) -> Bool {
         guard era > self.era else { return false }
         followsRecovery = followsRecovery || cursor != nil || isServing
@@ -90,6 +98,7 @@ struct DeliverySubscription: Sendable {
             state = .idle(retryAt: now)
             return .stray
         }
+        // A batch without `from` does not continue from the cursor, so events may be missing.
         let missedAfter = batch.from == nil ? cursor ?? .zero : nil
         cursor = batch.through
         state = .active(node, deadline: now + silenceMaximum)

@@ -76,7 +76,8 @@ struct SimulatedNode: Sendable {
     var startsFailUntil: WorldTime = .start
     /// The size of the disk; nil if it is never full.
     var capacityBytes: Int?
-    /// Another program takes whatever space the node frees.
+    /// Whether another program takes the space that the node frees. It does so just before each
+    /// measurement of the disk, so no measurement shows free space.
     var staysFull: Bool = false
     /// The number of the disk's inodes; nil if there is no limit.
     var capacityFiles: Int?

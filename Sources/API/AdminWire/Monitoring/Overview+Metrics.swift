@@ -1,6 +1,7 @@
 import Base
 
-/// The cluster's problems, and how much of its changes is left, in numbers.
+/// Metrics about the whole cluster: its problems, the states of its nodes, and the work that is
+/// left in moves of replicas and in splits.
 extension Overview {
     /// All values of the metrics that describe the whole cluster. Their number does not grow with
     /// the cluster.
@@ -32,11 +33,13 @@ extension Overview {
         }
     }
 
+    /// How many replica groups are moving to other nodes, and how many are being split.
     private var changingGroups: [(String, Int)] {
         let parentsCount = roster?.groups.count { !$0.successors.isEmpty } ?? 0
         return [("move", moving.count), ("split", parentsCount)]
     }
 
+    /// The replicas that are still on nodes which are leaving the cluster.
     private var replicasToMoveCount: Int {
         (roster?.nodes ?? []).filter { $0.state == .leaving }.reduce(0) { $0 + $1.replicas.count }
     }
@@ -51,6 +54,7 @@ extension Overview {
         }
     }
 
+    /// The replica groups whose voters are not yet on the nodes that are assigned to them.
     private var moving: [RosterGroup] {
         (roster?.groups ?? []).filter { !$0.voters.isEmpty && $0.voters != $0.assigned }
     }

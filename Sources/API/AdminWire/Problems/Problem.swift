@@ -21,8 +21,9 @@ public struct Problem: AdminShape {
             && severity == ProblemCode.Severity.critical.rawValue
     }
 
-    /// Whether this is a critical `other_cluster`: the other cluster is older, and once had nodes
-    /// that are now in this one.
+    /// Whether this is a critical `other_cluster`: an older cluster still counts nodes of this one
+    /// as its own. That happens if nodes lose their data and form a new cluster, while another node
+    /// still has the old data.
     var isClaimOfOlderCluster: Bool {
         code == ProblemCode.otherCluster.rawValue
             && severity == ProblemCode.Severity.critical.rawValue

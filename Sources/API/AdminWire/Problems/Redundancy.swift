@@ -7,7 +7,8 @@ public struct Redundancy {
     /// Reasons of the same kind that need a repair by the operator.
     public let problems: [String]
 
-    /// - Parameter diagnosis: including pending problems.
+    /// - Parameter diagnosis: all problems, including the pending ones, which have not yet lasted
+    ///   long enough to be reported elsewhere (`Problem.isPending`).
     public init(_ diagnosis: [Problem]) {
         func sentences(_ codes: ProblemCode...) -> [String] {
             diagnosis.filter {
@@ -24,6 +25,9 @@ public struct Redundancy {
             sentences(
                 .groupLost, .replicaDamaged, .replicasDiffer, .diskFull, .votersMissing,
                 .historyUnreadable, .secretsDiffer, .restartBlocked)
+            // These four count only when they are critical: a certificate has expired, a disk is
+            // nearly full, an older cluster counts this cluster's nodes as its own, or the S3
+            // bucket has lost attachments or is going to.
             + diagnosis.filter {
                 $0.isEndedCertificate || $0.isNearlyFullDisk || $0.isClaimOfOlderCluster
                     || $0.isLossInBucket

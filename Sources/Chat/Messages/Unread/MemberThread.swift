@@ -1,11 +1,16 @@
 internal import Base
 internal import MessageWire
 
-/// One member's state in one thread. It is created by the first reply that is relevant to the
-/// member, or when the member reads or follows the thread.
+/// One member's state in one thread. It is created when the member replies in the thread, reads it
+/// or follows it, or by the first reply that is relevant to the member.
+///
+/// A reply is relevant if it can count as unread for the member: mainly, if the member follows the
+/// thread or the reply mentions the member. `Concerns` has the whole rule.
 struct MemberThread: Sendable {
     /// When a member has too many threads, the thread with the lowest worth is dropped first.
     struct Worth: Comparable {
+        /// From the lowest: the member has only marked the thread as read; has read all its
+        /// relevant replies; has a `choice`; may have unread replies.
         enum Rank: Comparable { case onlyMarked, read, chosen, unread }
 
         let rank: Rank
@@ -40,8 +45,9 @@ struct MemberThread: Sendable {
     var firstMention: FirstMention?
     /// The newest reply of another user that was relevant to the member.
     private(set) var last = SequenceNumber.zero
-    /// The times of the last relevant replies, including the member's own. If the member made a
-    /// choice before there was a reply, it begins with the first message.
+    /// The times of the last relevant replies and of the member's own, which order the member's
+    /// list of threads. If the member follows or unfollows a thread that has no reply yet, the time
+    /// of the thread's first message is recorded instead.
     var activity = Activity()
     /// Whether an unread thread was dropped to make room for this one, so that the member's count
     /// may be too low. That holds until the member has read this thread.
@@ -102,8 +108,8 @@ struct MemberThread: Sendable {
     }
 }
 
-/// The encoding in a packed chat. Flags come first, and positions are distances from the chat's
-/// head.
+/// The encoding in a packed chat, the compact form that a chat's state takes at a flush. Flags come
+/// first, and positions are distances from the chat's newest entry, its head.
 extension MemberThread {
     private static let followsBit: UInt8 = 1
     private static let choiceBit: UInt8 = 2

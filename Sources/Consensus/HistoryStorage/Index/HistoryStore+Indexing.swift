@@ -11,9 +11,11 @@ extension HistoryStore {
         /// Whether a search has met a history file without an index, since the indexes were last
         /// complete.
         var missesIndex = false
+        /// When this replica next tells the others that users search the group.
         var nextAnnouncement = Instant(nanoseconds: 0)
     }
 
+    /// The state of a job that writes one index.
     struct Indexing: Sendable {
         var output: RunOutput
         /// Nil while a worker has the writer.
@@ -38,21 +40,22 @@ extension HistoryStore {
         proceed(at: now)
     }
 
-    /// Another replica has announced searches.
+    /// Starts the indexing, because another replica has announced that users search the group.
     mutating func beginIndexing(of group: ReplicaGroupID, at now: Instant) {
         guard let state = groups[group], state.isOpen, state.searches == nil else { return }
         groups.update(group) { $0.searches = Searches() }
         proceed(at: now)
     }
 
-    /// An index shows that users have searched before the node started, or before a split.
+    /// Goes on indexing a group that already has an index. That index shows that users have
+    /// searched before the node started, or before a split.
     mutating func resumeIndexing(of group: ReplicaGroupID) {
         guard let runs = groups[group]?.runs.all, !indexes(of: runs).isEmpty else { return }
         groups.update(group) { $0.searches = $0.searches ?? Searches() }
     }
 
-    /// Tells the other replicas that users search the group. This needs no timer, since the node
-    /// calls `measured` once a second.
+    /// Tells the other replicas that users search the group. This needs no timer: the node reports
+    /// the disk's free space once a second (`measured`), and each report leads here.
     mutating func announceSearchesIfDue(_ group: ReplicaGroupID, at now: Instant) {
         let next = groups.update(group) { $0.searches?.nextAnnouncement }
         guard case let due?? = next, due <= now else { return }
@@ -111,6 +114,8 @@ extension HistoryStore {
         work(job, .index(writer), isMissed(name) ? .flushing : .maintenance)
     }
 
+    /// Takes a job's next step. A worker builds a piece of the index, the disk writes that piece,
+    /// and so on until the index is complete.
     mutating func continueIndexing(
         _ job: HistoryJob, _ indexing: Indexing, _ event: JobEvent, at now: Instant
     ) {
@@ -121,6 +126,7 @@ extension HistoryStore {
             indexing.writer = writer.isFinished ? nil : writer
             write(piece, isLast: writer.isFinished, to: &indexing.output, by: job)
         case .written where indexing.output.isNamed:
+            // That was the last write: the file is synced, and has its final name.
             end(job)
             indexBytes[name] = indexing.output.bytes
             return indexIfDue()

@@ -12,7 +12,8 @@ struct RunOutput: Sendable {
     private let finalFile: FileName
     private(set) var bytes = 0
     private var unsyncedBytes = 0
-    /// Whether the directives that give the file its final name have been issued.
+    /// Whether the file is complete, and the directives that rename it from its temporary to its
+    /// final name have been issued.
     private(set) var isNamed = false
 
     init(_ name: RunName, as other: FileName? = nil, by job: HistoryJob) {

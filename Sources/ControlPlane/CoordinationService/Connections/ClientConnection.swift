@@ -10,13 +10,15 @@ import ZooKeeperWire
 /// ```
 struct ClientConnection: Sendable {
     enum Stage: Sendable {
+        /// The client has sent neither a handshake nor a four-letter word yet.
         case fresh
         /// A four-letter word, such as `ruok`, is being answered.
         case answeringWord
         /// The handshake waits for a leader, and until this node has applied the last zxid that the
-        /// client has seen. If that zxid is still missing once `barrier` is passed, the cluster has
-        /// lost it.
+        /// client has seen. If that zxid is still missing after the read barrier `barrier`, when
+        /// this node has applied all that was committed, the cluster has lost it.
         case waiting(ConnectRequest, since: Instant, barrier: CoordinationBarrier)
+        /// The command that opens or resumes the session is proposed, and not applied yet.
         case opening(ConnectRequest)
         case open
     }
@@ -32,19 +34,25 @@ struct ClientConnection: Sendable {
     var account = 0
     /// The bytes of an incomplete request in `decoder`, as last added to the host's usage.
     var unfinishedBytes = 0
+    /// False once the connection is closed, and in a free slot of the `ConnectionTable`.
     var isLive = true
     var stage = Stage.fresh
     var decoder: ZooKeeperFrameDecoder
     var output = ByteWriter()
+    /// Whether `output` has bytes that are still to be sent. `endTurn` sends them.
     var isDirty = false
     var queue = RequestQueue()
     /// The number of the last proposed command.
     var sequence: Int32 = 0
-    /// The service's `leaderEpoch` when the last command was proposed; 0 after a command has
-    /// failed.
+    /// The service counts the leaders that this node has known, and this was its count when the
+    /// last command was proposed. If the count has risen since, unanswered commands went to an
+    /// earlier leader and may be lost. A failed command sets this to 0, which has the same effect.
     var leaderEpoch: UInt64 = 0
-    /// The only term in which the proposed commands can reach the log; nil if they name none.
+    /// The only Raft term in which the proposed commands can reach the log, which makes it safe to
+    /// propose them again in a later term. Nil if they are not bound to a term.
     var proposalTerm: Term?
+    /// The next request waits for a read barrier: until this node has applied all that was
+    /// committed when it asked the leader.
     var isAwaitingBarrier = false
     /// The replies of this iteration of the event loop are so large that the next reply waits for
     /// the next iteration.
@@ -53,9 +61,12 @@ struct ClientConnection: Sendable {
     var isBacklogged = false
     /// The socket's unsent output, as last reported.
     var backlogBytes = 0
+    /// The node has stopped reading the socket, because too many requests are unanswered or the
+    /// connection `isBacklogged`.
     var isPaused = false
     var session = CoordinationSessionID.none
     var timeoutMilliseconds: Int32 = 0
+    /// Who the client is, for the access control lists of znodes.
     var identities: [AccessIdentity]
     /// A read-only session that only this node knows, while there is no leader.
     var isReadOnly = false
@@ -71,10 +82,12 @@ struct ClientConnection: Sendable {
     var isPingPending = false
     /// When the last frame was complete, or the first byte of the next request arrived.
     var lastReceivedAt: Instant
-    /// Whether the client sent anything since the leader was last informed.
+    /// Whether the client has sent anything since this node last told the leader which sessions are
+    /// alive.
     var isTouched = false
-    /// Nil for a read-only connection, and for the node's own session, which the fence of
-    /// `ClusterNode` protects instead.
+    /// Keeps this node from answering a client whose session the leader may soon expire. Nil for a
+    /// read-only connection, and for the node's own session, which the fence of `ClusterNode`
+    /// protects instead.
     var lease: SessionLease?
     var counters: ConnectionCounters
 

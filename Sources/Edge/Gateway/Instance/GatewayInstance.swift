@@ -40,7 +40,7 @@ public struct GatewayInstance: Sendable {
     var responses = HTTPResponses()
     /// The files that the client port serves: the web client and the manual.
     var pages = StaticPages()
-    /// The messages that wait for the app's server to allow or refuse them.
+    /// The messages that wait for the app's check, which accepts, changes or refuses them.
     var checks = MessageChecks()
     /// Sends codes and notices about accounts to the hooks and to the mail server.
     var notices: NoticeSender
@@ -55,7 +55,8 @@ public struct GatewayInstance: Sendable {
     public internal(set) var connected: ConnectedUsers
     /// The changes of this node's sessions that the other nodes have not been told yet.
     var unannounced = SessionChangeBatch()
-    /// Finds the chats in which a user may have missed pushed entries.
+    /// Finds the chats in which a user may have missed pushed entries. For that it also knows the
+    /// replica groups that stream to this node, and their partitions.
     var gaps: StreamGaps
     var presence = PresenceTracker()
     var receipts = ReceiptQueue()

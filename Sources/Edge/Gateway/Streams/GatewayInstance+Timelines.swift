@@ -9,17 +9,21 @@ extension GatewayInstance {
     /// The node has learned of a recovery of the group. From now on a revocation from that group
     /// replaces the user's earlier one, even if its log index is lower.
     public mutating func eraBegan(in group: ReplicaGroupID) {
+        // `gaps` knows each membership group's partitions, and returns nil for a message group.
+        // `doubt` keeps the known revocations in force, but forgets their log indexes.
         if let partitions = gaps.accountPartitions(of: group) { logIns.revoked.doubt(partitions) }
     }
 
     /// A replica group goes on after a recovery, in which it may have lost entries that clients
-    /// have stored. So sessions end and cannot be resumed: each client connects again, and its
-    /// `sync` gets `reset`. For a membership group, only the sessions of its own users end.
+    /// have stored. So sessions end and cannot be resumed: each client connects again, and the
+    /// answer to its `sync` says `reset`, which tells it to load its data anew. For a membership
+    /// group, only the sessions of its own users end.
     public mutating func groupRecovered(
         _ group: ReplicaGroupID, at now: Moment, into directives: inout [GatewayDirective]
     ) {
         begin(at: now, &directives)
         let partitions = gaps.accountPartitions(of: group)
+        // A message group has no partitions of accounts. Any user may have a chat in it.
         for connection in sessionsOfUsers(in: partitions ?? .allPartitions) {
             endSession(on: connection, .restart, after: nil)
         }
@@ -28,7 +32,8 @@ extension GatewayInstance {
     }
 
     /// The node has read all revocations of these partitions of accounts. From now on only tokens
-    /// of `epoch` give their users access.
+    /// that were signed for the token epoch `epoch` give their users access. A new token epoch thus
+    /// invalidates all earlier tokens at once.
     public mutating func revocationsRead(
         of partitions: PartitionRange, in epoch: TokenEpoch, at now: Moment,
         into directives: inout [GatewayDirective]
@@ -43,15 +48,17 @@ extension GatewayInstance {
         end(&directives)
     }
 
-    /// The node has yet to read the revocations of exactly these partitions of accounts. Their
-    /// users lose their sockets, and their tokens and keys get `not_ready`.
+    /// The node has yet to read the revocations of exactly these partitions of accounts, so it
+    /// cannot tell which of their tokens are valid. Their users' sockets are closed, and calls with
+    /// their tokens and server keys get the error `not_ready`.
     public mutating func awaitRevocations(
         of unread: [PartitionRange], at now: Moment, into directives: inout [GatewayDirective]
     ) {
         guard logIns.revoked.setUnread(unread) else { return }
         begin(at: now, &directives)
         for user in sessions.users where !logIns.revoked.hasList(of: user) {
-            // A suspended session stays, because it takes a valid token to resume it.
+            // A suspended session, which has lost its socket and waits for its client to return,
+            // stays. It takes a valid token to resume it.
             for connection in sessions.connections(of: user) where sockets.contains(connection) {
                 closeSocket(connection, .restart)
             }

@@ -7,11 +7,16 @@ import ZooKeeperWire
 
 /// What the coordination servers of two nodes tell each other.
 enum CoordinationMessage: Sendable {
-    /// A client's command for the leader, and the one term in which it may reach the log.
+    /// A client's command for the leader, and the one term in which it may reach the log. The
+    /// stream stands for the client's connection, whose commands must reach the log in order.
     case proposal(Bytes, CoordinationStream, Term?)
+    /// The receiver's command has failed. The sender now refuses all later commands of that stream
+    /// too, because they would reach the log without the failed one.
     case proposalFailed(CoordinationStream, CommandFailure)
-    /// The sender has stopped a stream, so the receiver may forget that it refused it.
+    /// The answer to `proposalFailed`: the sender has stopped sending that stream's commands, so
+    /// the receiver no longer needs to remember to refuse them.
     case proposalsEnded(CoordinationStream)
+    /// A client's ZooKeeper request `reconfig`, which changes the voters, for the leader.
     case reconfiguration(ReconfigRequest, for: CoordinationRequester)
     case reconfigurationRefused(CoordinationRequester, ZooKeeperError)
     /// Tells the leader which sessions are alive.
@@ -20,6 +25,7 @@ enum CoordinationMessage: Sendable {
     /// whole timeout.
     case silentSessions(SilentSessions)
 
+    /// The message as it travels between nodes: one section of a frame.
     var section: PeerSection {
         switch self {
         case .proposal(let command, let stream, let term):

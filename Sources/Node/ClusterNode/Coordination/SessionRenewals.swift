@@ -1,6 +1,8 @@
 import Base
 
-/// Confirms the node's registration without waiting in its session's queue.
+/// Confirms the node's registration without waiting in its ZooKeeper session's queue.
+///
+/// A node is registered in the coordination group for as long as that session lasts.
 ///
 /// The node normally confirms its registration with a read. But a session's requests are answered
 /// in order, so that read waits for earlier writes and barriers. On slow disks or links this can
@@ -13,6 +15,7 @@ package struct SessionRenewals: Sendable {
     private struct Answer: Sendable {
         let sentAt: Instant
         let answeredAt: Instant
+        /// The read index in the answer: the leader had committed the log up to here.
         let index: LogIndex
         /// The term of the leader to which the renewal was sent. A later leader may have answered
         /// instead.
@@ -34,8 +37,9 @@ package struct SessionRenewals: Sendable {
 
     /// Returns the time until which the registration is confirmed, counting the renewals.
     ///
-    /// - Parameter applied: how far this node has applied the tree. A renewal counts only once its
-    ///   index is applied, so that the node never serves with older tables.
+    /// - Parameter applied: how far this node has applied the coordination group's log. A renewal
+    ///   counts only once its index is applied. Otherwise a node whose replica lags could go on
+    ///   serving clients with outdated tables, such as an old ring or node list.
     package mutating func extend(
         _ confirmedUntil: Instant?, applied: (index: LogIndex, term: Term), at now: Instant
     ) -> Instant? {

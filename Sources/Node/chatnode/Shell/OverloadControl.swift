@@ -64,7 +64,8 @@ public struct OverloadControl {
     /// One queue for each `ClientKind`, ordered by the start of the wait.
     private var queues = ClientKind.allCases.map { _ in DeadlineQueue<ConnectionID>() }
     private var overdueBudget = TimeBudget()
-    /// Overdue clients have used up their share of the time, and are not read first until then.
+    /// When overdue clients have used up their share of the time, they are not read first again
+    /// before this instant.
     private var overdueRestEnd = Instant(nanoseconds: .min)
     private var pressure = Duration.zero
     private var lastTurnEnd = Instant(nanoseconds: 0)
