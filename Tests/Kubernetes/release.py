@@ -148,6 +148,25 @@ class Release(InstalledRelease):
     def pod(self, ordinal):
         return self.kubelet.newest(self.namespace, f"chat-{ordinal}")
 
+    def replace_volume(self, ordinal: int) -> None:
+        """Follows kubernetes-changes.md: a new pod that has got no claim is deleted once more."""
+        name, claim = f"chat-{ordinal}", f"data-chat-{ordinal}"
+        old = self.uids()[name]
+        self.kubectl("delete", "pvc", claim, "--wait=false")
+        self.kubectl("delete", "pod", name, "--wait=false")
+
+        def has_new_claim() -> bool:
+            if self.uids().get(name, old) == old:
+                return False
+            found = self.kubectl("get", "pvc", claim, "--ignore-not-found", "--output=json")
+            if not found:
+                self.kubectl("delete", "pod", name, "--wait=false", "--ignore-not-found")
+                return False
+            return "deletionTimestamp" not in json.loads(found)["metadata"]
+
+        wait_for(f"a new claim of {name}", has_new_claim)
+        self.wait_until_ready(without=[old])
+
     def delete_pod(self, ordinal):
         old = self.uids()[f"chat-{ordinal}"]
         self.kubectl("delete", "pod", f"chat-{ordinal}", "--wait=false")

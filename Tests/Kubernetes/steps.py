@@ -264,8 +264,7 @@ class Steps:
         wait_for("a history to copy", lambda: len(self.clients.acknowledged) > 1000)
         for ordinal in range(3):
             old = self.chat.pod(ordinal).volumes["data"]
-            self.chat.kubectl("delete", "pvc", f"data-chat-{ordinal}", "--wait=false")
-            self.chat.delete_pod(ordinal)
+            self.chat.replace_volume(ordinal)
             assert self.chat.pod(ordinal).volumes["data"] != old
             # The preStop hook would hide a probe that has passed too early.
             other = str(ids[ordinal - 1])
@@ -453,8 +452,7 @@ class Steps:
             lambda: all(len(row["replicas"]) == 6 for row in release.roster().values()),
         )
         release.expect_green()
-        release.kubectl("delete", "pvc", "data-chat-0", "--wait=false")
-        release.delete_pod(0)
+        release.replace_volume(0)
         release.expect_green()
         clients.stop()
         clients.expect_stored(clients.acknowledged)
