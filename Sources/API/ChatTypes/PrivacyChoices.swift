@@ -1,6 +1,6 @@
 public import Base
 
-/// Who may begin a chat with a user, or add that user to a group chat.
+/// The people who may begin a chat with a user, or add that user to a group chat.
 public enum Reach: UInt8, Hashable, Sendable, ByteCodable, JSONNamed {
     case everybody = 0
     case friends = 1

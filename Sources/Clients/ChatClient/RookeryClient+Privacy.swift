@@ -44,7 +44,8 @@ extension RookeryClient {
             .report
     }
 
-    /// Who may reach the user, see the user's presence, and find the user in the directory.
+    /// Returns the user's privacy choices: who may reach the user, see the user's presence, and
+    /// find the user in the directory.
     public func privacy() async throws(ChatClientFailure) -> PrivacyChoices {
         try await account().privacy
     }

@@ -34,7 +34,7 @@ public struct AppUserRequest: Hashable, Sendable {
 /// The body of `POST /v1/chats/{id}/messages`, in which an `Idempotency-Key` or nothing may take
 /// the place of `client_id`.
 public struct KeyDraft: Hashable, Sendable {
-    /// Its `clientID` is zero if the request has none.
+    /// The message to post. Its `clientID` is zero if the request has none.
     public var draft: MessageDraft
     public var hasID: Bool
 }

@@ -19,7 +19,7 @@ public struct GroupExtras: Sendable {
         }
     }
 
-    /// Who has created an invite. Invites from format 2 have no author.
+    /// The creator of an invite. Invites from format 2 have no author.
     struct Author: Sendable {
         let user: UserID
         let invite: InviteSecret

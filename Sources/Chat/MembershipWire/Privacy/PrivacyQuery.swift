@@ -17,7 +17,7 @@ public enum PrivacyQuery: Hashable, Sendable {
 
     /// The user's friends, then the partners of the user's direct chats: `peopleMaximum` at most.
     case contacts(of: UserID)
-    /// Those of the listed users whom `directoryByWords` would find, in the same order.
+    /// Asks which of the listed users `directoryByWords` would find, in the same order.
     case directoryMatches(String, among: [UserID], for: Viewer)
     /// Searches some accounts from `position` on. Each word of the text must begin a word of the
     /// account's name or display name.

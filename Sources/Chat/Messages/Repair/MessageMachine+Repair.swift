@@ -11,7 +11,7 @@ extension MessageMachine {
     private static let repairStepsMaximum = 256
 
     /// A repair with more than `repairStepsMaximum` changes makes that many, and is then refused.
-    /// Its retry continues with the rest.
+    /// A retry of the repair makes the remaining changes.
     mutating func repair(
         _ change: MembershipChange, to image: ChatImage, into effects: inout [AppliedChange]
     ) -> MessageReply {
