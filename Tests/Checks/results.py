@@ -109,8 +109,8 @@ def current_revision() -> str:
     if not Path(".git").exists():
         return ""
     commit = git("rev-parse", "HEAD").strip()
-    # Units rewrite these pages, which must not outdate other results.
-    paths = [f":!ChaosTests/simulate/simulate.docc/{one}.md" for one in ["PlantedFaults", "Reach"]]
+    # The unit "reach" rewrites this page, which must not outdate other results.
+    paths = [":!ChaosTests/simulate/simulate.docc/Reach.md"]
     changes = os.fsencode(git("diff", "--binary", "--no-ext-diff", "HEAD", "--", *paths))
     for name in git("ls-files", "-z", "--others", "--exclude-standard", "--", *paths).split("\0"):
         if Path(name).is_file():
