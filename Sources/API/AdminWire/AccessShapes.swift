@@ -4,17 +4,19 @@ public import Base
 public struct AccessSummary: AdminShape {
     /// How far the recovery address is known to belong to the user.
     public enum Standing: String, CaseIterable, Hashable, Sendable {
-        /// The user has only typed it, so it gets no reset codes.
+        /// The user has only typed the address, so it gets no codes for resetting the password.
         case entered
-        /// A server key or the operator has set it, or it comes from an earlier release.
+        /// A server key or the operator has set the address, or a release without confirmations has
+        /// stored it.
         case vouched
-        /// The user has shown a code that was sent to it.
+        /// The user has entered a code that was sent to the address.
         case confirmed
     }
 
     public var hasPassword: Bool
-    /// Nil while the second factor is off.
+    /// The unused recovery codes of the second factor (TOTP). Nil while that factor is off.
     public var recoveryCodesCount: Int?
+    /// The address to which codes for resetting the password go.
     public var recoveryEmail: String?
     /// Nil without an address.
     public var standing: Standing?
@@ -46,9 +48,10 @@ public struct AccessSummary: AdminShape {
 public struct LogInStatus: AdminShape {
     public var id: String
     public var device: DeviceID
-    /// The name and the version of the app; empty if it has not told them.
+    /// The name and the version of the app; empty if the app has not reported them.
     public var client: String
-    /// Nil for the row that stands for a device's log-ins from before an upgrade.
+    /// Log-ins from before an upgrade were not recorded one by one. One row stands for all of them
+    /// on a device, and has nil here.
     public var began: WallTime?
     public var refreshed: WallTime?
     /// The address from which the log-in began or was last refreshed.
@@ -95,11 +98,13 @@ public struct LogInStatusList: AdminShape {
 
 /// An outside identity: a user's id at an app or an OpenID Connect provider.
 public struct IdentityStatus: AdminShape {
+    /// The id under which the user sees this identity. It is a hash of `external`.
     public var id: String
+    /// The id that the app or the provider has given the user.
     public var external: String
-    /// The provider's name in the configuration; nil for an app, or if it is not known.
+    /// The provider's name in the configuration file; nil for an app, or if the name is not known.
     public var issuer: String?
-    /// Nil if the account was created with it.
+    /// When the identity was added to the account. Nil if the account was created with it.
     public var linked: WallTime?
 
     public init(id: String, external: String) {

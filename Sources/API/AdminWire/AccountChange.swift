@@ -8,7 +8,7 @@ public struct AccountChange: AdminShape {
         case enable
         /// Set the password hash and log the user out everywhere.
         case resetPassword = "reset-password"
-        /// Remove a device, or all.
+        /// Remove the user's device `device`, or all devices.
         case revoke
         /// Delete the account, its name, its texts and its attachments.
         case erase
@@ -17,8 +17,8 @@ public struct AccountChange: AdminShape {
         case revokeLogIn = "revoke-login"
         /// Turn the second factor off.
         case resetFactor = "reset-totp"
-        /// Remove the password, so that only outside identities can log in, and log the user out
-        /// everywhere.
+        /// Remove the password, and log the user out everywhere. The user can then log in only with
+        /// an outside identity, which is an id at an app or an OpenID Connect provider.
         case removePassword = "remove-password"
         /// Remove an outside identity.
         case unlink
@@ -29,7 +29,8 @@ public struct AccountChange: AdminShape {
     public var device: DeviceID?
     /// For `reset-password`: a crypt(3) string.
     public var hash: String?
-    /// For `revoke-login` and `unlink`: the log-in or the identity, as its list names it.
+    /// For `revoke-login` and `unlink`: the id of the log-in (`LogInStatus.id`) or of the identity
+    /// (`IdentityStatus.id`).
     public var id: String?
 
     public init(_ action: Action, device: DeviceID? = nil, hash: String? = nil, id: String? = nil) {
@@ -66,10 +67,11 @@ public struct AccountChange: AdminShape {
 /// A device of a user, as operators see it.
 public struct DeviceStatus: AdminShape {
     public var device: DeviceID
-    /// The name and the version of the app; empty if it has not told them.
+    /// The name and the version of the app; empty if the app has not reported them.
     public var client: String
     /// The last log-in or refresh, accurate to a day; 0 if it is not known.
     public var lastSeen: WallTime
+    /// Whether the device has registered a token for push notifications.
     public var hasPush: Bool
 
     public init(device: DeviceID, client: String, lastSeen: WallTime, hasPush: Bool) {

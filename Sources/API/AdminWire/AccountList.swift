@@ -38,7 +38,7 @@ public struct AccountList: AdminShape {
     }
 
     public var accounts: [Row]
-    /// The `before` of the next page; nil after the last one.
+    /// The value of the query parameter `before` that asks for the next page; nil on the last page.
     public var next: UserID?
 
     public init(accounts: [Row], next: UserID?) { (self.accounts, self.next) = (accounts, next) }

@@ -6,7 +6,7 @@ public struct UserImport: AdminShape {
     public var displayName: String
     public var hash: String
     public var email: String?
-    /// The account's id in the old system.
+    /// The account's id in the system from which it is imported.
     public var external: String?
 
     public init(name: String, displayName: String, hash: String) {
@@ -33,7 +33,7 @@ public struct UserImport: AdminShape {
     }
 }
 
-/// The response to an import: the account's number.
+/// The response to an import: the account's id.
 public struct UserImported: AdminShape {
     public var user: UserID
     /// Whether the e-mail address was left out of the account because it has a control character.

@@ -50,6 +50,7 @@ struct AdminFields {
         return double
     }
 
+    /// Reads milliseconds since 1970. They must be below 2^53, up to which JSON numbers are exact.
     func time(_ name: StaticString) throws(AdminFailure) -> WallTime {
         guard let milliseconds = value(name)?.integer, (0..<1 << 53).contains(milliseconds) else {
             throw .invalidField("\(name)", expected: "milliseconds since 1970")
@@ -57,11 +58,12 @@ struct AdminFields {
         return WallTime(milliseconds: milliseconds)
     }
 
+    /// Decodes the nested object in a field.
     func shape<Shape: AdminShape>(_ name: StaticString) throws(AdminFailure) -> Shape {
         try Shape(from: value(name) ?? .null)
     }
 
-    /// An id encoded as a number: of a node, a group or a shard.
+    /// Reads an id that is encoded as a number, such as that of a node or a replica group.
     func numbered<ID: Identifier>(
         _ name: StaticString, _ type: ID.Type = ID.self
     ) throws(AdminFailure) -> ID {
@@ -74,7 +76,8 @@ struct AdminFields {
         value(name) == nil ? nil : try numbered(name)
     }
 
-    /// An id encoded as a string of digits: of a user, a chat, a device or an incarnation.
+    /// Reads an id that is encoded as a string of digits: that of a user, a chat, a device or an
+    /// incarnation.
     func named<ID: Identifier>(
         _ name: StaticString, _ type: ID.Type = ID.self
     ) throws(AdminFailure) -> ID {
@@ -102,7 +105,7 @@ struct AdminFields {
         value(name) == nil ? [] : try list(name)
     }
 
-    /// A list of node numbers; empty if the field is absent.
+    /// Reads a list of ids that are encoded as numbers; empty if the field is absent.
     func idsIfAny<ID: Identifier>(_ name: StaticString) throws(AdminFailure) -> [ID] {
         guard let value = value(name) else { return [] }
         let numbers = value.array?.map { $0.integer.flatMap { ID.RawValue(exactly: $0) } }
@@ -121,7 +124,7 @@ struct AdminFields {
         return texts.compactMap { $0 }
     }
 
-    /// A digest: 16 hexadecimal digits.
+    /// Reads a 64-bit hash, which is written as 16 hexadecimal digits.
     func digest(_ name: StaticString) throws(AdminFailure) -> UInt64 {
         guard let bytes = HexDigits.decode(try text(name)), bytes.count == 8 else {
             throw .invalidField("\(name)", expected: "16 hexadecimal digits")
@@ -160,16 +163,18 @@ struct AdminFields {
 }
 
 extension JSONWriter {
+    /// Writes the id as a number.
     mutating func member(_ key: StaticString, numbered id: some Identifier) {
         member(key, UInt64(id.rawValue))
     }
 
-    /// Writes null for nil, since the field is always present.
+    /// Writes the id as a number, or null for nil.
     mutating func member(_ key: StaticString, numbered id: (some Identifier)?) {
         self.key(key)
         if let id { value(UInt64(id.rawValue)) } else { null() }
     }
 
+    /// Writes the id as a string of digits.
     mutating func member(_ key: StaticString, named id: some Identifier) {
         member(key, id.digits)
     }

@@ -1,6 +1,7 @@
 public import Base
 
-/// A JSON object in an admin request or response.
+/// A *shape* is a JSON object in a request or response of the admin port, with its writer and its
+/// reader.
 ///
 /// Readers ignore unknown fields, so that nodes and tools of neighbouring versions understand each
 /// other.

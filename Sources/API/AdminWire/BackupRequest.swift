@@ -11,29 +11,34 @@ public struct BackupRequest: AdminShape {
         case begin
         /// Captures the message groups that this node leads.
         case captureMessages
-        /// Captures the membership groups that this node leads. Capturing `g1` ends the hold.
+        /// Captures the membership groups that this node leads. If `g1` is among them, that ends
+        /// the hold.
         case captureAccounts
-        /// A piece of a captured state. The node forgets it after the first piece that is not full.
+        /// Reads a piece of a captured state. The node forgets the state once it has returned the
+        /// last piece, which is shorter than `pieceBytes`.
         case state(ReplicaGroupID, offset: Int)
         /// Lists the history files that a captured state needs.
         case runs(ReplicaGroupID)
         /// Lists all history files that the node's replica of the group reads now, including
         /// damaged ones and those of ancestors. Early releases treat this step as `runs`.
         case allRuns(ReplicaGroupID)
-        /// A piece of a history file or of an attachment part, by the name of its file.
+        /// Reads a piece of a history file or of an attachment part, by the name of its file.
         case run(String, offset: Int)
         /// Says that all groups are captured and the backup is still running. It ends the hold.
         case keep
+        /// Ends the backup on this node, whether it is complete or not.
         case end
-        /// The backup is complete in its folder. Any node can record that time for the cluster.
+        /// Says that the backup is complete in its folder. The node records the time for the whole
+        /// cluster, so one node suffices.
         case completed
     }
 
-    /// A node ends the hold by itself after this time. Calls that wait give up after 10 s.
+    /// A node ends the hold by itself after this time. That is less than the 10 s after which calls
+    /// that wait for the hold give up.
     public static let holdMaximum: Duration = .seconds(5)
     /// The size of a full piece.
     public static let pieceBytes = 1 << 20
-    /// The status of an empty answer that means: ask again.
+    /// The HTTP status of an empty answer that means: ask again.
     public static let laterStatus = 202
     /// The status of a refusal that means: another backup has begun on this node.
     public static let supersededStatus = 409
@@ -41,7 +46,7 @@ public struct BackupRequest: AdminShape {
     /// from the bucket has failed.
     public static let bucketFailureStatus = 502
 
-    /// A random number, the same in all steps.
+    /// Identifies the backup: a random number that is the same in all its steps.
     public var backup: UInt64
     public var step: Step
 
@@ -102,10 +107,13 @@ public struct BackupRequest: AdminShape {
 
 /// The response to a step of a backup that returns no piece.
 public struct BackupStatus: AdminShape {
+    /// A replica group's state that the node has captured for the backup.
     public struct Capture: AdminShape {
         public var group: ReplicaGroupID
+        /// The log index at which the state was captured.
         public var index: LogIndex
-        /// The lineage of the group's history files (see `HistoryFlush`); 0 before its first flush.
+        /// A number that all history files of the group share, and that tells them from the files
+        /// of an unrelated history (`HistoryFlush`). It is 0 before the group's first flush.
         public var lineage: UInt64
 
         public init(group: ReplicaGroupID, index: LogIndex, lineage: UInt64) {
@@ -128,6 +136,7 @@ public struct BackupStatus: AdminShape {
         }
     }
 
+    /// A history file.
     public struct File: AdminShape {
         public var name: String
         public var bytes: Int
@@ -153,15 +162,18 @@ public struct BackupStatus: AdminShape {
         }
     }
 
+    /// The cluster's name.
     public var cluster: String
+    /// The number of message groups.
     public var shardsCount: Int
-    /// The message groups in the order of their partitions; none unless a group was split.
+    /// The message groups with their partitions, in the order of the partitions. Empty unless a
+    /// group was split.
     public var shares: [GroupShare] = []
-    /// The same for the membership groups.
+    /// The same as `shares`, for the membership groups.
     public var accounts: [GroupShare] = []
     /// All that this node has captured for the backup.
     public var captures: [Capture] = []
-    /// Only for the steps `runs` and `allRuns`.
+    /// The history files that the steps `runs` and `allRuns` list.
     public var runs: [File] = []
 
     public init(cluster: String, shardsCount: Int) {
@@ -222,6 +234,7 @@ extension AdminFields {
         return PartitionID(UInt16(number))
     }
 
+    /// Reads a count, an offset or an index, which must not be negative.
     func size(_ name: StaticString) throws(AdminFailure) -> Int {
         guard let number = value(name)?.integer, (0..<1 << 60).contains(number) else {
             throw .invalidField("\(name)", expected: "an integer from 0 to 2^60")

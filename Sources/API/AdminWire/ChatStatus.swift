@@ -9,14 +9,18 @@ public struct ChatStatus: AdminShape {
     public var chat: ChatID
     public var kind: ChatKind
     public var title: String
+    /// The message group that stores the chat. `shard` and `group` are two ids of it.
     public var shard: ShardID
     public var group: ReplicaGroupID
     /// The node that holds the replica.
     public var node: NodeID
+    /// The `seq` of the chat's newest entry.
     public var head: SequenceNumber
+    /// The number of messages up to and including `head`. Other entries do not count.
     public var ord: UInt64
-    /// The digest of the chat's history up to `head`.
+    /// The running hash of the chat's entries up to `head`.
     public var digest: UInt64
+    /// The version of the last change of members or settings that the replica has applied.
     public var membersVersion: UInt64
     public var members: [ChatMember]
     /// The app's id for the chat, if the node also has a replica of its membership group.

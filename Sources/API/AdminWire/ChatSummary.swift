@@ -1,13 +1,15 @@
 public import Base
 public import ChatTypes
 
-/// A chat on the operator's page. It has no messages, and does not say who talks with whom.
+/// A chat as the operator's web page shows it. It has no messages, and names no member but the
+/// owner.
 public struct ChatSummary: AdminShape {
     public let chat: ChatID
     public let kind: ChatKind
     /// The message group that stores it.
     public let group: ReplicaGroupID
     public var title = ""
+    /// The `seq` of the chat's newest entry.
     public var head = SequenceNumber.zero
     public var membersCount: UInt64 = 0
     public var owner: UserID?

@@ -1,19 +1,21 @@
 public import Base
 
-/// One thing that was deleted or erased. It has ids and a time, and no content.
+/// One thing that was deleted or erased. A restore brings such things back, so operators list the
+/// erasures of a cluster and apply them to the restored one. An erasure has ids and a time, and no
+/// content.
 public enum Erasure: AdminShape, Comparable {
-    /// The chat with all its entries. It sorts first, so that its messages need not be deleted one
-    /// by one, which only a member could do.
+    /// The chat with all its entries. This case sorts first, so a chat is deleted before its
+    /// messages. They then need not be deleted one by one, which only a member could do.
     case deletedChat(ChatID)
-    /// It applies only if the message was written by `notAfter`, because after a restore a newer
-    /// message can have the same `seq`.
+    /// One message. The erasure applies only if the message was written no later than `notAfter`,
+    /// because after a restore a newer message can have the same `seq`.
     case deletedMessage(ChatID, SequenceNumber, notAfter: WallTime)
-    /// The user's messages remain.
+    /// The account only. The user's messages remain.
     case deletedAccount(UserID)
     /// The account with its name, texts and files.
     case erasedUser(UserID)
 
-    /// From a message group's record of a deletion, in which `seq` 0 stands for the whole chat.
+    /// Converts a message group's record of a deletion, in which `seq` 0 stands for the whole chat.
     public init(deletionOf seq: SequenceNumber, in chat: ChatID, notAfter time: WallTime) {
         self = seq == .zero ? .deletedChat(chat) : .deletedMessage(chat, seq, notAfter: time)
     }
@@ -95,9 +97,10 @@ public struct ErasurePage: AdminShape {
     public var erasures: [Erasure]
     /// Nil on the last page. A page can be empty although more pages follow.
     public var next: Int?
-    /// Only on pages of `g1`: the other groups that the caller must ask for a complete list. After
-    /// `g1` was split, any node answers the query for its deleted messages, and names the
-    /// membership groups too.
+    /// The other replica groups that the caller must ask for a complete list. Only answers to
+    /// queries about `g1` have them, because a caller starts there. If `g1` has been split, any
+    /// node answers the query about `g1` with the subject `messages`, and lists the membership
+    /// groups here too.
     public var groups: [ReplicaGroupID] = []
 
     public init(_ erasures: [Erasure], next: Int?) { (self.erasures, self.next) = (erasures, next) }
@@ -148,7 +151,7 @@ public struct ErasureResult: AdminShape {
         case applied
         /// The outcome of a dry run: the erasure would be applied.
         case pending
-        /// It was deleted or erased before.
+        /// The user, chat or message was already deleted or erased.
         case unchanged
         /// The cluster has no such user, chat or message.
         case absent

@@ -1,11 +1,12 @@
 public import Base
 
-/// The body of `POST /admin/v1/exports/view`: a call of the client API that only reads.
+/// The body of `POST /admin/v1/exports/view`. An export of a user's data uses it to make a `GET`
+/// call of the client API as that user.
 public struct ViewQuery: AdminShape, AdminInput {
     public var user: UserID
     /// The path and the query, such as `/v1/blocks`.
     public var target: String
-    /// Where in a file the answer begins.
+    /// If `target` is an attachment: the first byte to return.
     public var offsetBytes: Int
 
     public init(_ target: String, as user: UserID, offsetBytes: Int = 0) {
@@ -26,15 +27,16 @@ public struct ViewQuery: AdminShape, AdminInput {
     }
 }
 
-/// Where a page of a user's entries begins.
+/// Where a page of the entries that a user has written begins. The pages go through the message
+/// groups, and through the chats of each group.
 public struct EntriesCursor: AdminShape {
     public var group: ReplicaGroupID
     /// The group's first partition. If the group is split meanwhile, this finds the successor in
     /// which to go on.
     public var partition: PartitionID?
-    /// Nil at the start of the group.
+    /// The chat in which to go on; nil at the start of the group.
     public var chat: ChatID?
-    /// The last entry of the chat that was looked at.
+    /// The `seq` of the last entry of `chat` that the previous page has examined.
     public var seq: SequenceNumber
 
     public init(
@@ -88,7 +90,7 @@ public struct EntriesQuery: AdminShape, AdminInput {
 
 /// The response to an `EntriesQuery`.
 public struct EntriesPage: AdminShape {
-    /// The code of the 503 if no replica can read the entry right after the cursor.
+    /// The error code, with status 503, if no replica can read the entry right after the cursor.
     public static let unreadableCode = "internal"
 
     /// JSON objects of the client protocol. They are strings here, because the `data` of many

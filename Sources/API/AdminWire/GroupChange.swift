@@ -20,7 +20,8 @@ public struct GroupChange: AdminShape {
 
     public var action: Action
     public var node: NodeID
-    /// The operator accepts that the group cannot lose another replica.
+    /// The operator accepts that the change leaves the group with half of its planned voters or
+    /// fewer.
     public var allowsFewerReplicas: Bool
     /// For a recovery: nodes that answer, but no longer have their voting replica of the group.
     public var nodesWithout: [NodeID] = []

@@ -2,6 +2,8 @@ public import Base
 
 /// A voter or learner in a group's configuration, as the reporting replica sees it.
 public struct GroupMember: AdminShape {
+    /// Whether the replica votes. During a change of voters, Raft's configuration is *joint*: it
+    /// has both the old and the new set of voters.
     public enum Standing: String, CaseIterable, Hashable, Sendable {
         /// A voter in the current configuration; while joint, in both.
         case voter
@@ -16,8 +18,8 @@ public struct GroupMember: AdminShape {
     public var node: NodeID
     public var replica: ReplicaID
     public var standing: Standing
-    /// The last index at which its log is known to match the leader's. Only the leader reports it,
-    /// for the other replicas.
+    /// The last index at which this replica's log is known to match the leader's. Only the leader
+    /// reports it, for the other replicas.
     public var match: LogIndex?
     /// Whether the replica is in step: it answers its leader and has the whole log, except for
     /// entries in transit. Only the leader reports this; nil from nodes of an earlier version.

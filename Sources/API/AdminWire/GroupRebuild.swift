@@ -12,7 +12,7 @@ public struct RebuildRequest: AdminShape {
         case finish
     }
 
-    /// A random number, the same in all steps and pieces.
+    /// Identifies the rebuild: a random number that is the same in all its steps and pieces.
     public var rebuild: UInt64
     public var step: Step
 
@@ -49,13 +49,16 @@ public struct RebuildRequest: AdminShape {
 /// What a backup's manifest says of one group. The attachment parts are not listed here, because
 /// the group's state names them.
 public struct SavedGroup: AdminShape {
-    /// The node keeps the state in memory. It allocates only what has arrived.
+    /// The largest state that a node accepts. The node keeps the state in memory, but allocates
+    /// that memory only as the bytes arrive.
     public static let stateBytesMaximum = 64 << 30
     /// The most history files. Their list must fit into one request.
     public static let runsMaximum = 10_000
 
+    /// The log index at which the backup captured the group's state.
     public var index: LogIndex
     public var stateBytes: Int
+    /// The group's history files in the backup.
     public var runs: [BackupStatus.File]
     /// Whether the operator has accepted that the history files in `runs` do not cover all flushes.
     public var lacksRuns = false
@@ -96,10 +99,12 @@ public struct SavedGroup: AdminShape {
     }
 }
 
-/// Bytes that the node has asked for: `POST /admin/v1/rebuild/piece`. They are the body.
+/// The request `POST /admin/v1/rebuild/piece`. Its body is a piece of the backup that the node has
+/// asked for with `RebuildProgress.wants`.
 public struct RebuildPiece: AdminInput {
     public static let bytesMaximum = 1 << 20
 
+    /// The id of the rebuild, as in `RebuildRequest`.
     public let rebuild: UInt64
     /// The name of a history file or an attachment part; empty for the state.
     public let file: String
@@ -190,6 +195,8 @@ public struct BackupTimelines: AdminShape, AdminInput {
 
     public init(from value: JSONValue) throws(AdminFailure) {
         timelines = try AdminFields(value, of: "request").idsIfAny("timelines")
+        // Each group has one timeline. There can be a message group and a membership group for each
+        // partition.
         let maximum = 2 * Int(Limits.partitionsCount)
         guard timelines.count <= maximum else {
             throw .invalidField("timelines", expected: "at most \(maximum)")
@@ -197,12 +204,14 @@ public struct BackupTimelines: AdminShape, AdminInput {
     }
 }
 
-/// What one node's replicas say of `BackupTimelines`.
+/// Whether a backup is from this cluster, as one node finds by comparing `BackupTimelines` with the
+/// timelines of its replicas.
 public enum BackupOrigin: String, CaseIterable, AdminShape {
-    /// One of the replicas has passed through one of these timelines.
+    /// One of the node's replicas has had one of the backup's timelines.
     case thisCluster = "this"
-    /// No replica has, although at least one remembers all its timelines.
+    /// No replica has had one, and at least one replica still remembers all its timelines.
     case otherCluster = "other"
+    /// No replica has had one, but they may have forgotten it.
     case unknown
 
     public func writeMembers(into json: inout JSONWriter) { json.member("cluster", rawValue) }

@@ -41,21 +41,23 @@ public struct GroupStatus: AdminShape {
     /// The voters and learners, ascending by node; empty until the group is bootstrapped. In a
     /// large cluster, a learner of the coordination group leaves out the other learners.
     public var members: [GroupMember] = []
-    /// The configuration is joint: old and new voters must both agree.
+    /// Whether Raft's configuration is joint: the voters are changing, and a majority of the old
+    /// ones and of the new ones must agree.
     public var isJoint = false
-    /// Always false, except from a leader of release 0.7 or earlier that may answer reads without
-    /// asking a quorum.
+    /// Whether the leader has a lease, with which it answers reads without asking a majority. Only
+    /// leaders of release 0.7 or earlier can have one.
     public var holdsLease = false
     /// The node that should lead.
     public var preferred: NodeID?
-    /// Initial voters that must be reachable once before the group can be bootstrapped, ascending.
+    /// The initial voters that have not been reachable yet, ascending. A new group starts only
+    /// after all its initial voters have answered once.
     public var waitsFor: [NodeID] = []
     /// Nil for the coordination group, and from nodes of an earlier version.
     public var partitions: PartitionRange?
     /// The number of accounts in a membership group; nil from nodes of an earlier version.
     public var accounts: UInt64?
-    /// The group was split, and its successors serve its partitions. It stays until their voters
-    /// have caught up.
+    /// Whether the group was split, so that its successors serve its partitions. The replica is
+    /// kept until the successors' voters have caught up.
     public var hasEnded = false
 
     public init(

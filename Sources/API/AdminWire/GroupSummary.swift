@@ -14,17 +14,24 @@ public struct GroupSummary: Hashable {
     public var last: LogIndex
     /// The voters and learners.
     public var members: [GroupMember]
+    /// Whether the voters are changing, so that Raft's configuration has an old and a new set.
     public var isJoint: Bool
+    /// Whether the leader answers reads without asking a majority, as only old releases do.
     public var holdsLease: Bool
+    /// The node that should lead.
     public var preferred: NodeID?
-    /// Initial voters that must be reachable once before the group can be bootstrapped.
+    /// The initial voters that have not been reachable yet. A new group starts only after all its
+    /// initial voters have answered once.
     public var waitsFor: [NodeID]
     /// All reported replicas, ascending by node.
     public var replicas: [GroupStatus]
 
+    /// Combines the reports of replicas into one summary for each group, ascending by group.
+    ///
     /// - Parameters:
-    ///   - planned: groups of the configuration; those without a replica are listed, too.
-    ///   - queried: all nodes that were queried, so that a missing report means something.
+    ///   - planned: the groups that should exist. They are listed even if no replica is reported.
+    ///   - queried: all nodes that were asked, including those that did not answer. If such a node
+    ///     does not say that it leads, it does not count as the leader.
     public static func summarize(
         _ replicas: [GroupStatus], planned: [PlannedGroup], queried: [NodeID]
     ) -> [GroupSummary] {
@@ -79,7 +86,7 @@ public struct GroupSummary: Hashable {
     ) -> GroupSummary {
         let leading = replicas.filter { $0.role == .leader }.max { $0.term < $1.term }
         if let leading { return GroupSummary(leading, leader: leading.node, replicas: replicas) }
-        guard let best = replicas.max(by: isLess) else {
+        guard let best = replicas.max(by: isLessAdvanced) else {
             unreachable("group \(group) has no reported replica")
         }
         // No queried node says that it leads, so a report that names one of them is out of date.
@@ -87,7 +94,7 @@ public struct GroupSummary: Hashable {
         return GroupSummary(best, leader: claimed, replicas: replicas)
     }
 
-    private static func isLess(_ left: GroupStatus, _ right: GroupStatus) -> Bool {
+    private static func isLessAdvanced(_ left: GroupStatus, _ right: GroupStatus) -> Bool {
         (left.term, left.commit, left.applied) < (right.term, right.commit, right.applied)
     }
 
@@ -102,7 +109,7 @@ public struct GroupSummary: Hashable {
     /// Whether successors serve its partitions.
     public var hasEnded: Bool { replicas.contains(where: \.hasEnded) }
 
-    /// Replicas with the same applied index but different digests.
+    /// The replicas whose state has another hash than that of a replica at the same applied index.
     public var differing: [GroupStatus] {
         replicas.filter { replica in
             replicas.contains {

@@ -3,18 +3,20 @@ public import Base
 /// The reasons why a group cannot be rebuilt from a backup or as an empty group. Nodes and
 /// `clusterctl` share these texts.
 public enum LostGroup {
+    /// The reason why the coordination group cannot be rebuilt, with what to do instead.
     public static let adviceForCoordination =
         "no backup has the coordination group. If a node has a replica of it, stop all nodes and"
         + " start that one with chatnode --recover-coordination. Otherwise restore the whole"
         + " cluster with clusterctl restore"
 
-    /// Says which node still has data of the group; nil if none has.
+    /// Returns a sentence that names a node which still has data of the group; nil if no node has.
     ///
-    /// - Parameter relatives: its parent and its successors, while a split is under way. They have
-    ///   its data too.
+    /// - Parameter relatives: the group's parent and successors, while a split is under way. They
+    ///   have its data too.
     public static func holder(
         of group: ReplicaGroupID, or relatives: [ReplicaGroupID], among replicas: [GroupStatus]
     ) -> String? {
+        // A replica that knows no voters is empty: it has never got the group's log.
         let filled = replicas.filter { !$0.members.isEmpty }
         if let leader = filled.first(where: { $0.group == group && $0.role == .leader }) {
             return "\(leader.node) leads \(group): nothing to recover"

@@ -21,8 +21,9 @@ public struct MailTestRequest: AdminShape, AdminInput {
 public struct MailTestReport: AdminShape {
     public enum Outcome: String, Sendable {
         case accepted
-        /// Status 5xx: a retry would fail too.
+        /// The mail server has answered with an SMTP status 5xx, so a retry would fail too.
         case rejected
+        /// Any other failure. A retry may succeed.
         case failed
     }
 

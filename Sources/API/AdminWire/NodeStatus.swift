@@ -16,7 +16,8 @@ public struct NodeStatus: AdminShape {
     /// How full the disk with the data directory is.
     public enum Disk: String, CaseIterable, Hashable, Sendable {
         case ample
-        /// The node gives its leaderships away and takes no new replicas.
+        /// The node hands the replica groups that it leads to other nodes, and takes no new
+        /// replicas.
         case low
         /// The node rejects writes and serves reads.
         case full
@@ -28,9 +29,9 @@ public struct NodeStatus: AdminShape {
     /// The URL for clients.
     public var url: String
     public var state: State
-    /// The node has served clients since its start, but is fenced now. Its `state` is then
-    /// `starting`, because programs of older releases know no other word. False from nodes of an
-    /// earlier version.
+    /// Whether the node has served clients since its start, but is fenced now. Its `state` is then
+    /// `starting`, because programs of older releases could not decode a new state. False from
+    /// nodes of an earlier version.
     public var isFencedAgain = false
     public var incarnation: Incarnation
     public var uptimeSeconds: Double
@@ -53,7 +54,7 @@ public struct NodeStatus: AdminShape {
     public var problems: [String] = []
     /// Sentences that say why the node stays out of some or all groups until an operator acts.
     public var obstacles: [String] = []
-    /// Nil until the cluster has drawn an id.
+    /// Nil until the new cluster has chosen its random id.
     public var clusterID: ClusterID?
 
     public init(node: NodeID, pid: Int32, url: String, state: State, incarnation: Incarnation) {

@@ -1,6 +1,6 @@
 public import Base
 
-/// The assigned and the actual place of all replica groups, as one node knows them.
+/// On which nodes each replica group should be and on which it is, as one node knows it.
 ///
 /// The node answers from its own state, without asking others, so it answers even when it is cut
 /// off. `isFenced` tells that the answer may be out of date.
@@ -9,7 +9,7 @@ public struct PlacementStatus: AdminShape {
     public var node: NodeID
     /// Whether that node is fenced, so that its answer may be out of date.
     public var isFenced: Bool
-    /// The epoch of the map from partitions to message groups.
+    /// The version of the map from partitions to message groups.
     public var partitionsEpoch: UInt64
     /// Ascending.
     public var groups: [GroupPlacement]
@@ -50,10 +50,11 @@ public struct PlacementStatus: AdminShape {
 public struct GroupPlacement: AdminShape {
     /// The assigned voters and leader, from `/rookery/groups/<id>`.
     public struct Assignment: AdminShape {
-        /// Grows with each change.
+        /// The version of the assignment. It grows with each change.
         public var epoch: UInt64
         /// Ascending.
         public var voters: [NodeID]
+        /// The node that should lead.
         public var preferred: NodeID
 
         public init(epoch: UInt64, voters: [NodeID], preferred: NodeID) {
@@ -82,7 +83,7 @@ public struct GroupPlacement: AdminShape {
     public var shard: ShardID?
     /// How many of the `Limits.partitionsCount` partitions the message group owns.
     public var partitions: UInt64
-    /// Nil until the coordination tree has one.
+    /// Nil until the controller has written an assignment for the group.
     public var assignment: Assignment?
     /// The voters, ascending: from the replica on the answering node if it has one, otherwise as
     /// the group's leader has published them.

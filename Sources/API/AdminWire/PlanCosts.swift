@@ -3,16 +3,17 @@ public import Base
 /// The unit costs of a cluster. `chatbench plan-costs` measures them, and `clusterctl plan`
 /// multiplies them by a workload.
 public struct PlanCosts: AdminShape {
-    /// The costs of accounts, chats and messages are for one replica. Bytes do not include a
-    /// message's text.
+    /// Each cost is in bytes or in microseconds of processor time, as its raw value says. The costs
+    /// of accounts, chats and messages are for one replica. Bytes do not include a message's text.
     public enum Cost: String, CaseIterable, Sendable {
         case accountMemory = "account_memory_bytes"
         case chatMemory = "chat_memory_bytes"
         /// Opening a session, without TLS.
         case connectTime = "connect_cpu_us"
         case connectionMemory = "connection_memory_bytes"
-        /// In each second of an idle connection.
+        /// Keeping an idle connection open for one second.
         case connectionTime = "connection_cpu_us"
+        /// A delivery is the push of one message to one device.
         case deliveryNetwork = "delivery_network_bytes"
         case deliveryTime = "delivery_cpu_us"
         /// The share of all processor time, apart from TLS and log-ins, that a node's event loop
@@ -31,7 +32,8 @@ public struct PlanCosts: AdminShape {
         case tlsDeliveryTime = "tls_delivery_cpu_us"
     }
 
-    /// Files of earlier releases lack these, and `plan-costs` does not measure TLS.
+    /// The costs that a JSON file of costs may lack. Files of earlier releases do not have them,
+    /// and `plan-costs` does not measure TLS.
     private static let optionalCosts: Set<Cost> = [
         .connectTime, .firstThreadPercent, .receiptTime, .tlsConnectTime, .tlsConnectionMemory,
         .tlsDeliveryTime,
@@ -47,7 +49,7 @@ public struct PlanCosts: AdminShape {
         set { values[cost] = max(0, newValue) }
     }
 
-    /// Takes the costs that these lack from `others`.
+    /// Returns these costs, with the missing ones filled in from `others`.
     public func completed(by others: PlanCosts) -> PlanCosts {
         PlanCosts(values.merging(others.values) { own, _ in own })
     }

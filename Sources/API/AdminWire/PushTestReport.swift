@@ -1,17 +1,19 @@
 public import Base
 public import ChatTypes
 
-/// What has become of a test notification to each of a user's devices. It has no push token.
+/// The results of sending a test notification to each of a user's devices. The report leaves out
+/// the devices' push tokens.
 public struct PushTestReport: AdminShape {
     public enum Outcome: String, Sendable {
         case delivered
-        /// The token will never work again.
+        /// The device's push token will never work again.
         case dead
-        /// A retry would fail too.
+        /// The push service has refused the notification, and a retry would fail too.
         case rejected
         /// A retry may succeed.
         case failed
-        /// Nothing was sent, because a hook gets the notifications for this token.
+        /// The node has sent nothing. It passes the notifications for this token to a hook, which
+        /// is a server of the operator.
         case hooks
         /// Neither the node nor a hook takes the notifications for this token.
         case unserved
@@ -19,12 +21,12 @@ public struct PushTestReport: AdminShape {
 
     public struct Device: AdminShape {
         public var device: DeviceID
-        /// As the client has named it.
+        /// The push service, such as `apns`, as the client has named it.
         public var provider: String
         public var options: PushOptions
         /// An `Outcome`, or one that a later version adds.
         public var outcome: String
-        /// The service's answer, or why the node has not asked one.
+        /// The push service's answer, or why the node has not asked any service.
         public var reason: String
 
         public init(
@@ -65,7 +67,7 @@ public struct PushTestReport: AdminShape {
     }
 
     public var user: UserID
-    /// The node that has sent them, with its settings and keys.
+    /// The node that has sent the notifications, with its own settings and keys.
     public var node: NodeID
     /// The devices that have a push token, ascending.
     public var devices: [Device]

@@ -3,7 +3,7 @@ public import Base
 /// The body of `POST /admin/v1/users/<id or name>/reset-link`.
 public struct ResetLinkRequest: AdminShape {
     public static let usualMinutes = 15
-    /// Up to 30 days, for people who were imported and have yet to read their mail.
+    /// Up to 30 days. Users whose accounts were imported may need that long to find their mail.
     public static let minutesAllowed = 1...43_200
 
     /// How long the link works.
@@ -24,8 +24,9 @@ public struct ResetLinkRequest: AdminShape {
 /// An address of the web client at which a user chooses a new password.
 public struct ResetLink: AdminShape {
     public var link: String
-    /// These two are in the link, and `PUT /v1/passwords` takes them.
+    /// The account's name. It and `code` are also in the link, and `PUT /v1/passwords` takes them.
     public var name: String
+    /// The secret that allows one reset of the password.
     public var code: String
     public var expires: WallTime
 

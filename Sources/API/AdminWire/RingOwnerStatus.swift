@@ -5,6 +5,7 @@ public struct RingOwnerStatus: AdminShape {
     public var user: UserID
     /// Depends on the user's id alone and never changes.
     public var arc: ArcID
+    /// The node that owns the arc, which is the user's home node.
     public var owner: NodeID
     /// The owner's URL for clients; empty if the answering node does not know it.
     public var url: String

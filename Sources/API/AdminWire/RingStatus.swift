@@ -12,7 +12,7 @@ public struct RingStatus: AdminShape {
     public var epoch: RingEpoch
     /// Ascending.
     public var nodes: [RingNodeStatus]
-    /// The owners of all arcs, ascending; nil unless requested.
+    /// The owners of all arcs, as ranges of adjacent arcs in ascending order; nil unless requested.
     public var runs: [RingRun]?
     /// Paths of the cluster's tables that could not be decoded. Their previous values stay in
     /// force.
@@ -56,14 +56,15 @@ public struct RingNodeStatus: AdminShape {
     public var node: NodeID
     /// How many of the `Limits.arcsCount` arcs it owns.
     public var arcs: UInt16
-    /// Its registered weight, which determines its share; nil for a node that is not registered.
+    /// The weight with which the node has registered in the coordination group. A higher weight
+    /// gets more arcs. Nil for a node that is not registered.
     public var weight: UInt16?
     public var host: String
     public var zone: String
     /// The URL for clients.
     public var url: String
-    /// Whether the node is registered; nil if the answering node has no replica of the coordination
-    /// tree.
+    /// Whether the node is registered as running; nil if the answering node has no replica of the
+    /// coordination group.
     public var isRegistered: Bool?
     /// The node is about to stop, and its arcs move to others.
     public var isDraining = false

@@ -1,13 +1,14 @@
 public import Base
 
-/// One session of the coordination service.
+/// One ZooKeeper session of the coordination service.
 public struct SessionStatus: AdminShape {
-    /// As ZooKeeper prints it, such as `0x100000000000001`.
+    /// The session's id as ZooKeeper prints it, such as `0x100000000000001`.
     public var session: String
     /// The node that its client is or was last connected to.
     public var node: NodeID
     public var timeoutMilliseconds: Int32
     public var openedAt: WallTime
+    /// The number of the session's ephemeral znodes.
     public var ephemerals: UInt64
     /// The session has ended, and its last ephemeral znodes are being deleted.
     public var isClosing: Bool

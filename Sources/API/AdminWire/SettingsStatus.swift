@@ -25,12 +25,12 @@ public struct SettingsStatus: AdminShape {
         }
     }
 
-    /// The key of the number of voters that each group should have.
+    /// The key of the setting that says how many voters each replica group should have.
     public static let replicasKey = "replicas"
 
     /// The node that answers.
     public var node: NodeID
-    /// That node rejects clients, so its answer may be out of date.
+    /// Whether the answering node is fenced, so that its answer may be out of date.
     public var isFenced: Bool
     /// Grows with each change. 0 while each node follows its configuration file.
     public var revision: UInt64

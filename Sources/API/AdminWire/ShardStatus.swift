@@ -12,7 +12,7 @@ public struct ShardStatus: AdminShape {
     public var chats: UInt64
     /// The entries of all its chats.
     public var entries: UInt64
-    /// Message ids that it still remembers to detect duplicates.
+    /// How many `client_id`s of messages the group still remembers, to detect duplicates.
     public var remembered: UInt64
 
     public init(

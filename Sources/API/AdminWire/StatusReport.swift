@@ -2,12 +2,14 @@ public import Base
 
 /// The state of a node and of its replicas: the response to `/admin/v1/status`.
 public struct StatusReport: AdminShape {
+    /// The cluster's name.
     public var cluster: String
     public var node: NodeStatus
     public var groups: [GroupStatus]
-    /// Nil from nodes of an earlier version.
+    /// The node's measurements, and what it sees going wrong. Nil from nodes of an earlier version.
     public var health: NodeHealth?
-    /// Nil in a format without a node list.
+    /// The sizes of the replicas on the node's disk. Nil in old cluster formats, which have no node
+    /// list.
     public var holdings: NodeHoldings?
 
     public init(cluster: String, node: NodeStatus, groups: [GroupStatus]) {

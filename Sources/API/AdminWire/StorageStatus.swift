@@ -10,11 +10,12 @@ public struct StorageStatus: AdminShape {
         public var unwrittenFlushes: UInt64 = 0
         /// Flushes that no intact history file covers.
         public var missingFlushes: UInt64 = 0
+        /// The number of history files, and in `runBytes` their size.
         public var runs: UInt64 = 0
         public var runBytes: UInt64 = 0
         /// The size of the entries in memory that are not flushed yet.
         public var openBytes: UInt64 = 0
-        /// The size of the packed state of all chats, without their entries.
+        /// The size in memory of the encoded state of all chats, without their entries.
         public var rowBytes: UInt64 = 0
         public var chats: UInt64 = 0
         /// The size of the history files that are due to be merged.
@@ -120,16 +121,16 @@ public struct StorageStatus: AdminShape {
     /// Files found damaged, and files repaired, since the start.
     public var damagedCount: UInt64 = 0
     public var repairedCount: UInt64 = 0
-    /// Blocks read from other replicas.
+    /// The blocks of history files that this node has read from other replicas.
     public var peerReads: UInt64 = 0
     public var groups: [Group] = []
     /// The newest last; at most `eventsMaximum`.
     public var events: [Event] = []
-    /// Groups that the node leads whose time has jumped. Their purges keep expired messages until
-    /// an operator accepts the time.
+    /// The groups that this node leads and whose log time has jumped. That time may be wrong, so
+    /// their purges keep expired messages until an operator accepts it.
     public var jumpedGroups: [ReplicaGroupID] = []
-    /// In the answer to a purge: the purge keeps expired messages, because the node knows too few
-    /// clocks to be sure of the time.
+    /// In the answer to a purge: the purge keeps expired messages, because the node has heard the
+    /// clocks of too few other nodes to be sure of the time.
     public var lacksClocks = false
 
     public init(node: NodeID) {

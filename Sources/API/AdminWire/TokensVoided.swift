@@ -1,7 +1,7 @@
 public import Base
 
-/// The response to `POST /admin/v1/tokens/void`. All nodes now reject the tokens that were issued
-/// before.
+/// The response to `POST /admin/v1/tokens/void`. All nodes now reject every client's token that was
+/// issued before that request.
 public struct TokensVoided: AdminShape {
     /// The log index of the command in one of the membership groups.
     public var index: LogIndex

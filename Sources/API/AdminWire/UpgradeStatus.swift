@@ -1,10 +1,10 @@
 public import Base
 
-/// In which format the cluster writes, and what each configured node reads.
+/// The cluster format in force, and the formats that each node's program supports.
 public struct UpgradeStatus: AdminShape {
     public struct Node: AdminShape {
         public var node: NodeID
-        /// Nil for a node that is not registered.
+        /// The formats that the node supports. Nil for a node that is not registered as running.
         public var formats: ClosedRange<ClusterFormat>?
         /// The version of the node's program. Nil if the node is not registered, or if an earlier
         /// release answers.
@@ -45,7 +45,7 @@ public struct UpgradeStatus: AdminShape {
 
     /// The node that answers.
     public var node: NodeID
-    /// That node rejects clients, so its answer may be out of date.
+    /// Whether the answering node is fenced, so that its answer may be out of date.
     public var isFenced: Bool
     /// The format in force.
     public var format: ClusterFormat
@@ -64,8 +64,9 @@ public struct UpgradeStatus: AdminShape {
         nodes.compactMap { $0.formats?.upperBound }.reduce(format) { max($0, $1) }
     }
 
-    /// The format to which an upgrade leads. Old data first reaches `oldestServed`, so that the
-    /// previous release can still open it.
+    /// The format to which an upgrade leads. A cluster in a very old format first goes only to the
+    /// previous release's format (`ClusterFormat.oldestServed`), so that the previous release can
+    /// still open its data.
     public var next: ClusterFormat { format < .oldestServed ? .oldestServed : newest }
 
     /// Why the cluster cannot write `next`, as a sentence; nil if it can.
@@ -92,6 +93,7 @@ public struct UpgradeStatus: AdminShape {
             + (reasons.count == 1 && !missing.isEmpty ? advice : "")
     }
 
+    /// The start of a sentence, such as `n1, n2 are`.
     private static func list(_ nodes: [NodeID]) -> String {
         nodes.map { "\($0)" }.joined(separator: ", ") + (nodes.count == 1 ? " is" : " are")
     }
@@ -114,7 +116,7 @@ public struct UpgradeStatus: AdminShape {
 
 /// The body of `POST /admin/v1/upgrade`, which may be empty.
 public struct UpgradeOrder: AdminShape, AdminInput {
-    /// Nodes that are dead for good. They need not be registered.
+    /// Nodes that the operator declares dead for good. The upgrade goes on without them.
     public let lost: [NodeID]
 
     public init(without lost: [NodeID] = []) { self.lost = lost }

@@ -1,7 +1,8 @@
 public import Base
 import ChatTypes
 
-/// The body of `POST /admin/v1/keys`. The caller makes the secret, and no node ever stores it.
+/// The body of `POST /admin/v1/keys`, which creates a server key. The caller generates the key's
+/// secret text and sends only its hash, so no node ever stores the secret.
 public struct KeyCreation: AdminShape {
     /// The name of the bot: the account to which the key belongs.
     public var name: String
@@ -33,8 +34,9 @@ public struct KeyCreation: AdminShape {
 
 /// The body of `POST /admin/v1/keys/revoke`, and its response.
 public struct KeyRevocation: AdminShape {
+    /// The name of the bot.
     public var name: String
-    /// Nil for all keys of the bot.
+    /// The id of the key, which is stored as a device of its bot. Nil for all keys of the bot.
     public var key: DeviceID?
 
     public init(name: String, key: DeviceID?) {
@@ -56,13 +58,15 @@ public struct KeyRevocation: AdminShape {
 
 /// A server key as operators see it.
 public struct KeyStatus: AdminShape {
+    /// The id of the key, which is stored as a device of its bot.
     public var key: DeviceID
+    /// The name of the bot: the account to which the key belongs.
     public var name: String
-    /// The bot.
+    /// The id of the bot.
     public var user: UserID
     public var rights: [KeyRight]
     public var created: WallTime
-    /// Only in what `clusterctl key create` prints.
+    /// The key's secret text. Only the output of `clusterctl key create` has it.
     public var token: String?
 
     public init(key: DeviceID, name: String, user: UserID, rights: [KeyRight], created: WallTime) {

@@ -1,19 +1,21 @@
 public import Base
 import ChatTypes
 
-/// A user's report as operators and hooks see it.
+/// A user's complaint about a message or another user, as operators see it. Hooks, which post
+/// events to the operator's servers, send it too.
 public struct ReportStatus: AdminShape {
     public var report: ReportID
     public var time: WallTime
+    /// The user who made the report.
     public var from: UserID
     /// The reported user, or the author of the message.
     public var user: UserID
     public var reason: String
-    /// Empty for none.
+    /// The reporter's own explanation; empty if there is none.
     public var text = ""
     /// The copy of the reported message, as clients get entries.
     public var entry: JSONValue?
-    /// When an operator closed it. Hooks do not get this.
+    /// When an operator closed the report. Hooks do not get this.
     public var closed: WallTime?
 
     public init(report: ReportID, time: WallTime, from: UserID, user: UserID, reason: String) {
@@ -57,6 +59,7 @@ public struct ReportStatus: AdminShape {
 /// The response to `POST /admin/v1/reports/{id}/close`.
 public struct ReportClosed: AdminShape {
     public let report: ReportID
+    /// False if the report had been closed before this request.
     public let wasOpen: Bool
 
     public init(_ report: ReportID, wasOpen: Bool) {
@@ -89,6 +92,7 @@ public struct ReportList: AdminShape {
 
 /// An entry of the audit log.
 public struct AuditStatus: AdminShape {
+    /// The entry's position in the audit log, from 1.
     public var number: UInt64
     public var time: WallTime
     public var actor: AuditActor
@@ -96,7 +100,9 @@ public struct AuditStatus: AdminShape {
     public var key: String?
     /// The moderator, or the user as whom the key has acted.
     public var user: UserID?
+    /// What the actor did or tried to do, as a text for people.
     public var action: String
+    /// How the action ended, as a text for people.
     public var result: String
 
     public init(number: UInt64, time: WallTime, actor: AuditActor, action: String, result: String) {

@@ -1,9 +1,15 @@
 public import Base
 
-// The steps of `clusterctl bucket check`. An attachment part is cold if it is in the bucket and
-// needs no file on the nodes. In JSON, a part is written as the key of its object.
+// The requests and answers of `clusterctl bucket check`. That command compares the objects in the
+// S3 bucket with the attachment parts that the message groups expect there. An attachment part is
+// cold if it is in the bucket and needs no file on the nodes. In JSON, an attachment part is
+// written as the key of its object.
+//
+// The property `parts` of type `AdminParts` is something else: the path, query and body of a
+// request.
 
-/// Where a page of cold parts begins, in the group that has the partition.
+/// Asks for a page of the cold parts of the message group that has `partition`. The page begins at
+/// the byte `offset` of `attachment`.
 public struct ColdPartsQuery: AdminShape, AdminInput {
     public let partition: UInt16
     public var attachment = AttachmentID(0)
@@ -24,10 +30,13 @@ public struct ColdPartsQuery: AdminShape, AdminInput {
     }
 }
 
+/// One page of a message group's cold parts.
 public struct ColdPartsPage: AdminShape {
     public let parts: [AttachmentPart]
-    /// The highest partition of the group. It falls if the group splits between two pages.
+    /// The highest partition of the group. If the group is split between two pages, the later page
+    /// has a lower value.
     public let lastPartition: UInt16
+    /// Asks for the next page; nil on the group's last page.
     public let next: ColdPartsQuery?
 
     public init(_ parts: [AttachmentPart], lastPartition: UInt16, next: ColdPartsQuery?) {
@@ -47,10 +56,13 @@ public struct ColdPartsPage: AdminShape {
     }
 }
 
+/// Asks for one page of the objects in the bucket.
 public struct ObjectsQuery: AdminShape, AdminInput {
+    /// The bucket and the prefix of the keys: `s3://BUCKET/PREFIX`.
     public let address: String
-    /// Nil for the whole prefix.
+    /// Lists only the objects of this partition; nil for all objects under the prefix.
     public let partition: UInt16?
+    /// S3's continuation token, from `ObjectsPage.next`; nil for the first page.
     public var token: String?
 
     public init(address: String, partition: UInt16?) {
@@ -105,12 +117,15 @@ extension ListedObject: AdminShape {
     }
 }
 
-/// Asks a group what it knows of these attachment parts. They must be of one partition, so that
-/// they belong to one group even during a split.
+/// Asks a message group for the *standing* of some attachment parts: whether it needs their objects
+/// (`PartStandings`). The parts must all be in one partition, so that they belong to one group even
+/// during a split.
 public struct StandingsQuery: AdminShape, AdminInput {
     public static let partsMaximum = 1_024
 
+    /// The attachment parts that the query is about.
     public let subjects: [AttachmentPart]
+    /// Whether the group should also delete the objects of the parts that it reports as `stray`.
     public let deletesStrays: Bool
 
     public init(_ subjects: [AttachmentPart], deletesStrays: Bool) {
@@ -136,9 +151,10 @@ public struct StandingsQuery: AdminShape, AdminInput {
 /// their objects may or may not exist.
 public struct PartStandings: AdminShape {
     public var cold: [AttachmentPart] = []
-    /// Parts that the group does not have, and can never get.
+    /// Parts that the group does not have, and can never get. Nothing needs their objects.
     public var stray: [AttachmentPart] = []
-    /// Parts of flushes that the group has not reached, as after a recovery.
+    /// Parts from a later flush than the group's newest one. That can happen after a recovery has
+    /// lost log entries.
     public var unknown: [AttachmentPart] = []
 
     public init() {}
@@ -156,6 +172,7 @@ public struct PartStandings: AdminShape {
     }
 }
 
+/// Names one attachment part.
 public struct PartQuery: AdminInput {
     public let part: AttachmentPart
 
@@ -189,13 +206,14 @@ public struct ContentQuery: AdminInput {
     }
 }
 
+/// The answer to a `ContentQuery`.
 public struct ContentVerdict: AdminShape {
     public enum State: String, CaseIterable, Sendable { case intact, missing, damaged, unreadable }
 
     public let state: State
     /// Why the object is unreadable.
     public let cause: String?
-    /// The date at which a rule deletes the object, and that rule's name.
+    /// The date at which a lifecycle rule of the bucket deletes the object, and that rule's name.
     public let expiry: String?
 
     public init(_ state: State, cause: String? = nil, expiry: String? = nil) {
@@ -215,7 +233,8 @@ public struct ContentVerdict: AdminShape {
     }
 }
 
-/// Puts the object of a cold part back. Without bytes, it accepts the loss of the attachment.
+/// Uploads the missing or damaged object of a cold part again. If `bytes` is nil, the operator
+/// instead accepts the loss of the attachment.
 public struct PartRepair: AdminInput {
     public let part: AttachmentPart
     public let bytes: Bytes?
@@ -241,7 +260,9 @@ public struct PartRepair: AdminInput {
 public enum RepairOutcome: String, CaseIterable, AdminShape {
     /// The object is intact, or the part is no longer cold.
     case unchanged
+    /// The object was uploaded again.
     case restored
+    /// The loss was accepted, and the attachment is deleted.
     case lost
     /// The object has wrong bytes. That may be temporary, so it does not count as a loss.
     case damaged

@@ -1,13 +1,14 @@
 public import Base
 
-/// What the message groups have in the bucket for old attachments.
+/// How far the message groups have moved old attachments into the S3 bucket.
 public struct BucketStatus: AdminShape {
     public enum State: String, Sendable {
         case off
         case on
         /// The bucket is being turned off: the nodes fetch the files back.
         case leaving
-        /// The groups differ, because an order was interrupted or a group was rebuilt.
+        /// Only some groups use the bucket. An operator's command was interrupted, or a group was
+        /// rebuilt after it had lost its data.
         case partial
     }
 
@@ -16,11 +17,14 @@ public struct BucketStatus: AdminShape {
         /// Nil if the group has no bucket. Then all its numbers are 0.
         public let address: String?
         public var isLeaving = false
+        /// The size of the attachment parts that are in the bucket, and need no file on the nodes.
         public var coldBytes: UInt64 = 0
+        /// The size of the attachment parts that still need a file on the nodes.
         public var localBytes: UInt64 = 0
         /// The share of `localBytes` that is old enough for the bucket.
         public var waitingBytes: UInt64 = 0
-        /// The objects that wait for their first deletion.
+        /// The objects that have yet to be deleted. Each object is deleted again a day later, in
+        /// case an upload arrives late, but that second deletion is not counted.
         public var deletionsCount: UInt64 = 0
 
         public init(_ group: ReplicaGroupID, address: String?) {
@@ -51,8 +55,8 @@ public struct BucketStatus: AdminShape {
     }
 
     public var groups: [Group]
-    /// Attachments that were created by this time count as waiting. Nil if each leader chose its
-    /// own time.
+    /// Attachments that were created up to this time count as old enough for the bucket
+    /// (`waitingBytes`). Nil if each leader chose its own time.
     public let dueBy: WallTime?
 
     public init(groups: [Group], dueBy: WallTime? = nil) {
@@ -136,9 +140,12 @@ public struct BucketProgressQuery: AdminInput {
     }
 }
 
+/// The body of the requests that turn the bucket on or test it.
 public struct BucketOrder: AdminShape, AdminInput {
+    /// The bucket and the prefix of the keys: `s3://BUCKET/PREFIX`.
     public let address: String
-    /// Whether `on` takes the cluster's earlier prefix although it still has objects.
+    /// Whether `clusterctl bucket on` may use a prefix that this cluster has used before, although
+    /// that prefix still has objects.
     public let allowsReuse: Bool
 
     public init(address: String, allowsReuse: Bool = false) {
@@ -163,7 +170,8 @@ public struct BucketOrder: AdminShape, AdminInput {
         }
     }
 
-    /// These characters need no escapes in a URL, in XML or in a shell.
+    /// Whether the text may stand between two slashes of an address. The allowed characters need no
+    /// escapes in a URL, in XML or in a shell.
     public static func isPathPart(_ part: some StringProtocol) -> Bool {
         !["", ".", ".."].contains(String(part))
             && part.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) }
@@ -172,13 +180,14 @@ public struct BucketOrder: AdminShape, AdminInput {
 
 /// The answer of a node that could read from the bucket.
 public struct BucketAccess: AdminShape {
-    /// Whether the node has found this cluster's id in the object `owner`.
+    /// Whether the node has found this cluster's id in the object `owner`. That object names the
+    /// one cluster that may change objects under the prefix.
     public let isOwned: Bool
-    /// The date at which a rule deletes `owner`, and that rule's name.
+    /// The date at which a lifecycle rule of the bucket deletes `owner`, and that rule's name.
     public var expiry: String?
     /// Whether the bucket keeps deleted objects as old versions.
     public var isVersioned = false
-    /// The parts whose objects have failed this node's probes.
+    /// The attachment parts whose objects this node has found missing or wrong.
     public var failedParts: [AttachmentPart] = []
 
     public init(isOwned: Bool) { self.isOwned = isOwned }

@@ -3,12 +3,14 @@ public import Base
 /// The body of `POST /admin/v1/nodes/<node>/change`.
 public struct NodeChange: AdminShape {
     public enum Action: String, CaseIterable, Hashable, Sendable {
+        /// `drain` takes the node's users and leaderships away, and `undrain` reverses that.
+        /// `remove` also moves its replicas to other nodes, and then takes it out of the cluster.
         case drain, undrain, remove
     }
 
     public var action: Action
-    /// With `remove`: the node may go although it may have the last copy of some history,
-    /// or may still vote in a group that has no leader.
+    /// With `remove`: remove the node even if it may have the last copy of some history, or may
+    /// still be a voter of a group that has no leader.
     public var acceptsLoss: Bool
 
     public init(_ action: Action, acceptsLoss: Bool = false) {
@@ -74,7 +76,7 @@ public struct ReplicaMoved: AdminShape {
     }
 }
 
-/// The response to a cancellation that was not refused.
+/// The response to `POST /admin/v1/groups/<group>/cancel`, which takes back a move of a replica.
 public struct MoveCancelled: AdminShape {
     public var group: ReplicaGroupID
     /// The voters that the group keeps.
@@ -102,8 +104,9 @@ public struct MoveCancelled: AdminShape {
 
 /// The response to a split that was not refused.
 public struct GroupSplit: AdminShape {
+    /// The groups that the split ends: the parents.
     public var ended: [ReplicaGroupID]
-    /// In the order of their partitions.
+    /// Their successors, in the order of their partitions.
     public var begun: [ReplicaGroupID]
     public var outcome: GroupChanged.Outcome
 

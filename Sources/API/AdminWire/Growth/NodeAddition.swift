@@ -7,6 +7,7 @@ public struct NodeAddition: AdminShape, AdminInput {
 
     /// A name, or an IP address without brackets.
     public let host: String
+    /// The availability zone; empty if the node names none.
     public let zone: String
     public let peerPort: UInt16
     public let adminPort: UInt16
@@ -15,7 +16,8 @@ public struct NodeAddition: AdminShape, AdminInput {
         (self.host, self.zone, self.peerPort, self.adminPort) = (host, zone, peerPort, adminPort)
     }
 
-    /// The address by which the cluster recognises a node that it has already.
+    /// The address for other nodes. If the node list has this address already, the request adds no
+    /// second node.
     public var peerAddress: String { address(peerPort) }
     public var adminAddress: String { address(adminPort) }
 

@@ -1,15 +1,15 @@
 public import Base
 
-/// What a node has on its disk. Other nodes learn from it how far a move has come, and whether the
-/// node can take part in one.
+/// What a node has on its disk. Other nodes learn from it how far the move of a replica to this
+/// node has come, and whether this node has space for another replica.
 public struct NodeHoldings: AdminShape {
     public struct Replica: AdminShape {
         public var group: ReplicaGroupID
         /// The size of its last snapshot and its history files.
         public var bytes: UInt64
-        /// Files of attachments that it still has to fetch.
+        /// The number of attachment parts that the replica has yet to fetch.
         public var missingParts: UInt64
-        /// The ended groups from which it descends.
+        /// The groups from whose splits this group comes.
         public var ancestors: [ReplicaGroupID]
 
         public init(

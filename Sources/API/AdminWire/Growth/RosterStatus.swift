@@ -4,9 +4,10 @@ public import Base
 public struct RosterStatus: AdminShape {
     /// The node that answers.
     public var node: NodeID
-    /// That node rejects clients, so its answer may be out of date.
+    /// Whether the answering node is fenced, so that its answer may be out of date.
     public var isFenced: Bool
-    /// In a format without a node list, `nodes` come from the node's configuration file.
+    /// The cluster format. Old formats have no node list, and `nodes` then comes from the node's
+    /// configuration file.
     public var format: ClusterFormat
     /// Ascending. It includes nodes that were removed.
     public var nodes: [RosterNode] = []
@@ -44,22 +45,26 @@ public struct RosterStatus: AdminShape {
     }
 }
 
-/// A node of the node list, with its arcs, replicas and addresses.
+/// A node of the node list, with its share of the ring, its replicas and its addresses.
 public struct RosterNode: AdminShape {
+    /// A `draining` node keeps its replicas, but gives up its users and leaderships. A `leaving`
+    /// node is being removed, and gives up its replicas too. A `gone` node was removed.
     public enum State: String, CaseIterable, Hashable, Sendable {
         case active, draining, leaving, gone
     }
 
     public var node: NodeID
     public var state: State
-    /// Whether it is registered.
+    /// Whether the node is registered in the coordination group, and answers.
     public var isAlive = false
+    /// How many arcs of the ring it owns.
     public var arcs: UInt16 = 0
     /// The groups in which it votes or shall vote, ascending.
     public var replicas: [ReplicaGroupID] = []
     /// The groups that it leads, ascending.
     public var leads: [ReplicaGroupID] = []
-    /// A sentence for each thing that still has to move, with the bytes left or the obstacle.
+    /// What has yet to move off a draining or leaving node. Each sentence names one thing, with the
+    /// bytes that are left or with the obstacle.
     public var waitsFor: [String] = []
     /// Its addresses. Those of closed or unknown ports are empty.
     public var adminAddress = ""
@@ -68,6 +73,7 @@ public struct RosterNode: AdminShape {
     public var coordinationAddress = ""
     public var host = ""
     public var zone = ""
+    /// What the node may do: vote in the coordination group, store replicas, or serve clients.
     public var roles: [NodeRole] = []
 
     public init(node: NodeID, state: State) {
@@ -125,9 +131,10 @@ public struct RosterGroup: AdminShape {
     public var leader: NodeID?
     /// The partitions of a message group.
     public var partitions: PartitionRange?
-    /// The group from whose split it comes, until all its voters have started their replicas.
+    /// The group from whose split this group comes. Nil again once all voters of this group have
+    /// started their replicas.
     public var parent: ReplicaGroupID?
-    /// The groups that take over from it.
+    /// The groups into which this group is being split, or was split.
     public var successors: [ReplicaGroupID] = []
     /// What its move or its split still needs, as sentences.
     public var waitsFor: [String] = []

@@ -8,7 +8,7 @@ public struct EventList: AdminShape {
         public let node: NodeID
         public let level: String
         public let text: String
-        /// With all its fields, as the JSON log has it.
+        /// The whole log line with all its fields, as the JSON log has it.
         private let line: JSONObject
 
         public func writeMembers(into json: inout JSONWriter) { json.members(of: line) }
@@ -25,7 +25,7 @@ public struct EventList: AdminShape {
 
     /// The oldest first.
     public var events: [Event]
-    /// Nodes whose events are not included.
+    /// The nodes that did not answer, so that their events are missing.
     public var missing: [NodeID] = []
 
     public init(events: [Event]) { self.events = events }

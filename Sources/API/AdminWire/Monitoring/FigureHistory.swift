@@ -1,11 +1,14 @@
 public import Base
 
-/// The response to `/admin/v1/history`.
+/// The response to `/admin/v1/history`: the cluster's recent rates and levels, such as messages per
+/// second and users online, for the charts of the operator's web page.
 public struct FigureHistory: AdminShape {
-    /// The end of the last point.
+    /// When the period of the last point ends.
     public var time: WallTime
+    /// The length of the period that each point covers.
     public var stepSeconds: UInt32
-    /// The oldest first; nil where no node has samples.
+    /// One point for each period, the oldest first. A point is nil if no node has samples of its
+    /// period.
     public var points: [Figures?]
     /// Nodes whose figures are not included.
     public var missing: [NodeID] = []

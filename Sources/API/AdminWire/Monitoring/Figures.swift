@@ -1,10 +1,12 @@
 public import Base
 
-/// Rates and levels over a period. Those of several nodes add up to those of the cluster.
+/// A node's main measurements over a period: rates, such as messages per second, and levels, such
+/// as the users online. The figures of several nodes add up to those of the cluster.
 public struct Figures: AdminShape {
     /// A rate is per second.
     public enum Series: Int, CaseIterable, Sendable {
-        // Rates. `failed` are the refusals with status 429 or 5xx.
+        // Rates. `refused` counts all errors sent to clients, and `failed` only those with status
+        // 429 or 5xx. `pushes` counts entries pushed to sessions, and `syncs` the syncs of the log.
         case messages, requests, refused, failed, pushes, reconnects, cpuSeconds, syncs, syncSeconds
         // Levels.
         case users, sessions, memoryBytes, diskFreeBytes, diskUsedBytes
@@ -32,10 +34,11 @@ public struct Figures: AdminShape {
     }
 
     private static let seriesCount = Series.allCases.count
+    /// The values that the decoder accepts. The bound keeps sums of values finite.
     private static let valueRange = 0.0...1e18
 
-    /// The values of all `Series`, followed by the sends within each of
-    /// `Metric.boundsMicroseconds`.
+    /// The values of all `Series`, followed by a cumulative histogram: for each time in
+    /// `Metric.boundsMicroseconds`, how many sends of messages were answered within that time.
     private var values = [Double](
         repeating: 0, count: seriesCount + Metric.boundsMicroseconds.count)
 
@@ -46,6 +49,7 @@ public struct Figures: AdminShape {
         set { values[series.rawValue] = newValue }
     }
 
+    /// Sets `messages` and the histogram from the measured durations of sends.
     public mutating func count(sends: Histogram) {
         self[.messages] = Double(sends.count)
         for (index, bound) in zip(Self.seriesCount..., Metric.boundsMicroseconds) {
@@ -53,7 +57,8 @@ public struct Figures: AdminShape {
         }
     }
 
-    /// Turns two readings with totals since the start into the rates between them.
+    /// Turns two readings with totals since the start into the rates between them. Levels keep
+    /// their values. The histogram's counts, which have no `Series`, become rates too.
     public func rates(since earlier: Figures, seconds: Double) -> Figures {
         var rates = self
         for index in values.indices where Series(rawValue: index)?.isRate != false {
@@ -66,8 +71,8 @@ public struct Figures: AdminShape {
         for index in values.indices { values[index] += other.values[index] }
     }
 
-    /// The time within which `share` of the sends were answered, interpolated between bounds; nil
-    /// without sends.
+    /// A percentile of the time of a send: the time within which the fraction `share` of the sends
+    /// were answered. It is interpolated between the histogram's bounds. Nil without sends.
     public func sendSeconds(share: Double) -> Double? {
         let rank = share * self[.messages]
         guard rank > 0 else { return nil }

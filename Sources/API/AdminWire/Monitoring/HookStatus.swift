@@ -1,22 +1,25 @@
 public import Base
 
-/// One hook as one node sees it. It lacks the URL, which may contain a secret.
+/// One hook as one node sees it. A hook is a URL of the operator to which the cluster posts events.
+/// The status leaves out that URL, which may contain a secret.
 public struct HookStatus: AdminShape {
     public enum State: String, CaseIterable, Sendable {
         /// The last request has succeeded, or none was made.
         case fine
         case failing
-        /// It has failed for so long that the node retries only rarely.
+        /// The hook has failed for so long that the node retries only rarely.
         case parked
     }
 
     public let name: String
+    /// The kinds of events that the hook gets.
     public let events: [String]
     public var state = State.fine
-    /// Entries and reports whose delivery to the hook is still pending, in the groups that the node
-    /// leads.
+    /// The chat entries and users' reports that have yet to be delivered to the hook, in the
+    /// replica groups that the node leads.
     public var waitingCount: UInt64 = 0
-    /// Since the node started. Both are nil if no request has failed.
+    /// The last failure since the node started. It and `lastErrorTime` are nil if no request has
+    /// failed.
     public var lastError: String?
     public var lastErrorTime: WallTime?
 

@@ -70,7 +70,8 @@ public enum Metric: String, CaseIterable, Sendable {
     public var name: String { rawValue }
     public var kind: Kind { row.kind }
     public var labels: [String] { row.labels }
-    /// The description: one line without backslashes.
+    /// The description for Prometheus. It must be one line without backslashes, because it is not
+    /// escaped.
     public var help: String { row.help }
 
     private var row: (kind: Kind, labels: [String], help: String) {

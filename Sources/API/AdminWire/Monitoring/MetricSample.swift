@@ -4,6 +4,7 @@ public import Base
 public struct MetricSample: AdminShape {
     /// The name of a `Metric`, or of one that a later version adds.
     public var metric: String
+    /// One value for each of the metric's labels, in their order.
     public var labels: [String]
     public var value: UInt64
 

@@ -8,7 +8,7 @@ public struct MetricsText: Sendable {
 
     /// The samples of one metric.
     public enum Reading: Sendable {
-        /// Each with a value for each of the metric's labels.
+        /// Each sample has one text for each of the metric's labels.
         case samples([(labels: [String], value: Double)])
         case durations(Histogram)
 

@@ -8,7 +8,8 @@ public enum MonitorRequest: Hashable, Sendable {
     case events(EventFilter)
 }
 
-/// How far back the history of figures goes.
+/// How far back the measurements in the answer to `/admin/v1/history` go: up to a week, and an hour
+/// by default.
 public struct HistorySpan: AdminInput {
     public let seconds: Int
 
@@ -21,7 +22,8 @@ public struct HistorySpan: AdminInput {
     }
 }
 
-/// The newest `limit` events of at least `level`. The times are exclusive.
+/// Selects lines of the nodes' logs: the newest `limit` of those that have at least `level`, and
+/// lie strictly between `after` and `before`.
 public struct EventFilter: AdminInput {
     public static let limitRange = 1...1_000
 

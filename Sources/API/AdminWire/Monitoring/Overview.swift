@@ -2,13 +2,16 @@ public import Base
 
 /// The response to `/admin/v1/overview`: the present state of the cluster, as one node collects it.
 public struct Overview: AdminShape {
-    /// Without pending ones.
+    /// The problems that have lasted long enough to count (see `Problem.isPending`).
     public var problems: [Problem]
+    /// The reports of all nodes.
     public var survey: ClusterSurvey
     public var ring: RingStatus
-    /// What moves, and what it waits for. Nil from nodes of an earlier version.
+    /// The node list and the replica groups, with what their moves and splits wait for. Nil from
+    /// nodes of an earlier version.
     public var roster: RosterStatus?
-    /// The same list as in `clusterctl status`. Nil from nodes of an earlier version.
+    /// The nodes, hosts and zones whose failure would leave some users without service. Nil from
+    /// nodes of an earlier version.
     public var mustNotFail: [NeededDomain]?
 
     public init(survey: ClusterSurvey, ring: RingStatus, roster: RosterStatus? = nil) {

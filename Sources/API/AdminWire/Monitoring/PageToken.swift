@@ -5,6 +5,7 @@ public import Base
 public struct PageToken: Sendable {
     /// What the token may read. The raw value is part of the token's signed text.
     public enum Scope: String, Sendable {
+        /// All that the web page shows, except for the reports of users.
         case usual = ""
         /// Also the reports of users, which quote private messages.
         case reports = ".reports"
@@ -20,14 +21,15 @@ public struct PageToken: Sendable {
         expires = WallTime(milliseconds: now.milliseconds + Self.lifetimeMilliseconds)
     }
 
-    /// Reads the claims of `text` without verifying them. They are authentic only if
-    /// `text(signedWith:)` gives the same text.
+    /// Reads the expiry and the scope from a token's text, without verifying its signature. The
+    /// caller must check that `text(signedWith:)` gives the same text.
     public init?(claimedBy text: String) {
         guard let milliseconds = Int64(text.prefix { $0 != "." }) else { return nil }
         expires = WallTime(milliseconds: milliseconds)
         scope = text.drop { $0 != "." }.hasPrefix(Scope.reports.rawValue) ? .reports : .usual
     }
 
+    /// Whether the token may use a route that needs this access.
     public func permits(_ access: AdminPath.Access) -> Bool {
         access == .pages || access == .pagesWithReports && scope == .reports
     }

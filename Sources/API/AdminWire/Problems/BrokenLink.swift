@@ -2,15 +2,16 @@ import Base
 
 /// Two nodes that both run, and do not reach each other directly.
 struct BrokenLink {
-    /// The lower id.
+    /// The node with the lower id.
     let first: NodeID
     let second: NodeID
     /// What each of them says about the other.
     private(set) var details: [String] = []
+    /// How long the link has been broken, by the longer of the two reports.
     private(set) var seconds: UInt32 = 0
 
-    /// All broken links. A node that one peer reports as silent, but that sends a report itself,
-    /// counts as having one too.
+    /// All broken links. If n1 reports that n2 does not answer, but n2 has sent a report itself,
+    /// then n2 runs, and the link between the two counts as broken too.
     static func all(in survey: ClusterSurvey) -> [BrokenLink] {
         let answering = survey.reports.map(\.node.node)
         let codes = [ProblemCode.linkBroken.rawValue, ProblemCode.nodeSilent.rawValue]
@@ -34,6 +35,7 @@ struct BrokenLink {
         if !symptom.detail.isEmpty { details.append("\(node): \(symptom.detail)") }
     }
 
+    /// Whether the node is one of the link's two ends.
     func touches(_ node: NodeID) -> Bool { node == first || node == second }
 
     func sharesNode(with other: BrokenLink) -> Bool {

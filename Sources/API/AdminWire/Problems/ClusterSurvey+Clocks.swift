@@ -11,9 +11,10 @@ extension ClusterSurvey {
     /// dropped. A clock that is less far ahead makes such a report only a little early.
     private static let misjudgingMillisecondsMinimum: Int64 = 3_600_000
 
-    /// Adds `clock_off` for each node whose clock is wrong and that has not noticed it. If two
-    /// other clocks show that it is far ahead, what that node says about the ends of certificates
-    /// is dropped.
+    /// Adds the symptom `clock_off` to the report of each node whose clock is wrong, and that has
+    /// not noticed it. The median clock counts as correct. A clock that is far ahead also makes its
+    /// node report valid certificates as expired. Those reports are dropped if at least two other
+    /// clocks show the error.
     ///
     /// - Parameters:
     ///   - times: what each node's own clock showed when the node answered.
@@ -23,19 +24,19 @@ extension ClusterSurvey {
         let clocks = times.map { (node: $0.key, time: $0.value.milliseconds) }
             .sorted { ($0.time, $0.node) < ($1.time, $1.node) }
         guard clocks.count > 1 else { return }
-        var right = clocks[(clocks.count - 1) / 2]
+        var reference = clocks[(clocks.count - 1) / 2]
         if clocks.count == 2 {
             guard !clocks.contains(where: { reportsOwnClock($0.node) }) else { return }
             // Prefer the clock that is closer to that of the machine that asks. This is only a
             // guess, because that machine may be one of the two.
             let distances = clocks.map { abs($0.time - time.milliseconds) }
-            if distances[1] < distances[0] { right = clocks[1] }
+            if distances[1] < distances[0] { reference = clocks[1] }
         }
         let errorMaximum = Self.clockErrorMillisecondsMaximum + span.nanoseconds / 1_000_000
-        for clock in clocks where abs(clock.time - right.time) > errorMaximum {
+        for clock in clocks where abs(clock.time - reference.time) > errorMaximum {
             guard !reportsOwnClock(clock.node) else { continue }
-            let other = clocks.count == 2 ? right.node : nil
-            blameClock(of: clock.node, aheadMilliseconds: clock.time - right.time, of: other)
+            let other = clocks.count == 2 ? reference.node : nil
+            blameClock(of: clock.node, aheadMilliseconds: clock.time - reference.time, of: other)
         }
     }
 
@@ -44,6 +45,7 @@ extension ClusterSurvey {
         return symptoms.contains { $0.code == ProblemCode.clockOff.rawValue }
     }
 
+    /// - Parameter other: the node with the only other known clock; nil if more clocks are known.
     private mutating func blameClock(of node: NodeID, aheadMilliseconds: Int64, of other: NodeID?) {
         guard let index = reports.firstIndex(where: { $0.node.node == node }) else { return }
         if other == nil, aheadMilliseconds >= Self.misjudgingMillisecondsMinimum {
@@ -52,8 +54,8 @@ extension ClusterSurvey {
             }
         }
         var symptom = Symptom.clockOff(node, aheadMilliseconds: aheadMilliseconds, of: other)
-        // No node tracks how long this symptom has lasted, so it would otherwise stay pending for
-        // ever.
+        // A problem is reported only after it has lasted for a while. No node tracks how long this
+        // symptom has lasted, so it gets that minimum at once.
         symptom.seconds = ProblemCode.clockOff.delaySeconds
         reports[index].health?.symptoms.append(symptom)
     }

@@ -1,8 +1,9 @@
 public import Base
 
-/// What the nodes report at about one moment, and what the configuration expects of them.
+/// The status reports of all nodes at about one moment, and the replica groups that should exist.
 public struct ClusterSurvey: AdminShape {
     public var time: WallTime
+    /// The replica groups that should exist, according to the configuration file.
     public var planned: [PlannedGroup]
     public var reports: [StatusReport] = []
     /// Nodes that did not answer.
@@ -15,7 +16,8 @@ public struct ClusterSurvey: AdminShape {
         self.planned = planned
     }
 
-    /// Leaves out groups that only nodes without a report may know.
+    /// A summary of each replica group. A planned group that no report mentions is listed too,
+    /// unless some node is `unreported`, because that node may have its replicas.
     public var groups: [GroupSummary] {
         GroupSummary.summarize(
             reports.flatMap(\.groups), planned: unreported.isEmpty ? groupsInTables ?? planned : [],
@@ -33,11 +35,12 @@ public struct ClusterSurvey: AdminShape {
         }
     }
 
-    /// The groups that the cluster's tables plan. They take precedence over `planned`, because a
-    /// configuration file knows nothing of splits or of `set replicas`.
+    /// The groups that should exist, according to the cluster's tables. They take precedence over
+    /// `planned`, because a configuration file knows nothing of splits or of `clusterctl set
+    /// replicas`.
     var groupsInTables: [PlannedGroup]? { newestReport?.health?.planned }
 
-    /// The figures of all nodes together.
+    /// The rates and levels of all nodes together, such as messages per second.
     public var figures: Figures {
         reports.compactMap(\.health).reduce(into: Figures()) { $0.add($1.figures) }
     }

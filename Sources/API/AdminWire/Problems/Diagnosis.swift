@@ -3,8 +3,13 @@ import Settings
 
 /// Turns the nodes' reports into the list of problems. Every place that shows problems uses this
 /// list, so all agree.
+///
+/// A *symptom* is something wrong that one node has seen. A *problem* combines the symptoms with
+/// the same cause: if n1 and n2 both report that n3 does not answer, that is one problem. A problem
+/// is *pending* until it has lasted for the delay of its code. A voter is *in step* if it answers
+/// its leader and has the whole log, except for entries in transit.
 public struct Diagnosis {
-    /// A longer list of names ends with a count.
+    /// The most ids that `names` lists. For the others it gives only a count.
     private static let namesMaximum = 6
 
     /// A move or split that has made progress within this time is running normally, and is not even
@@ -16,7 +21,8 @@ public struct Diagnosis {
     private let nodes: [NodeStatus]
     private let symptoms: [Symptom]
 
-    /// The most severe first, including pending ones.
+    /// All problems, including pending ones, in the order of `ProblemCode`, which begins with the
+    /// most severe.
     public static func problems(in survey: ClusterSurvey) -> [Problem] {
         // Leave out groups that serve nobody: a parent that has been split, and a successor that
         // has no partitions yet.
@@ -72,6 +78,7 @@ public struct Diagnosis {
 
     // MARK: Nodes
 
+    /// The problem for a symptom that is about one node; nil if the symptom names no node.
     private func ofOneNode(_ code: ProblemCode, _ symptom: Symptom) -> Problem? {
         guard let node = symptom.node else { return nil }
         var found = problem(code, "\(node): \(symptom.detail)", on: node)
@@ -105,8 +112,9 @@ public struct Diagnosis {
         }
     }
 
-    /// One problem for each node that is behind, and one for all that wait for the groups' leaders.
-    /// A disk that hangs or is very slow explains such waits, and has its own problem.
+    /// One problem for each node that cannot keep up with its requests, and one for all nodes that
+    /// shed load because the groups' leaders cannot. Symptoms of the second kind name no node. A
+    /// disk that hangs or is very slow explains slow leaders, and has its own problem.
     private var overloads: [Problem] {
         let code: ProblemCode = .nodeOverloaded
         let behind: [Problem] = seen(code).compactMap { ofOneNode(code, $0) }
@@ -122,6 +130,8 @@ public struct Diagnosis {
         return behind + [problem(code, what)]
     }
 
+    /// Nodes of another cluster with the same name. That is critical if the other cluster is older
+    /// and counts nodes of this one as its own: they have lost their data and formed a new cluster.
     private var otherClusters: [Problem] {
         let claims = seen(.otherCluster).filter(\.isCritical).map(\.detail)
         return distinct(.otherCluster).map { problem in
@@ -242,6 +252,8 @@ public struct Diagnosis {
         }.map { problem(.nodeNotReady, "\($0.node) is \($0.state.rawValue)", on: $0.node) }
     }
 
+    /// What the nodes say in their own words, except about long-failing hooks, which `hookParked`
+    /// reports.
     private var notices: [Problem] {
         let parked = seen(.hookParked).map(\.detail)
         return nodes.flatMap { node in
@@ -283,7 +295,9 @@ public struct Diagnosis {
     }
 
     private var lost: [Problem] {
-        // Without the coordination group, empty nodes cannot learn that they were voters.
+        // Without the coordination group, empty nodes cannot learn that they were voters, and do
+        // not watch the lost group. `tree` is the coordination group if it has no leader. The
+        // problem then counts from that loss of a leader.
         let tree = groups.filter { $0.kind == .coordination && $0.leader == nil }.map(\.group)
         return groups.filter(isLost).map { group in
             var found = problem(
@@ -296,7 +310,8 @@ public struct Diagnosis {
         }
     }
 
-    /// One problem for each cause. It names the groups.
+    /// The problems of groups that depend on one node, host or zone. There is one problem for each
+    /// cause, which names the groups.
     private func placements(_ code: ProblemCode) -> [Problem] {
         var causes = SortedMap<String, [Symptom]>()
         for symptom in seen(code) { causes[symptom.detail, default: []].append(symptom) }
@@ -322,6 +337,7 @@ public struct Diagnosis {
         let needed = survey.silent.filter { node in
             stopped.contains { $0.voters.isEmpty || $0.voters.contains(node) }
         }
+        // These groups need no recovery, because they can still elect a leader.
         let whole = stopped.filter(hasMajority).map(\.group)
         if stopped.contains(where: { $0.kind == .coordination && !whole.contains($0.group) }) {
             found.todo += " In that case g0 comes first, with `chatnode --recover-coordination`."
@@ -349,6 +365,7 @@ public struct Diagnosis {
         }
     }
 
+    /// A sentence that says what users cannot do while these groups are stopped.
     private func consequence(of stopped: [GroupSummary]) -> String {
         if stopped.contains(where: { $0.kind == .coordination }) {
             return "Without g0, all nodes reject clients."
@@ -357,9 +374,9 @@ public struct Diagnosis {
         guard !accounts.isEmpty else {
             return "Users can neither read nor write the chats that are stored there."
         }
-        let isPart = groups.contains { $0.kind == .membership && $0.leader != nil }
+        let hasOtherAccounts = groups.contains { $0.kind == .membership && $0.leader != nil }
         return "Without \(Self.names(accounts)), "
-            + (isPart
+            + (hasOtherAccounts
                 ? "the users who are stored there cannot log in or connect, and calls that need"
                     + " these users, or the chats and names there, fail."
                 : "users cannot log in, connect or change chats.")
@@ -371,6 +388,7 @@ public struct Diagnosis {
         return found
     }
 
+    /// One problem for each running node with voters that are not in step.
     private var behind: [Problem] {
         var lagging = SortedMap<NodeID, [ReplicaGroupID]>()
         for group in groups where group.leader != nil {
@@ -402,8 +420,9 @@ public struct Diagnosis {
         }
     }
 
-    /// All nodes watch each change. Only the receiver of a replica sees its bytes arrive, so the
-    /// latest progress that any node has seen counts.
+    /// The moves, splits and removals of nodes that make no progress. All nodes watch each of them,
+    /// but only the receiver of a replica sees its bytes arrive. So the report with the most recent
+    /// progress counts.
     private var stuckChanges: [Problem] {
         var shown: [Symptom] = []
         for symptom in seen(.changeStuck).sorted(by: { $0.seconds < $1.seconds })
@@ -433,7 +452,8 @@ public struct Diagnosis {
         }
     }
 
-    /// One problem, since a jump of the clocks reaches all groups.
+    /// Purges keep expired messages in groups whose time has jumped, because that time may be
+    /// wrong. This is one problem for all groups, since a jump of the clocks reaches them all.
     private var waitingPurges: [Problem] {
         let symptoms = seen(.purgeWaits)
         guard let detail = symptoms.map(\.detail).min() else { return [] }
@@ -445,6 +465,8 @@ public struct Diagnosis {
         ]
     }
 
+    /// The groups whose replicas had different states at the same index, when an operator last
+    /// asked for the hashes of their states.
     private var differing: [Problem] {
         let digested = survey.reports.flatMap { $0.health?.digested ?? [] }
         return GroupSummary.summarize(digested, planned: [], queried: []).compactMap { group in
@@ -456,11 +478,12 @@ public struct Diagnosis {
         }
     }
 
+    /// How many voters of the group answer.
     private func answering(_ group: GroupSummary) -> Int {
         voters(of: group).count { !survey.silent.contains($0) }
     }
 
-    /// The tables still know the voters of a group of which no replica answers.
+    /// The group's voters. If none of its replicas answers, they come from the cluster's tables.
     private func voters(of group: GroupSummary) -> [NodeID] {
         guard group.voters.isEmpty else { return group.voters }
         return survey.groupsInTables?.first { $0.group == group.group }?.lastVoters ?? []
@@ -473,11 +496,13 @@ public struct Diagnosis {
 
     // MARK: Ages and sentences
 
+    /// The symptoms with this code, from all nodes.
     private func seen(_ code: ProblemCode) -> [Symptom] {
         symptoms.filter { $0.code == code.rawValue }
     }
 
-    /// One problem for what several nodes see alike.
+    /// One problem for each different `detail` of the code's symptoms, however many nodes report
+    /// it.
     private func distinct(_ code: ProblemCode) -> [Problem] {
         Set(seen(code).map(\.detail)).sorted().map { problem(code, $0) }
     }
@@ -506,6 +531,7 @@ public struct Diagnosis {
             means: code.means, todo: code.todo, command: code.command)
     }
 
+    /// The ids as a text for people, such as `n1, n2`.
     public static func names(_ ids: [some Identifier]) -> String {
         let rest = ids.count - namesMaximum
         return ids.prefix(namesMaximum).map { "\($0)" }.joined(separator: ", ")

@@ -1,10 +1,11 @@
 public import Base
 
-/// A node, host or zone that must not fail: without it somebody would not be served.
+/// A failure domain (a node, host or zone) that must not fail, because some users would then not be
+/// served.
 public struct NeededDomain: AdminShape, CustomStringConvertible {
     public let domain: FailureDomain
-    /// The groups that need it. Empty if it is needed only to serve clients, or as the relay
-    /// between two other nodes.
+    /// The replica groups that need the domain. Empty if it is needed only to serve clients, or as
+    /// the relay between two other nodes.
     public let groups: [ReplicaGroupID]
 
     public init(_ domain: FailureDomain, by groups: [ReplicaGroupID]) {

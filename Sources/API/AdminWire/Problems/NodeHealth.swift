@@ -3,28 +3,34 @@ public import Base
 /// What a node knows from watching itself over time.
 public struct NodeHealth: AdminShape {
     public var version = Release.version
-    /// What the node's program was built from. Nil if it does not know, and from version 0.4.
+    /// The Git commit that the node's program was built from. Nil if the node does not know it, or
+    /// runs release 0.4.
     public var commit: String?
+    /// What the node sees going wrong at present.
     public var symptoms: [Symptom] = []
-    /// The figures of the last 10 seconds.
+    /// The rates and levels of the last 10 seconds, such as messages per second.
     public var figures = Figures()
     /// The error codes that clients got in that time.
     public var refusals: [String] = []
-    /// The replicas as they were when an operator last asked for digests.
+    /// The replicas with the hashes of their states, as they were when an operator last ran
+    /// `clusterctl groups --digests`.
     public var digested: [GroupStatus] = []
     /// Groups whose replica on this node lacks history files or attachment parts, which it is
     /// fetching or cannot get.
     public var groupsLackingHistory: [ReplicaGroupID] = []
-    /// Empty from version 0.4.
+    /// Fingerprints of the node's secrets, which show whether all nodes have the same. Empty from
+    /// nodes of release 0.4.
     public var secrets: [SecretPrints] = []
-    /// The groups that should serve, as the node's tables say. Empty if they have no node list.
+    /// The replica groups that should be serving, as the node's tables say. Empty if the tables
+    /// have no node list.
     public var planned: [PlannedGroup] = []
-    /// The hooks in the node's configuration file. Empty from earlier releases.
+    /// The hooks in the node's configuration file: the operator's URLs that get events. Empty from
+    /// earlier releases.
     public var hooks: [HookStatus] = []
     /// The disk space of the node's log, snapshots, history files and attachments. Nil from earlier
     /// releases.
     public var filesBytes: UInt64?
-    /// The node's groups with a bucket, except those that another node leads.
+    /// The node's message groups that use the S3 bucket, except those that another node leads.
     public var bucket: [BucketStatus.Group] = []
 
     public init() {}

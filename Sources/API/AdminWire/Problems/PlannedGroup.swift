@@ -1,7 +1,8 @@
 public import Base
 public import Settings
 
-/// A group that should serve, as the tables or a configuration file say.
+/// A replica group that should be serving, according to the cluster's tables or a configuration
+/// file.
 public struct PlannedGroup: AdminShape {
     public var group: ReplicaGroupID
     public var kind: GroupStatus.Kind
@@ -10,8 +11,8 @@ public struct PlannedGroup: AdminShape {
     /// The voters that its leader has last published in the tables. Empty for a group that has
     /// never had a leader, and from nodes of an earlier version.
     public var lastVoters: [NodeID] = []
-    /// Other nodes that may be voters, if a change of voters was completed but never published.
-    /// Empty from earlier releases.
+    /// Other nodes that may be voters, because a leader can complete a change of voters and fail
+    /// before it publishes the new ones. Empty from earlier releases.
     public var possibleVoters: [NodeID] = []
 
     public init(_ plan: GroupPlan, replicasCount: Int) {

@@ -4,18 +4,25 @@ public import Base
 public struct Problem: AdminShape {
     /// A `ProblemCode`, or one that a later version adds.
     public var code: String
+    /// The raw value of a `ProblemCode.Severity`.
     public var severity: String
     /// When the problem began; nil if no node knows that.
     public var since: WallTime?
-    /// It has not lasted long enough to count. Only `clusterctl status` shows it.
+    /// Whether the problem has not yet lasted for the delay of its code, such as 5 s. Only
+    /// `clusterctl status` shows pending problems.
     public var isPending: Bool
+    /// The node that the problem is about, if it is about one node.
     public var node: NodeID?
+    /// What is wrong, such as `n3 does not answer`.
     public var what: String
+    /// What the problem means for users and for the cluster.
     public var means: String
+    /// What the operator should do.
     public var todo: String
     /// A shell command to try first.
     public var command: String?
 
+    /// Whether a certificate has expired, and is not just about to.
     public var isEndedCertificate: Bool {
         code == ProblemCode.certificateEnds.rawValue
             && severity == ProblemCode.Severity.critical.rawValue
@@ -35,7 +42,8 @@ public struct Problem: AdminShape {
             && severity == ProblemCode.Severity.critical.rawValue
     }
 
-    /// The disk will reject writes as soon as the log needs another file, or it stops uploads.
+    /// Whether a disk is so full that the node refuses uploads, or will reject all writes as soon
+    /// as the log needs another file.
     var isNearlyFullDisk: Bool {
         code == ProblemCode.diskFullSoon.rawValue
             && severity == ProblemCode.Severity.critical.rawValue

@@ -85,6 +85,8 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         }
     }
 
+    /// The condition under which the problem is reported. `clusterctl explain` and the manual show
+    /// this text, `means` and `todo`.
     public var when: String {
         switch self {
         case .nodeSilent: "A node has not answered for 5 s."
@@ -159,6 +161,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         }
     }
 
+    /// What the problem means for users and for the cluster.
     public var means: String {
         switch self {
         case .nodeSilent: "Its users move to other nodes. Each of its groups has one replica fewer."
@@ -225,6 +228,7 @@ public enum ProblemCode: String, CaseIterable, Sendable {
         }
     }
 
+    /// What the operator should do.
     public var todo: String {
         switch self {
         case .nodeSilent: "Check its process, its machine and its network, and start it again."

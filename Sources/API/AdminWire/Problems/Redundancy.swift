@@ -1,10 +1,10 @@
 /// The problems that cost service or redundancy. `clusterctl status` exits with 0 only if there are
 /// none.
 public struct Redundancy {
-    /// Reasons why losing one more node could stop a service, and that may pass if the operator
-    /// waits.
+    /// Sentences about conditions that may pass if the operator waits, such as a node that is
+    /// starting. While they last, the loss of one more node could stop a service.
     public let exceptions: [String]
-    /// Reasons of the same kind that need a repair by the operator.
+    /// Sentences about conditions that are as dangerous, but need a repair by the operator.
     public let problems: [String]
 
     /// - Parameter diagnosis: all problems, including the pending ones, which have not yet lasted

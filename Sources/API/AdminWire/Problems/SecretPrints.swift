@@ -1,7 +1,7 @@
 public import Base
 
-/// Fingerprints of one secret as a node uses it. They show whether two nodes fit together, and
-/// reveal nothing else.
+/// Fingerprints of the keys in one of a node's secrets. They show whether two nodes accept each
+/// other's signatures, and reveal nothing else.
 public struct SecretPrints: AdminShape {
     /// The name of its file, such as `tokens`.
     public var name: String

@@ -8,12 +8,14 @@ public import Settings
 public struct StopCheck {
     private let survey: ClusterSurvey
     private let groups: [GroupSummary]
+    /// The hosts, zones and roles of the nodes.
     private let places: [NodeDescription]
-    /// Including pending ones.
+    /// All problems, including those that have not yet lasted long enough to be reported.
     private let problems: [Problem]
     private let brokenLinks: [BrokenLink]
 
-    /// - Parameter places: the hosts, zones and roles of the nodes that are not gone.
+    /// - Parameter places: the hosts, zones and roles of the nodes, without those that were
+    ///   removed.
     public init(_ survey: ClusterSurvey, places: [NodeDescription] = []) {
         (self.survey, self.places, groups) = (survey, places, survey.groups)
         problems = Diagnosis.problems(in: survey)
@@ -25,12 +27,12 @@ public struct StopCheck {
     public func obstacles(toStopping nodes: [NodeID]) -> [String] {
         let unreported = found(.nodeUnreported).filter { $0.node.map(nodes.contains) != true }
         return groups.compactMap { obstacle(in: $0, without: nodes) }
-            + otherObstacles(without: nodes) + noWayBack(for: nodes) + unreported.map(\.what)
+            + otherObstacles(without: nodes) + restartObstacles(for: nodes) + unreported.map(\.what)
     }
 
-    /// The nodes, hosts and zones without which somebody would not be served, ascending. Zones
-    /// count only if a node names one. A domain whose nodes are all silent has failed already, and
-    /// is left out.
+    /// The failure domains (nodes, hosts and zones) without which some users would not be served,
+    /// ascending. Zones count only if a node names one. A domain in which no node answers has
+    /// failed already, and is left out.
     public var mustNotFail: [NeededDomain] {
         let hasZones = places.contains { !$0.zone.isEmpty }
         var domains = SortedMap<FailureDomain, [NodeID]>()
@@ -53,6 +55,9 @@ public struct StopCheck {
 
     // MARK: Service without the nodes
 
+    /// Why the group could not serve without the nodes `lost`; nil if it could. It needs a majority
+    /// of voters that are *in step*: they answer the leader and have the whole log. It also needs a
+    /// voter that has all history files.
     private func obstacle(in group: GroupSummary, without lost: [NodeID]) -> String? {
         guard let leader = group.leader else { return "\(group.group) has no leader" }
         for voters in group.electorates {
@@ -69,7 +74,8 @@ public struct StopCheck {
         return "only \(Diagnosis.names(whole)) has all history of \(group.group)"
     }
 
-    /// Leaders of an earlier version report only how far a voter has come.
+    /// Leaders of an earlier version do not report `isInStep`, but only how far a voter's log
+    /// matches their own.
     private static func isInStep(_ voter: GroupMember, in group: GroupSummary) -> Bool {
         voter.isInStep ?? voter.match.map { $0 >= group.commit } ?? false
     }
@@ -78,6 +84,7 @@ public struct StopCheck {
     /// even if its disk or link would keep it from storing or sending a vote in time.
     private func trouble(of voter: NodeID) -> String? {
         let symptoms = survey.reports.first { $0.node.node == voter }?.health?.symptoms ?? []
+        // A disk that is too full for uploads, but still has space for the log, is no trouble here.
         let stopsOnlyUploads: Bool = symptoms.contains { $0.stopsUploads && !$0.isCritical }
         return
             (found(.diskFull, .diskStalled)
@@ -95,20 +102,22 @@ public struct StopCheck {
         lostRoutes(without: lost) + lostClients(without: lost)
     }
 
-    /// Two nodes without a link of their own need a third one that reaches both.
+    /// A sentence for each pair of nodes that would lose contact. Two nodes without a link of their
+    /// own need a third one that reaches both.
     private func lostRoutes(without lost: [NodeID]) -> [String] {
         let answering = survey.reports.map(\.node.node)
         return brokenLinks.filter { !lost.contains(where: $0.touches) }.compactMap { link in
-            let bridges = answering.filter { third in
+            let relays = answering.filter { third in
                 !link.touches(third)
                     && !brokenLinks.contains { $0.touches(third) && $0.sharesNode(with: link) }
             }
-            guard !bridges.isEmpty, bridges.allSatisfy(lost.contains) else { return nil }
+            guard !relays.isEmpty, relays.allSatisfy(lost.contains) else { return nil }
             return "\(link.first) and \(link.second) reach each other only through "
-                + Diagnosis.names(bridges)
+                + Diagnosis.names(relays)
         }
     }
 
+    /// A sentence if no remaining node could serve clients.
     private func lostClients(without lost: [NodeID]) -> [String] {
         let closed =
             found(.nodeDraining).compactMap(\.node)
@@ -123,7 +132,7 @@ public struct StopCheck {
 
     /// Why these nodes could not join again after a stop. An expired certificate is one reason:
     /// open connections outlive it, but a node that starts needs new ones.
-    private func noWayBack(for nodes: [NodeID]) -> [String] {
+    private func restartObstacles(for nodes: [NodeID]) -> [String] {
         let blocked = found(.restartBlocked).filter { $0.node.map(nodes.contains) == true }
         return (blocked + problems.filter(\.isEndedCertificate)).map(\.what)
     }

@@ -1,6 +1,6 @@
 public import Base
 
-/// Something wrong that one node has seen in each of its last samples. `Diagnosis` combines the
+/// Something wrong that one node keeps seeing in its periodic checks. `Diagnosis` combines the
 /// symptoms of all nodes into problems.
 public struct Symptom: AdminShape {
     /// A `ProblemCode`, or one that a later version adds.
@@ -10,13 +10,16 @@ public struct Symptom: AdminShape {
     public var group: ReplicaGroupID?
     /// Such as `syncs take 31 ms`.
     public var detail: String
-    /// How long it has lasted. Unlike a time, this is right on a node with a wrong clock.
+    /// How long the symptom has lasted. A duration is right even on a node with a wrong clock.
     public var seconds: UInt32 = 0
-    /// It is critical, although its code is only a warning, as when a certificate has ended.
+    /// Whether this case is critical although its code is usually only a warning. An example is a
+    /// certificate that has expired, and is not just about to.
     public var isCritical = false
-    /// A low disk stops uploads. That is critical for users, but the node can still store entries.
+    /// Whether the disk is so full that the node refuses uploads. That is critical for users, but
+    /// the node can still store entries.
     public var stopsUploads: Bool = false
-    /// The measured time of a disk or link that is slow enough to cost the node its leaderships.
+    /// The measured latency of a disk or link. It is set only if that is so slow that the node
+    /// hands the groups that it leads to other nodes.
     public var milliseconds: UInt32?
 
     public init(

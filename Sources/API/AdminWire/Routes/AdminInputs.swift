@@ -1,7 +1,8 @@
 public import Base
 public import ChatTypes
 
-// The inputs of routes. Each type writes and reads its part of a request.
+// The inputs of the admin port's routes. Each type converts itself to and from `AdminParts`: a
+// request's query, its body, and its *subject*, which is the variable segment of its path.
 
 /// The input of a route that takes none.
 public struct NoInput: AdminInput {
@@ -15,7 +16,8 @@ extension AdminInput where Self: AdminShape {
     public init(parts: AdminParts) throws(AdminFailure) { self = try Self.decode(parts.body) }
 }
 
-/// The path names what is changed, and the body says how.
+/// The input of a route that changes something. The path names what is changed, and the body says
+/// how.
 public struct ChangeOf<Subject: AdminInput, Body: AdminShape>: AdminInput {
     public let subject: Subject
     public let body: Body
@@ -67,8 +69,8 @@ extension ReportID: AdminInput {
     }
 }
 
-/// An id or a name. Digits alone are an id, and `=` marks a name that looks like one. A confirmed
-/// e-mail address serves as a name.
+/// A user's id or name in a request. Digits alone are an id, so a name that consists of digits gets
+/// `=` in front. A confirmed e-mail address serves as a name.
 public enum UserReference: AdminInput {
     case id(UserID)
     case name(String)
@@ -96,7 +98,7 @@ public enum UserReference: AdminInput {
 
 // MARK: In the query
 
-/// `user=` as in a path, or `name=`.
+/// A user in the query: `name=` with a name, or `user=` with the text of a `UserReference`.
 public struct UserQuery: AdminInput {
     public let user: UserReference
 
@@ -121,7 +123,8 @@ public struct UserQuery: AdminInput {
 }
 
 public struct GroupsQuery: AdminInput {
-    /// The node reads the whole state of each replica for its digest.
+    /// Whether the answer has a hash of each replica's state. The node must read the whole state
+    /// for that.
     public let wantsDigests: Bool
 
     public init(digests: Bool) { wantsDigests = digests }
@@ -168,7 +171,7 @@ public struct PageQuery: AdminInput {
 /// Which accounts to list.
 public enum AccountsQuery: AdminInput {
     case page(PageQuery)
-    /// `user=` as in a path.
+    /// One account, by its id or name.
     case only(UserReference)
     /// The account with this external id, which is the app's own id for the user.
     case external(String)

@@ -18,6 +18,7 @@ public struct AdminRoute<Input: AdminInput, Answer>: Sendable {
         return try Input(parts: parts)
     }
 
+    /// Makes a request to this route.
     public func callAsFunction(_ input: Input) -> AdminCall<Answer> {
         AdminCall(request: path.request(input.parts))
     }
@@ -57,11 +58,11 @@ public struct AdminRequest: Hashable, Sendable {
 /// Where a route is, and who may use it.
 public struct AdminPath: Hashable, Sendable {
     public enum Access: Hashable, Sendable {
-        /// Probes have no token, and learn only yes or no.
+        /// No token is needed. This is for health probes, which learn only yes or no.
         case anybody
-        /// The admin token or a `PageToken`.
+        /// The admin token, or a `PageToken`: the read-only token of the operator's web page.
         case pages
-        /// The admin token, or a `PageToken` that was issued for reports.
+        /// The admin token, or a `PageToken` that may also read users' reports of abuse.
         case pagesWithReports
         /// Only the admin token.
         case operators
@@ -108,6 +109,7 @@ public struct AdminPath: Hashable, Sendable {
 
 /// What differs between two requests of one route. Texts are percent-encoded.
 public struct AdminParts: Hashable, Sendable {
+    /// The segment of the path that takes the place of the pattern's `*`, such as a chat's id.
     var subject = ""
     var query = ""
     var body = Bytes()

@@ -3,6 +3,7 @@ public import ChatTypes
 
 /// All operations of the admin port. `ClusterNode/Admin` runs them.
 public enum AdminRoutes {
+    /// A route that takes no input.
     public typealias Read<Answer> = AdminRoute<NoInput, Answer>
 
     // MARK: Probes and monitoring
@@ -16,6 +17,7 @@ public enum AdminRoutes {
     public static let metrics = Read<Bytes>(.get, "/metrics")
     public static let problems = Read<[Problem]>(.get, "/admin/v1/problems", for: .pages)
     public static let overview = Read<Overview>(.get, "/admin/v1/overview", for: .pages)
+    /// The cluster's recent measurements, for charts.
     public static let history = AdminRoute<HistorySpan, FigureHistory>(
         .get, "/admin/v1/history", for: .pages)
     public static let events = AdminRoute<EventFilter, EventList>(
@@ -30,12 +32,14 @@ public enum AdminRoutes {
     /// Transfers the leadership or changes the configuration. Only the group's leader can do this.
     public static let changeGroup = AdminRoute<ChangeOf<ReplicaGroupID, GroupChange>, GroupChanged>(
         .post, "/admin/v1/groups/*/change")
-    /// Gives a group that has lost every replica a first one on this node.
+    /// One step of rebuilding a group that has lost every replica. The first new replica is created
+    /// on this node.
     public static let rebuildGroup = AdminRoute<
         ChangeOf<ReplicaGroupID, RebuildRequest>, RebuildProgress
     >(.post, "/admin/v1/groups/*/rebuild")
     public static let rebuildPiece = AdminRoute<RebuildPiece, RebuildProgress>(
         .post, "/admin/v1/rebuild/piece")
+    /// Whether a backup is from this cluster.
     public static let backupOrigin = AdminRoute<BackupTimelines, BackupOrigin>(
         .post, "/admin/v1/rebuild/origin")
     public static let shards = Read<[ShardStatus]>(.get, "/admin/v1/shards")
@@ -54,7 +58,7 @@ public enum AdminRoutes {
     public static let settings = Read<SettingsStatus>(.get, "/admin/v1/settings")
     public static let changeSetting = AdminRoute<SettingsStatus.Setting, SettingsStatus>(
         .post, "/admin/v1/settings")
-    /// Linearizable.
+    /// Reads a znode. The read is linearizable.
     public static let znode = AdminRoute<ZnodeRequest, ZnodeStatus>(.get, "/admin/v1/znodes")
     /// The sessions of the coordination service; linearizable.
     public static let sessions = Read<SessionsReport>(.get, "/admin/v1/sessions")
@@ -63,11 +67,11 @@ public enum AdminRoutes {
 
     /// The nodes and groups in this node's tables. It asks no other node.
     public static let roster = Read<RosterStatus>(.get, "/admin/v1/roster")
-    /// The same with `waits_for`, for which it asks all nodes.
+    /// The same as `roster`, and what each move and split waits for. For that it asks all nodes.
     public static let progress = Read<RosterStatus>(.get, "/admin/v1/roster/progress")
     /// Returns the id of the node at an address. If the node list has no node there, it adds one.
     public static let addNode = AdminRoute<NodeAddition, NodeAdded>(.post, "/admin/v1/nodes/add")
-    /// Drains, undrains or removes a node. Any node takes this order and the next three.
+    /// Drains, undrains or removes a node. Any node accepts this request, and the next three.
     public static let changeNode = AdminRoute<ChangeOf<NodeID, NodeChange>, RosterNode>(
         .post, "/admin/v1/nodes/*/change")
     public static let moveReplica = AdminRoute<ChangeOf<ReplicaGroupID, ReplicaMove>, ReplicaMoved>(
@@ -80,7 +84,8 @@ public enum AdminRoutes {
 
     // MARK: Storage
 
-    /// One chat or none. Any node answers, because it asks the chat's groups.
+    /// Finds a chat, and answers with a list of one chat or none. Any node can answer, because it
+    /// asks the chat's replica groups.
     public static let chats = AdminRoute<ChatQuery, [ChatSummary]>(
         .get, "/admin/v1/chats", for: .pages)
     /// A chat as this node's replica has it.
@@ -94,35 +99,40 @@ public enum AdminRoutes {
     public static let scrub = AdminRoute<NoInput, StorageStatus>(.post, "/admin/v1/storage/scrub")
     /// Orders all message groups to take deleted and expired texts out of their history files now.
     public static let purge = AdminRoute<NoInput, StorageStatus>(.post, "/admin/v1/storage/purge")
-    /// Tells all message groups that their time is right, although it has jumped.
+    /// Tells all message groups that their log time is right, although it has jumped. Until then,
+    /// their purges keep expired messages.
     public static let acceptTime = AdminRoute<NoInput, StorageStatus>(
         .post, "/admin/v1/storage/accept-time")
     /// One step of a backup. Steps that read a state or a file answer with its bytes, not with a
     /// `BackupStatus`.
     public static let backup = AdminRoute<BackupRequest, BackupStatus>(.post, "/admin/v1/backup")
-    /// Linearizable. Only the group's leader can answer.
+    /// Lists what one replica group has deleted or erased. The read is linearizable, and only the
+    /// group's leader can answer.
     public static let erasures = AdminRoute<ErasureQuery, ErasurePage>(
         .post, "/admin/v1/erasures/list")
+    /// Repeats one of these deletions, as is needed after a restore.
     public static let applyErasure = AdminRoute<ErasureOrder, ErasureResult>(
         .post, "/admin/v1/erasures/apply")
 
     // MARK: The bucket for old attachments
 
-    /// Linearizable for each group.
+    /// How far each message group has moved its attachments. Each group's read is linearizable.
     public static let bucket = AdminRoute<BucketProgressQuery, BucketStatus>(
         .get, "/admin/v1/bucket")
     public static let bucketOn = AdminRoute<BucketOrder, BucketStatus>(.post, "/admin/v1/bucket/on")
     public static let bucketOff = AdminRoute<NoInput, BucketStatus>(.post, "/admin/v1/bucket/off")
-    /// Makes this node read the object `owner`, and test whether it may delete objects.
+    /// Makes this node test whether it may delete objects, and read the object `owner`, which names
+    /// the cluster that uses the bucket's prefix.
     public static let testBucket = AdminRoute<BucketOrder, BucketAccess>(
         .post, "/admin/v1/bucket/test")
     public static let coldParts = AdminRoute<ColdPartsQuery, ColdPartsPage>(
         .post, "/admin/v1/bucket/parts")
     public static let bucketObjects = AdminRoute<ObjectsQuery, ObjectsPage>(
         .post, "/admin/v1/bucket/objects")
+    /// Asks a message group whether it still needs the objects of some attachment parts.
     public static let partStandings = AdminRoute<StandingsQuery, PartStandings>(
         .post, "/admin/v1/bucket/standings")
-    /// The part's file on this node's disk; 404 unless it is there and intact.
+    /// An attachment part's file on this node's disk; 404 unless it is there and intact.
     public static let localPart = AdminRoute<PartQuery, Bytes>(.get, "/admin/v1/bucket/local")
     public static let verifyObject = AdminRoute<ContentQuery, ContentVerdict>(
         .post, "/admin/v1/bucket/verify")
@@ -147,6 +157,7 @@ public enum AdminRoutes {
     public static let resetLink = AdminRoute<ChangeOf<UserReference, ResetLinkRequest>, ResetLink>(
         .post, "/admin/v1/users/*/reset-link")
     public static let issueToken = AdminRoute<TokenRequest, IssuedToken>(.post, "/admin/v1/tokens")
+    /// Invalidates all tokens that clients have got so far.
     public static let voidTokens = AdminRoute<NoInput, TokensVoided>(.post, "/admin/v1/tokens/void")
     /// Sends a notification to each of the user's devices, and waits for the services' answers.
     public static let testPush = AdminRoute<UserReference, PushTestReport>(
@@ -178,13 +189,13 @@ public enum AdminRoutes {
         .post, "/admin/v1/keys/revoke")
     public static let reports = AdminRoute<PageQuery, ReportList>(
         .get, "/admin/v1/reports", for: .pagesWithReports)
-    /// It is safe to retry.
+    /// Marks a user's report of abuse as dealt with. It is safe to retry.
     public static let closeReport = AdminRoute<ReportID, ReportClosed>(
         .post, "/admin/v1/reports/*/close")
     public static let audit = AdminRoute<AuditQuery, AuditList>(.get, "/admin/v1/audit")
 }
 
-// These shapes are the bodies of requests.
+// These types are the bodies of requests.
 extension BackupRequest: AdminInput {}
 extension KeyCreation: AdminInput {}
 extension KeyRevocation: AdminInput {}
