@@ -1,8 +1,9 @@
 public import ChatWire
 
-/// What an operation takes and answers.
+/// What a call of the HTTP API takes and answers. The OpenAPI document is made from these
+/// descriptions.
 public struct Contract: Sendable {
-    /// The `operationId`. Rows with the same method and path share it.
+    /// The `operationId` in the OpenAPI document. Calls that differ only in their query share it.
     let name: String
     let query: [Schema.Member]
     let headers: [Schema.Member]

@@ -1,6 +1,6 @@
 public import ChatTypes
 
-/// One HTTP call as the OpenAPI document needs it: a row of the gateway's table of operations.
+/// One call of the HTTP API, with all that the OpenAPI document says about it.
 public struct DescribedCall: Sendable {
     /// The name of a path's parameter, by the segment before it. Usually it is that segment's
     /// singular, such as `chat` after `chats`. These are the exceptions.
@@ -18,10 +18,12 @@ public struct DescribedCall: Sendable {
     let path: String
     let pathParameters: [Schema.Member]
     let needsToken: Bool
-    /// What a server key needs for the call on behalf of a user; nil if none may make it.
+    /// The right that a server key needs to make the call on behalf of a user; nil if no server key
+    /// may make it.
     let right: KeyRight?
     let contract: Contract
-    /// Whether its answers can have `ignored`.
+    /// Whether the call's answers can have the member `ignored`, which lists the fields of the
+    /// request that have not taken effect.
     public var namesIgnoredFields = false
 
     public init(_ endpoint: String, needsToken: Bool, right: KeyRight?, _ contract: Contract) {
@@ -31,7 +33,8 @@ public struct DescribedCall: Sendable {
         for index in segments.indices where segments[index].hasPrefix("{") {
             let previous = segments[index - 1]
             let name = Self.parameterNames[previous] ?? String(previous.dropLast())
-            // A thread is named by a `seq`, which is a number in all answers.
+            // A thread's id is the `seq` of its first message, which is a number and not a string.
+            // Chats and users can also be named by the app's own ids.
             let id: Schema =
                 name == "thread" ? .thread : ["chat", "user"].contains(name) ? .reference : .id
             let schema = segments[index] == "{id}" ? id : .name

@@ -1,6 +1,7 @@
 import Base
 
-// Values that have one of several forms. The module's page says how generators read them.
+// Schemas of values that have one of several forms. Code generators for OpenAPI handle `anyOf`
+// badly, so such a choice is written either as a `oneOf` (`union`) or as one object (`merged`).
 extension Schema {
     /// A `oneOf`, for frames and events. No value may fit two variants, so each needs its own `op`
     /// or `kind`, or must exclude a member that the other one requires.
@@ -59,6 +60,8 @@ extension Schema {
         }
     }
 
+    /// The one schema for the members that have the same name in several forms of the object
+    /// `name`.
     private static func commonSchema(of namesakes: [Member], in name: String) -> Schema {
         let first = namesakes[0]
         if namesakes.allSatisfy({ $0.schema == first.schema }) { return first.schema }

@@ -16,6 +16,10 @@ extension Schema {
         return Schema(form: .object(object))
     }
 
+    /// Adds to `found` the fields in `value` that this schema does not list, or that lack the
+    /// member which they need.
+    ///
+    /// - Parameter path: where `value` is in the body, such as `status.`.
     fileprivate func findUnread(in value: JSONValue, path: String, into found: inout IgnoredFields)
     {
         switch form {
@@ -52,8 +56,9 @@ extension Contract {
 }
 
 extension Schema.Object {
-    /// The form that a node uses to read the request. It is the object itself if that has no forms,
-    /// or if none fits.
+    /// For an object that was merged from several alternatives, its *forms*: the form as which a
+    /// node reads the request `given`. It is the object itself if that has no forms, or if none
+    /// fits.
     fileprivate func form(of given: JSONObject) -> Schema.Object {
         let all = forms.lazy.map(\.asObject)
         if let name = decidingMember, given.value(of: name) != nil {
@@ -62,6 +67,8 @@ extension Schema.Object {
         return all.first { $0.fits(given) } ?? self
     }
 
+    /// Whether `given` has all required members, and one of the allowed strings in each that lists
+    /// them.
     private func fits(_ given: JSONObject) -> Bool {
         members.allSatisfy { member in
             guard member.isRequired else { return true }
@@ -79,7 +86,8 @@ extension JSONObject {
 }
 
 extension Bytes {
-    /// Compares without an allocation, since each message of a server key passes here.
+    /// Whether these bytes are the UTF-8 of `text`. It does not allocate, because it runs for each
+    /// message that a server key sends.
     fileprivate func spells(_ text: String) -> Bool {
         count == text.utf8.count && withUnsafeBytes { $0.elementsEqual(text.utf8) }
     }

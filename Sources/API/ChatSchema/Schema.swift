@@ -2,7 +2,7 @@ public import Base
 
 /// The JSON values that may stand in one place of a body, a frame or a query.
 public struct Schema: Equatable, Sendable {
-    /// By their names. The name of an optional member ends with `?`.
+    /// The members of an object, by their names. The name of an optional member ends with `?`.
     public typealias Members = KeyValuePairs<String, Schema>
 
     struct Member: Equatable, Sendable {
@@ -16,9 +16,10 @@ public struct Schema: Equatable, Sendable {
     struct Object: Equatable, Sendable {
         var name: String
         var members: [Member]
-        /// The objects from which `merged` has made this one.
+        /// The alternative objects that `merged` has combined into this one.
         var forms: [Schema] = []
-        /// A request with this member has the form that requires it, even if it fits others too.
+        /// If a request has the member with this name, it is read as the alternative in `forms`
+        /// that requires the member, even if it fits others too.
         var decidingMember: String?
         /// The names of members that this object must not have.
         var excluded: [String] = []
@@ -27,10 +28,13 @@ public struct Schema: Equatable, Sendable {
     }
 
     indirect enum Form: Equatable, Sendable {
+        /// A simple value, described by keywords of JSON Schema such as `type` and `pattern`.
         case keywords(JSONObject)
         case list(Schema, countMaximum: Int?)
         case object(Object)
+        /// Exactly one of these schemas: a `oneOf`.
         case union(name: String, [Schema])
+        /// A schema with a description for people.
         case noted(Schema, String)
         case file
         case nothing
@@ -91,6 +95,7 @@ extension Schema {
         "An id. In an HTTP call of a server key also `ext:` and the app's own id.")
     public static let number: Schema = number(from: 0)
     public static let time: Schema = number.noting("Milliseconds since 1970.")
+    /// The position at which a list goes on.
     public static let cursor: Schema = text.noting("Opaque. An answer gives it for the next call.")
 
     public static func number(from minimum: Int64, through maximum: Int64 = 1 << 53 - 1) -> Schema {
@@ -100,7 +105,8 @@ extension Schema {
         ])
     }
 
-    /// JSON Schema counts Unicode scalars, so only the description can name the bytes.
+    /// A string whose size in UTF-8 is limited. The limits of JSON Schema count Unicode scalars, so
+    /// only the description can state the limit in bytes.
     public static func text(bytes: ClosedRange<Int>) -> Schema {
         text(scalars: min(bytes.lowerBound, 1)...bytes.upperBound)
             .noting("\(bytes.lowerBound) to \(bytes.upperBound) bytes of UTF-8.")

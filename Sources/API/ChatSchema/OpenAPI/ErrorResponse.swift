@@ -1,11 +1,12 @@
 import Base
 import ChatWire
 
-/// The errors of a call that have one status.
+/// One error response in the OpenAPI document: an HTTP status, and the error codes that a call can
+/// return with it.
 struct ErrorResponse {
     /// The errors of requests that arrive too slowly or have too large a head. Such a request never
     /// reaches an operation.
-    private static let unread: [ErrorResponse] = [
+    private static let ofUnreadRequests: [ErrorResponse] = [
         ErrorResponse(status: 408, codes: [.timeout]),
         ErrorResponse(status: 414, codes: [.malformed]),
         ErrorResponse(status: 431, codes: [.malformed]),
@@ -16,7 +17,7 @@ struct ErrorResponse {
 
     static func all(of call: DescribedCall) -> [ErrorResponse] {
         var codes: SortedMap<Int, [ErrorCode]> = SortedMap()
-        for response in unread { codes[response.status] = response.codes }
+        for response in ofUnreadRequests { codes[response.status] = response.codes }
         for code in ErrorCode.allCases
         where isCommon(code, to: call.method) || call.contract.errors.contains(code) {
             codes[code.status] = (codes[code.status] ?? []) + [code]
@@ -24,6 +25,7 @@ struct ErrorResponse {
         return codes.map { ErrorResponse(status: $0.key, codes: $0.value) }
     }
 
+    /// Whether every call with this method can return the code, so that no `Contract` lists it.
     private static func isCommon(_ code: ErrorCode, to method: String) -> Bool {
         switch code {
         case .malformed, .unknownOperation, .invalidField, .unauthenticated, .tokenExpired,

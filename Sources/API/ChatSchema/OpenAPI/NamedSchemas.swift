@@ -5,11 +5,13 @@ struct NamedSchemas {
     private var known: SortedMap<String, Schema> = SortedMap()
     /// The definitions. Each comes after the definitions that it refers to.
     private(set) var definitions = JSONObject()
-    /// The names of the objects that get the further member `ignored`.
+    /// The names of the objects that answer calls which change something. They get the further
+    /// member `ignored`, which lists the request's fields that have not taken effect.
     var answersToChanges: Set<String> = []
 
     mutating func json(_ schema: Schema) -> JSONValue { .object(keywords(of: schema)) }
 
+    /// The schema as a JSON Schema object. For a named schema, that is only a `$ref`.
     private mutating func keywords(of schema: Schema) -> JSONObject {
         switch schema.form {
         case .keywords(let keywords): return keywords
@@ -61,6 +63,8 @@ struct NamedSchemas {
         var definition: JSONObject = [
             "type": "object", "properties": .object(properties), "required": .array(required),
         ]
+        // `Schema.merged` has made the object from several alternatives, its forms. `x-forms` keeps
+        // their exact rules.
         if !object.forms.isEmpty {
             let names = object.forms.map { "`\($0.asObject.name)`" }.joined(separator: ", ")
             definition.set("description", to: .text("Has the members of one of these: \(names)."))

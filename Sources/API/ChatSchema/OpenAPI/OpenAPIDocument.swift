@@ -2,7 +2,8 @@ public import Base
 import ChatTypes
 import ChatWire
 
-/// The OpenAPI description of the HTTP calls, the frames and the hooks' events.
+/// The OpenAPI description of the HTTP calls, of the WebSocket's frames, and of the events that the
+/// cluster posts to webhooks.
 public struct OpenAPIDocument {
     /// The manual's section on a call: the heading above it, and its Markdown.
     public typealias Section = (topic: String, text: String)
@@ -17,11 +18,12 @@ public struct OpenAPIDocument {
         so pass over those that you do not know.
         """
 
-    /// By endpoint.
+    /// The manual's sections, by the endpoints that they describe.
     private let sections: [String: Section]
     private var paths = JSONObject()
     private var webhooks: JSONValue = .null
     private var schemas = NamedSchemas()
+    /// The error responses that calls share, by name.
     private var errors = JSONObject()
 
     public init(_ calls: [DescribedCall], sections: [String: Section]) {
@@ -62,7 +64,10 @@ public struct OpenAPIDocument {
         return document.encoded()
     }
 
-    /// - Parameter rows: they differ only in their query.
+    /// One OpenAPI operation.
+    ///
+    /// - Parameter rows: the calls with one method and path. They differ only in their query, by
+    ///   which OpenAPI cannot tell operations apart.
     private mutating func operation(_ rows: [DescribedCall]) -> JSONValue {
         let (call, contract) = (rows[0], rows[0].contract)
         var operation: JSONObject = ["operationId": .text(contract.name)]
@@ -94,10 +99,10 @@ public struct OpenAPIDocument {
         let call = rows[0]
         var headers = call.contract.headers
         if let right = call.right, call.needsToken {
-            let note =
+            let explanation =
                 "A server key with the right `\(right.jsonName)` calls as this user."
                 + " Percent-encode an id after `ext:` yourself."
-            headers += Schema.members(["On-Behalf-Of?": .reference.noting(note)])
+            headers += Schema.members(["On-Behalf-Of?": .reference.noting(explanation)])
         }
         return parameters(call.pathParameters, in: "path")
             + parameters(rows.flatMap { $0.contract.query }, in: "query")
@@ -118,6 +123,7 @@ public struct OpenAPIDocument {
         for (status, body) in call.contract.answers {
             var response: JSONObject = ["description": .text(Self.meaning(of: status))]
             if body != .nothing {
+                // A file that browsers can show keeps its own media type.
                 let shownTypes = body == .file ? ["image/*", "audio/*", "video/*"] : []
                 response.set("content", to: content(body, alsoAs: shownTypes))
             }

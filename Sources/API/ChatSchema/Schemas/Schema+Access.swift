@@ -1,13 +1,15 @@
 import Base
 import ChatTypes
 
-// Log-ins, proof, the second factor and outside identities.
+// The schemas for the security of an account: its log-ins, its second factor, and its outside
+// identities, which are the user's ids at apps or OpenID Connect providers.
 
 extension Schema {
     public static let oneTimeCode: Schema = text(bytes: 0...128).noting(
         "Six digits of the authenticator app, or a recovery code.")
     public static let accountName: Schema = text(bytes: 1...EmailAddress.bytesMaximum).noting(
         "The account's name, or its confirmed e-mail address.")
+    /// The fields with which a user proves that a call does not come from a stolen token.
     public static let proof: Schema = object(
         "Proof",
         [
@@ -33,6 +35,8 @@ extension Schema {
             "id": text, "issuer?": text, "linked?": time,
             "external?": text.noting("Only for server keys."),
         ])
+    /// Adds an outside identity to an account. The request has an assertion (a signed token that
+    /// names the user), a provider's authorization code, or the app's own id for the user.
     public static let linkRequest: Schema = merged(
         "LinkRequest",
         [

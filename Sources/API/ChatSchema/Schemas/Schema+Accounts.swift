@@ -1,7 +1,7 @@
 import ChatTypes
 import ChatWire
 
-// Accounts, profiles and log-ins.
+// The schemas of accounts, profiles and log-ins.
 extension Schema {
     /// The name of an account, or a key in a path.
     public static let name: Schema = text(matching: "^[A-Za-z0-9._-]{1,64}$")
@@ -42,6 +42,7 @@ extension Schema {
         "StatusNote",
         ["emoji?": text(bytes: 0...64), "text?": text(bytes: 0...256), "until?": time])
 
+    /// The fields of a profile that both the user and other users see.
     private static let shownUser: Schema = object(
         "ShownUser",
         [
@@ -61,6 +62,7 @@ extension Schema {
             "done?": flag.noting("Only with `q`: whether this is the last page."),
         ])
 
+    /// A user's privacy settings. `reach` says who may begin a chat with the user.
     private static let choices: Schema = object(
         "Choices",
         [
@@ -97,6 +99,8 @@ extension Schema {
             "redirect_uri": text(bytes: 1...2_048), "nonce?": text(bytes: 1...256),
         ])
 
+    /// A log-in with a password, with an assertion (a signed token that names the user), or with
+    /// the authorization code of an OpenID Connect provider.
     public static let logIn: Schema = merged(
         "LogIn", decidedBy: "assertion",
         [
@@ -148,6 +152,7 @@ extension Schema {
             "state?": choice(Presence.State.self),
         ])
 
+    /// One value of the key-value data that a user stores for the user's own devices.
     public static let valueAnswer: Schema = object(
         "ValueAnswer", ["key?": text, "value?": anyJSON, "version": number])
 

@@ -2,7 +2,8 @@ import Base
 import ChatTypes
 import ChatWire
 
-// Chats, their members and their settings.
+// The schemas of chats, their members and their settings. In the names here, a conversation is a
+// chat, and a group is a group chat.
 extension Schema {
     public static let importTime: Schema = time.noting(
         "The time of the entries that the call adds. It needs a server key with `import`.")
@@ -18,6 +19,7 @@ extension Schema {
         from: 0, through: numericCast(Limits.lifetimeSecondsMaximum)
     ).noting("Later messages expire after so many seconds; 0 keeps them.")
 
+    /// What an app's server may add when it creates a chat.
     private static let origin: Schema = object(
         "Origin",
         [
@@ -45,7 +47,9 @@ extension Schema {
         "ConversationAnswer", ["chat": id, "seq": number, "sealed?": sealed])
 
     private static let about: Schema = text(bytes: 0...1_024)
+    /// Slow mode: the least time between two messages of one member.
     private static let slowSeconds: Schema = number(from: 0, through: 86_400)
+    /// The settings that a group chat can get when it is created.
     private static let firstSettings: Schema = object(
         "FirstSettings",
         [
@@ -87,6 +91,7 @@ extension Schema {
             "replies_mentions?": number, "unread_more?": flag.noting("More may be unread."),
         ])
 
+    /// One row of a user's chat list.
     public static let conversationHead: Schema = object(
         "ConversationHead", extending: chatSettings, conversationSettings, unreadReplies,
         with: [
@@ -144,6 +149,7 @@ extension Schema {
                     ])), "people?": list(userProfile), "cursor?": cursor, "done": flag,
         ])
 
+    /// How far one member has received and read a chat.
     public static let positions: Schema = object(
         "MemberPositions", ["user": id, "delivered": number, "read?": number])
 }

@@ -1,6 +1,6 @@
 import ChatWire
 
-// The frames that clients send.
+// The schemas of the frames that clients send.
 extension Schema {
     public static let clientFrame: Schema = union(
         "ClientFrame",
@@ -16,6 +16,7 @@ extension Schema {
             getFrame, syncFrame, callFrame, watchFrame, typingFrame, signalFrame,
         ])
 
+    /// A `hello` without a token, as long polling sends it. The token is then in a header.
     public static let pollHello: Schema = object(
         "PollHello",
         [
@@ -27,6 +28,7 @@ extension Schema {
     private static let frameID: Schema = union(
         "FrameID", [number(from: 1 - 1 << 53), text(bytes: 0...FrameID.textBytesMaximum)])
 
+    /// The members of all frames that add an entry to a chat.
     private static let posting: Schema = object(
         "Posting", ["id": frameID, "chat": id, "client_id": clientID])
 
@@ -55,6 +57,7 @@ extension Schema {
     private static let typingFrame: Schema = object(
         "TypingFrame", ["op": word("typing"), "chat": id, "on": flag])
 
+    /// App-defined data for a chat's connected devices, which is not stored.
     private static let signal: Schema = object(
         "Signal",
         [
@@ -73,7 +76,7 @@ extension Schema {
         "SignalFrame", extending: signal, with: ["to?": list(id, atMost: Signal.recipientsMaximum)])
 }
 
-// The frames that servers send.
+// The schemas of the frames that servers send.
 extension Schema {
     public static let serverFrame: Schema = union(
         "ServerFrame", okFrames + answers + pushes + userChanges + notices)
@@ -112,8 +115,9 @@ extension Schema {
         object("GetOk", extending: okFrame, entryPage, with: [:]),
         object("SyncOk", extending: okFrame, conversationPage, with: [:]),
         object("CallOk", extending: okFrame, with: ["status": number, "body?": anyJSON]),
-        // OpenAPI Generator ignores exclusions, and tries variants in alphabetical order. As
-        // `OkFrame`, this one would also take the answers to `send` and `sync`.
+        // OpenAPI Generator ignores exclusions, and tries variants in alphabetical order. This
+        // variant has no further members, so it fits every `ok` and must come last. Under the name
+        // `OkFrame`, it would come before `SendOk` and `SyncOk`.
         okFrame.renamed("WatchOk"),
     ].map { $0.excluding(["seq", "entries", "chats", "status"]) }
 
@@ -123,6 +127,7 @@ extension Schema {
         object("PongFrame", ["op": word("pong"), "time": time]),
     ]
 
+    /// Frames that the server numbers in `push`, so that a client can acknowledge them.
     private static let pushes: [Schema] = [
         object("EntryPush", extending: entry, with: ["op": word("entry"), "push": number]),
         object("GapPush", ["op": word("gap"), "push": number, "chat": id, "head": head]),
@@ -151,6 +156,7 @@ extension Schema {
     private static let presence: Schema = object(
         "Presence", ["user": id, "state": choice(Presence.State.self), "last_seen?": time])
 
+    /// Frames that the server sends unasked and does not number.
     private static let notices: [Schema] = [
         object(
             "Receipt",

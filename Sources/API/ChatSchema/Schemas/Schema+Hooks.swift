@@ -1,7 +1,8 @@
 import ChatTypes
 import ChatWire
 
-// What the cluster posts to a hook.
+// The schemas of the events that the cluster posts to hooks. A hook is a webhook: a URL of the
+// operator's own server.
 extension Schema {
     static let hookHeaders: [Member] = members([
         "Rookery-Signature": text(matching: #"^[0-9]+\.[0-9a-f]{64}$"#).noting(
@@ -48,6 +49,7 @@ extension Schema {
             "sealed?": flag.noting("The chat is sealed, so `text` is empty and cannot be changed."),
         ])
 
+    /// A message or an edit that waits for the app's check, and so has no `seq` yet.
     private static let unpublishedEntry: Schema = object(
         "UnpublishedEntry",
         [
@@ -68,6 +70,7 @@ extension Schema {
                 "With `refuse`. The sender gets up to \(CheckAnswer.reasonBytesMaximum) bytes."),
         ])
 
+    /// The members of all events that ask for a push notification to one device.
     private static let deviceEvent: Schema = object(
         "DeviceEvent",
         [
@@ -85,6 +88,7 @@ extension Schema {
             "request?": flag.noting("The chat is a request that the user has not accepted."),
         ])
 
+    /// The user was added to a group chat.
     private static let addedEvent: Schema = object(
         "AddedEvent", extending: deviceEvent,
         with: [
@@ -97,6 +101,8 @@ extension Schema {
         "FriendRequestEvent", extending: deviceEvent,
         with: ["kind": word("friend_request"), "sender": id, "name": text, "time": time])
 
+    /// A silent update: the user's unread messages have changed, as after reading on another
+    /// device.
     private static let unreadEvent: Schema = object(
         "UnreadEvent", extending: deviceEvent,
         with: ["kind": word("unread"), "chat": id, "read": number])

@@ -1,6 +1,7 @@
 import ChatTypes
 
-// The key packages of MLS.
+// The schemas for the key packages of MLS (RFC 9420). A device stores them in advance, so that
+// others can claim one to add the device to an end-to-end encrypted chat.
 extension Schema {
     private static let keyPackage: Schema = base64(bytesMaximum: KeyPackageBounds.bytesMaximum)
     private static let suite: Schema = number(from: 1, through: Int64(UInt16.max))

@@ -2,7 +2,7 @@ import Base
 import ChatTypes
 import ChatWire
 
-// Entries as clients send, import and read them, and their files.
+// The schemas of a chat's entries as clients send, import and read them, and of attachments.
 extension Schema {
     static let head: Schema = number.noting("The chat's newest `seq`.")
     static let ord: Schema = number.noting("The number of messages up to here.")
@@ -30,6 +30,8 @@ extension Schema {
         text(matching: "^[A-Za-z0-9+/]{2,}={0,2}$").noting("Base64 of 1 to \(bytesMaximum) bytes.")
     }
 
+    /// An MLS welcome, which lets the devices in `to` into an end-to-end encrypted chat. Here and
+    /// below, `sealed` is ciphertext.
     private static let commitWelcome: Schema = object(
         "CommitWelcome",
         ["sealed": ciphertext, "to": list(object("WelcomeRecipient", ["user": id, "device": id]))])
@@ -50,6 +52,7 @@ extension Schema {
             "mentions?": number, "following?": flag,
         ])
 
+    /// The members of all requests that add an entry.
     private static let draft: Schema = object(
         "Draft",
         [
@@ -137,6 +140,8 @@ extension Schema {
     public static let entryPage: Schema = object(
         "EntryPage", ["entries": list(entry), "head": head, "digest_before?": hash])
 
+    /// The members of all imported entries. `source` is the entry's id in the system that it comes
+    /// from.
     private static let imported: Schema = object(
         "Imported",
         ["source": text(bytes: 1...ImportRequest.sourceBytesMaximum), "time": time, "from": id])
