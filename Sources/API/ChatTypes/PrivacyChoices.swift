@@ -34,7 +34,7 @@ public enum PresenceAudience: UInt8, Hashable, Sendable, ByteCodable, JSONNamed 
 public struct PrivacyChoices: Hashable, Sendable {
     public var reach = Reach.everybody
     public var presence = PresenceAudience.contacts
-    /// Whether a search of the directory finds the user.
+    /// Whether other users can find this user by searching the directory of all users.
     public var isInDirectory = true
 
     public init() {}

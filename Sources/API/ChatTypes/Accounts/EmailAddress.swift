@@ -5,7 +5,7 @@
 public struct EmailAddress: Hashable, Sendable {
     /// RFC 5321 §4.5.3.1.3, without the angle brackets.
     public static let bytesMaximum = 254
-    /// Completes "email: " in a refusal.
+    /// The error message for an invalid address. It follows the field's name.
     public static let rule =
         #"must have one @ between two texts, and no space, control character or any of <>()[],;:\""#
 
@@ -22,7 +22,8 @@ public struct EmailAddress: Hashable, Sendable {
     }
 
     /// The bytes by which addresses are compared: ASCII letters in lower case, all else unchanged.
-    /// Folding other letters would let a look-alike address stand for somebody else's.
+    /// If other letters were changed to lower case too, a look-alike address could pass for
+    /// somebody else's.
     public var comparedBytes: [UInt8] {
         text.utf8.map { (0x41...0x5A).contains($0) ? $0 | 0x20 : $0 }
     }

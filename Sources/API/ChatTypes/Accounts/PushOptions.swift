@@ -17,7 +17,7 @@ public struct PushOptions: Hashable, Sendable {
         }
     }
 
-    /// An option that cannot be used.
+    /// Why an option is refused.
     public struct Fault: Error, Hashable, Sendable {
         /// The option's name in JSON.
         public let field: String
@@ -82,6 +82,7 @@ public struct PushOptions: Hashable, Sendable {
         json.member("channel", ifAny: channel)
     }
 
+    /// The JSON name of the first option for APNs that is set.
     private var firstFieldOfAPNs: String? {
         environment != nil ? "environment" : bundleID != nil ? "bundle_id" : nil
     }
@@ -90,8 +91,8 @@ public struct PushOptions: Hashable, Sendable {
         isDataOnly ? "data_only" : channel != nil ? "channel" : nil
     }
 
-    /// Checks bytes and not characters, because state machines call this and must not depend on the
-    /// version of Unicode.
+    /// Whether the text has only ASCII letters, digits and `signs`. It checks bytes and not
+    /// characters, because state machines call this and must not depend on the version of Unicode.
     private static func isName(_ text: String, upTo bytesMaximum: Int, with signs: String) -> Bool {
         (1...bytesMaximum).contains(text.utf8.count)
             && text.utf8.allSatisfy { byte in

@@ -2,15 +2,18 @@ public import Base
 
 /// What a server key may do on behalf of users.
 public enum KeyRight: UInt8, Hashable, JSONNamed, ByteCodable {
+    /// Read chats and their messages.
     case read = 0
-    /// Messages, positions and reports.
+    /// Send messages, move read positions and report abuse.
     case write = 1
-    /// Chats, their members and invites.
+    /// Create and change chats, their members and their invites.
     case members = 2
-    /// Accounts, profiles, devices, friends and blocks.
+    /// Manage accounts, profiles, devices, friends and blocks.
     case users = 3
+    /// Import old messages with their original authors and times.
     case `import` = 4
-    /// Extends the rights `read`, `write` and `members` to every chat, even without a membership.
+    /// Extends the rights `read`, `write` and `members` to chats of which the user or the bot is
+    /// not a member.
     case chats = 5
 
     public var jsonName: String {

@@ -1,9 +1,10 @@
 public import Base
 
-/// A point in a chat's history. A chat that is archived until its next message remembers one.
+/// A point in a chat's history. If a user archives a chat until its next message, this point is
+/// stored to tell which messages came later.
 ///
-/// The time alone is not enough: entries share it within a millisecond, and for as long as log time
-/// stands still after a clock was set back.
+/// The time alone is not enough, because entries can have the same time: within a millisecond, and
+/// for as long as log time stands still after a clock was set back.
 public struct ActivityPoint: Hashable, Comparable, Sendable, ByteCodable {
     public var time: WallTime
     public var seq: SequenceNumber

@@ -6,7 +6,7 @@ public struct Amendment: Hashable, Sendable {
     public enum Action: Hashable, Sendable {
         case edit
         case delete
-        /// `emoji` is UTF-8.
+        /// Adds a reaction if `isOn`, and otherwise removes it. `emoji` is UTF-8.
         case react(emoji: Bytes, isOn: Bool)
         case pin(isOn: Bool)
     }
@@ -60,7 +60,8 @@ public struct Reaction: Hashable, Sendable {
     /// UTF-8.
     public var emoji: Bytes
     public var count: UInt64
-    /// Some of the users. The user who reads comes first, if that user is among them.
+    /// Some of the users. If the user who asked for the message is among them, that user comes
+    /// first.
     public var users: [UserID]
 
     public init(emoji: Bytes, count: UInt64, users: [UserID]) {

@@ -18,8 +18,9 @@ public struct ArchivedChat: Hashable, Sendable, ByteCodable {
 
     public func encode(into writer: inout ByteWriter) { writer.write(chat, point) }
 
-    /// This bit is set in the encoded count of uncounted chats if a list of archived chats follows.
-    /// So a value without archived chats keeps the bytes of format 4.
+    /// `write(uncounted:archived:)` sets this bit in the length of the list `uncounted` if a list
+    /// of archived chats follows. So a value without archived chats has the same bytes as in
+    /// cluster format 4, which has no such list.
     fileprivate static let listBit: UInt32 = 1 << 31
 }
 
@@ -42,6 +43,7 @@ extension ByteWriter {
 }
 
 extension ByteReader {
+    /// Reads the two lists that `write(uncounted:archived:)` has written.
     public mutating func readUncounted() throws(DecodeFailure) -> ([ChatID], [ArchivedChat]) {
         let count = try read(UInt32.self)
         var uncounted: [ChatID] = []

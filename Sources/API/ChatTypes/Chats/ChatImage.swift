@@ -3,11 +3,13 @@ public import Base
 /// A chat's members and settings: all that its membership group decides and its message group
 /// enforces.
 ///
-/// After a loss of data, the two groups can disagree. Reconciliation compares the hashes of their
-/// images, and sends the membership group's image to the message group if they differ.
+/// After a loss of data, the two groups can disagree. *Reconciliation* finds and repairs that: it
+/// compares the hashes of their images, and sends the membership group's image to the message group
+/// if they differ.
 public struct ChatImage: Hashable, Sendable {
-    /// The most versions of membership changes that one repair may skip. Both groups keep a `seq`
-    /// for each version, so this bounds their memory.
+    /// Each change of a chat's members has a version number, and a repair can jump over versions.
+    /// This is the longest such jump. Both groups keep a `seq` for each version, so this bounds
+    /// their memory.
     public static let skippedVersionsMaximum: UInt64 = 1 << 22
 
     public var kind: ChatKind
@@ -16,7 +18,8 @@ public struct ChatImage: Hashable, Sendable {
     /// Ascending by user.
     public var members: [ChatMember]
     public var settings = GroupSettings()
-    /// Until when members are silenced. It has no former members.
+    /// The members whom a moderator has forbidden to write, and until when. Former members are left
+    /// out.
     public var silences = UserTimes()
     /// The members of a direct chat who may not write, ascending.
     public var blocked: [UserID] = []
@@ -55,6 +58,7 @@ public struct ChatDigest: Hashable, Sendable {
         hash = image.hash
     }
 
+    /// The digest for a chat that the message group does not have.
     public init(missing chat: ChatID) {
         self.chat = chat
         (version, membersCount, hash) = (0, 0, 0)
@@ -65,6 +69,7 @@ public struct ChatDigest: Hashable, Sendable {
 
 extension ChatImage: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
+        // A deleted chat is written as one byte, which differs from that of every `ChatKind`.
         guard !isDeleted else { return writer.write(tag: ByteWriter.additionTag) }
         writer.write(kind, history, title, members)
         writer.write(settings, silences, blocked)

@@ -18,7 +18,7 @@ public struct Ciphertext: Hashable, Sendable, ByteCodable {
     /// The welcomes for new devices. Only an MLS commit has any.
     public var welcomes: [CommitWelcome]
 
-    // Since format 4.
+    // The next three fields exist since cluster format 4.
 
     /// For a message that is not a commit: the chat accepts it only in this epoch. The entry does
     /// not store it.
@@ -38,6 +38,8 @@ public struct Ciphertext: Hashable, Sendable, ByteCodable {
     /// needs all of them to read on, so they are never changed or removed.
     public var isHandshake: Bool { epoch != nil || isProposal }
 
+    /// Whether a field is set that cluster format 4 has added. Only then does the encoding have
+    /// these fields, after `ByteWriter.additionTag`, so other values keep their older bytes.
     private var hasAdditions: Bool { inEpoch != nil || isProposal || groupInfo != nil }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -80,8 +82,9 @@ public struct CommitWelcome: Hashable, Sendable, ByteCodable {
     /// Both limits count for all welcomes of a commit together.
     public static let recipientsMaximum: Int = 1_000
     public static let totalBytesMaximum: Int = 256 << 10
-    /// The most recipients of one user in a commit, which is as many devices as a user can have.
-    /// With more, a sender could invent devices to push out that user's earlier welcomes.
+    /// The most devices of one user that a commit's welcomes may name. No user can have more
+    /// devices. A chat keeps only a limited number of welcomes for each user, so without this limit
+    /// a sender could invent devices to displace that user's earlier welcomes.
     public static let userDevicesMaximum: Int = 32
 
     public var bytes: Bytes
@@ -106,7 +109,8 @@ public struct ReceivedWelcome: Hashable, Sendable, ByteCodable {
     /// The epoch of the MLS commit.
     public var epoch: UInt64
     public var bytes: Bytes
-    /// The commit's files, such as the ratchet tree. `MessageAnswer` encodes them.
+    /// The commit's attachments, such as the ratchet tree. They are not part of this type's
+    /// encoding: `MessageAnswer` encodes them.
     public var attachments: [String] = []
 
     public init(seq: SequenceNumber, epoch: UInt64, bytes: Bytes, attachments: [String] = []) {

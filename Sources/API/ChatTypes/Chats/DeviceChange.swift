@@ -2,8 +2,8 @@ public import Base
 
 /// The devices of a member that the MLS group of a sealed chat should gain and lose.
 public struct DeviceChange: Hashable, Sendable, ByteCodable {
-    /// Devices that can now be added: they have stored key packages for a cipher suite in which
-    /// they had none left.
+    /// Devices that can now be added to the MLS group. Adding a device uses up one of its key
+    /// packages, and these devices have stored new ones after having none for a cipher suite.
     public var added: [DeviceID]
     /// Devices that were removed from the account. Their ids are never reused.
     public var removed: [DeviceID]

@@ -6,6 +6,7 @@ public struct GroupEdit: Hashable, Sendable {
     public static let avatarBytesMaximum = 64
     public static let aboutBytesMaximum = 1_024
     public static let slowSecondsMaximum: UInt32 = 86_400
+    /// The error message for an attempt to change `sealed`. It follows the field's name.
     public static let sealedRule: String = "is chosen when a group is created, and never changes"
 
     public var title: String?
@@ -16,7 +17,8 @@ public struct GroupEdit: Hashable, Sendable {
         self.settings = settings
     }
 
-    /// The first value that is out of bounds, by its name in the client protocol.
+    /// The first invalid field, with its name in the client protocol and the reason; nil if all are
+    /// valid.
     public var invalidField: (name: String, reason: String)? {
         if let title, title.utf8.count > Self.titleBytesMaximum {
             return ("title", "must have \(Self.titleBytesMaximum) bytes at most")

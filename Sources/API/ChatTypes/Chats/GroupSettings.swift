@@ -10,13 +10,15 @@ public struct GroupSettings: Hashable, Sendable {
         public var jsonName: String { self == .all ? "all" : "admins" }
     }
 
+    /// The id of the chat's picture.
     public var avatar: String?
+    /// The chat's description.
     public var about: String?
     public var posting: Posting?
-    /// The least time between two messages of a member.
+    /// Slow mode: the least time between two messages of a member.
     public var slowSeconds: UInt32?
 
-    // Since format 3.
+    // The next two fields exist since cluster format 3.
 
     /// After how long new messages expire. A direct chat can have this setting too.
     public var expireSeconds: UInt32?
@@ -64,6 +66,8 @@ extension GroupSettings: ByteCodable {
 
     public func encode(into writer: inout ByteWriter) {
         if let data { writer.write(tag: Self.dataTag, data) }
+        // The tag marks fields that a later format has added. They are written only if one is set,
+        // so other settings keep their older bytes.
         if expireSeconds != nil || isSealed {
             writer.write(tag: ByteWriter.additionTag, expireSeconds, isSealed)
         }

@@ -1,7 +1,8 @@
 public import Base
 
-// An import can give a change of a chat an earlier time. The time is written with a
-// tag of its own in front of the change's tag, so changes without a time keep their bytes.
+// An import of old chats can give a change of members or settings its original time. That time is
+// encoded in front of the change, after this tag, which no kind of change uses. So changes without
+// such a time keep their encoding.
 
 private let importTimeTag: UInt8 = 200
 

@@ -1,5 +1,10 @@
-/// Limits of the key packages of MLS. A request beyond one of them is refused.
+/// Limits of the key packages of MLS (RFC 9420). A request beyond one of them is refused.
+///
+/// A device stores key packages in advance, so that others can add it to end-to-end encrypted
+/// chats. Its *stock* for one cipher suite consists of one-time packages, and of a last-resort
+/// package that is given out when those are used up.
 public enum KeyPackageBounds {
+    /// The largest size of one key package.
     public static let bytesMaximum = 4 << 10
     /// The most one-time packages in one request, and in a device's stock for one suite. In a full
     /// stock, new packages replace the oldest.
@@ -12,8 +17,8 @@ public enum KeyPackageBounds {
     /// The most bytes of one device's packages in all suites together: the size of one full stock
     /// of the largest packages.
     public static let deviceBytesMaximum = (oneTimeMaximum + 1) * bytesMaximum
-    /// Once changes of one user's devices have added this many entries to sealed chats within an
-    /// hour, no device of that user may refill an empty stock. Each refill can add an entry to
-    /// 10,000 chats.
+    /// When a device refills an empty stock, each sealed chat of its user gets an entry that says
+    /// so, and a user can have 10,000 chats. So once changes of one user's devices have added this
+    /// many entries within an hour, no device of that user may refill an empty stock.
     public static let noticesMaximum = 20_000
 }

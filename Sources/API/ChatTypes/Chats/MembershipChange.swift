@@ -18,14 +18,15 @@ public struct MembershipChange: Hashable, Sendable {
         /// Whether a member of a direct chat may write. It adds no entry.
         case mayWrite(UserID, Bool)
         case title(String)
-        /// The settings that change.
+        /// New values for the settings that are not nil.
         indirect case settings(GroupSettings)
-        /// Time 0 ends a silence.
+        /// Forbids a member to write until that time. Time 0 lifts the restriction.
         case silence(UserID, until: WallTime)
         /// A member is removed, and cannot return through an invite.
         case ban(UserID)
-        /// Replaces the chat's members and settings with this image, whichever changes the chat has
-        /// had. Reconciliation sends it after a loss of data.
+        /// Replaces the chat's members and settings with those in the `ChatImage`, whichever
+        /// changes the chat has had. It is sent if the membership group and the message group
+        /// disagree after a loss of data.
         indirect case repair(ChatImage)
         /// Tells an end-to-end encrypted chat that the actor's devices have changed.
         case devices(DeviceChange)
@@ -81,8 +82,12 @@ extension MembershipChange: ByteCodable {
     }
 }
 
-/// These are the bytes of commands. The outbox of `Membership` writes `create` differently.
+/// The encoding in commands for a message group. The outbox in a membership group's state encodes
+/// `create` differently.
 extension MembershipChange.Action: ByteCodable {
+    /// The first byte of an encoded action. `create` has several tags, because its optional fields
+    /// were added one by one, and commands without them keep their bytes. `createEarlier` has a
+    /// `time`.
     public enum Tag {
         public static let create: UInt8 = 0
         static let join: UInt8 = 1

@@ -6,14 +6,14 @@ public struct MessageExtras: Hashable, Sendable {
     public static let typeBytesMaximum = 64
     public static let dataBytesMaximum = 16 << 10
 
-    /// Nil for a message.
+    /// What an edit, deletion, reaction or pin does; nil for a message.
     public var amendment: Amendment?
-    /// The app's name for the content, in UTF-8.
+    /// The app's name for the kind of content, in UTF-8; nil for plain text.
     public var type: Bytes?
     /// A JSON value that only apps interpret.
     public var data: Bytes?
 
-    // Since format 3.
+    // The fields from here on exist since cluster format 3.
 
     /// The fields that an edit replaces.
     public var editedFields: EditedFields = []
@@ -32,10 +32,11 @@ public struct MessageExtras: Hashable, Sendable {
     /// message, unless it is a retry of one that is already stored.
     public var unseenAttachment: AttachmentID?
 
-    // Since format 4.
+    // The fields from here on exist since cluster format 4.
 
-    /// Whether `seen` moves the read position only where the entry is: in its thread, or else in
-    /// the main conversation.
+    /// A request can also move the sender's read position, to the `seq` in its field `seen`. If
+    /// this is true, the position moves only in the entry's own thread, or else only in the main
+    /// conversation. That read scope is what the name calls a column.
     public var limitsSeenToColumn = false
     /// Whether `key` may attach the files of all chats. The gateway checks attachments, so this is
     /// not encoded.
@@ -43,7 +44,7 @@ public struct MessageExtras: Hashable, Sendable {
     /// Whether the app's check has replaced the text or `data`. Only the gateway sets it.
     public var isChanged = false
 
-    /// Whether it has fields that only the longer encoding of a post carries.
+    /// Whether a field is set for which the command `post` needs its longer encoding.
     public var hasExtendedFields: Bool {
         !editedFields.isEmpty || reactor != nil || key != nil || !blockers.isEmpty || thread != nil
             || ciphertext != nil || unseenAttachment != nil
@@ -57,6 +58,9 @@ public struct MessageExtras: Hashable, Sendable {
 }
 
 /// This encoding has only the fields that imports need too. `MessageCommand` encodes the others.
+///
+/// An *addition* is a field that a later format has added. It is written after a tag, and only if
+/// it is set, so values without it keep their older bytes.
 extension MessageExtras: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(addition: thread)

@@ -5,14 +5,14 @@ public struct Replies: Hashable, Sendable, ByteCodable {
     /// The most replies in one thread. Their list must fit into one command of the log.
     public static let countMaximum: Int = 50_000
     public static let usersMaximum: Int = 10
-    /// This bit is set in the encoded count if `state` follows. So a value without a state keeps
-    /// the bytes of format 3.
+    /// This bit is set in the encoded `count` if `state` follows. So a value without a state has
+    /// the same bytes as in cluster format 3, which lacks that field.
     private static let stateBit: UInt64 = 1 << 63
 
     public var count: UInt64
-    /// The newest reply.
+    /// The `seq` of the newest reply.
     public var last: SequenceNumber
-    /// The first few authors.
+    /// The first authors of replies, up to `usersMaximum`.
     public var users: [UserID]
     /// The reader's position and counts in the thread.
     public var state: ThreadState?
@@ -36,8 +36,8 @@ public struct Replies: Hashable, Sendable, ByteCodable {
     }
 }
 
-/// What a page shows, or where a mark moves the read position: in the whole chat, in its main
-/// conversation, or in one thread.
+/// A part of a chat: all of it, its main conversation, or one thread. It says which entries a page
+/// of history has, or where a mark moves the read position.
 public enum ThreadFilter: Hashable, Sendable {
     /// The chat's log as it is.
     case everything

@@ -1,6 +1,6 @@
 public import Base
 
-/// A time for each of some users of a chat, such as the end of a silence.
+/// A map from some users of a chat to a time, such as the time until which each may not write.
 public struct UserTimes: Hashable, Sendable {
     private struct Item: Hashable, Sendable {
         let user: UserID

@@ -8,7 +8,8 @@ enum CompatibilityForms {
         table[scalar.value] ?? [scalar]
     }
 
-    /// Only used for look-ups.
+    /// The plain form of each character. The dictionary is never iterated, so its random order does
+    /// no harm.
     private static let table: [UInt32: [Unicode.Scalar]] = {
         var forms: [UInt32: [Unicode.Scalar]] = [:]
         for rule in rules.split(whereSeparator: \.isWhitespace) {

@@ -1,12 +1,13 @@
 import Base
 
-/// A text as search and the directory compare it: its words without case and accents, each between
-/// single spaces.
+/// A text in the form in which the searches for messages and for users compare it: its words
+/// without case and accents, each between single spaces.
 ///
 /// A symbol, and a character of a script that does not separate words, counts as a word. So any
-/// part of such a text can be found. Only queries and each node's own indexes may use this, never
-/// `apply`, because Unicode's tables differ between toolchains. After changing the folding, raise
-/// `WordIndexer.rules`.
+/// part of such a text can be found. Only queries and each node's own indexes may use this type. A
+/// state machine must not use it when it applies a command, because Unicode's tables differ between
+/// toolchains. After changing the folding, raise the version number `WordIndexer.rules`, so that
+/// old indexes are not used.
 public struct FoldedText: Sendable {
     public static let space = UInt8(ascii: " ")
 
@@ -24,6 +25,7 @@ public struct FoldedText: Sendable {
             buffer = Array(repeating: Self.space, count: 10 * text.count + 2)
         }
         count = buffer.withUnsafeMutableBufferPointer { output in
+            // The first byte stays the space with which the buffer was filled.
             var end = 1
             func append(_ byte: UInt8) {
                 guard end < output.count, byte != Self.space || output[end - 1] != Self.space else {
@@ -48,7 +50,8 @@ public struct FoldedText: Sendable {
         }
     }
 
-    /// A Korean syllable is a word of two or three letters, whether or not it comes composed.
+    /// Whether the character is a Korean letter or syllable. Each syllable counts as one word of
+    /// two or three letters, whether it is written as one character or as its letters.
     private static func isKorean(_ scalar: Unicode.Scalar) -> Bool {
         switch scalar.value {
         case 0x1100...0x11FF, 0x3131...0x318E, 0xAC00...0xD7A3, 0xFFA0...0xFFDC: true
@@ -70,6 +73,7 @@ public struct FoldedText: Sendable {
         case ..<tableEnd: table[Int(scalar.value)].forEach(append)
         // The wide forms of ASCII.
         case 0xFF01...0xFF5E: append(folded(ascii: UInt8(scalar.value - 0xFEE0)))
+        // A Korean syllable is decomposed into its letters.
         case 0xAC00...0xD7A3:
             for part in CanonicalComposition.parts(of: scalar) { fold(part, append) }
         // Chinese characters and emoji have neither case nor accents.
@@ -97,6 +101,8 @@ public struct FoldedText: Sendable {
             ? String(scalar).lowercased().uppercased().lowercased() : String(scalar)
     }
 
+    /// The folded form of one character of a decomposed text. It is empty if the character is
+    /// ignored, and has spaces where a word ends.
     private static func spelling(of part: Unicode.Scalar) -> String {
         switch (part.properties.generalCategory, part.value) {
         // A space without a width still separates words.
