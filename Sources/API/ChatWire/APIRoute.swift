@@ -13,6 +13,7 @@ public struct APIRoute: Hashable, Sendable {
         self.target = target
     }
 
+    /// Asks for the user's home node.
     public static let gateway = APIRoute("GET", "/v1/gateway")
     public static let pushProviders = APIRoute("GET", "/v1/push")
     public static let socket = APIRoute("GET", "/v1/socket")
@@ -20,6 +21,7 @@ public struct APIRoute: Hashable, Sendable {
     public static let ownUser = APIRoute("GET", "/v1/users/me")
     public static let changeOwnUser = APIRoute("PATCH", "/v1/users/me")
     public static let deleteOwnUser = APIRoute("DELETE", "/v1/users/me")
+    /// Logs in.
     public static let openSession = APIRoute("POST", "/v1/sessions")
     public static let createChat = APIRoute("POST", "/v1/chats")
     public static let createAttachment = APIRoute("POST", "/v1/attachments")
@@ -38,6 +40,7 @@ public struct APIRoute: Hashable, Sendable {
             "GET", writing("/v1/attachments?cursor=") { Query.write(Bytes(cursor), into: &$0) })
     }
 
+    /// Uploads the bytes of an attachment that begin at `offset`.
     public static func putChunk(of id: String, at offset: Int) -> APIRoute {
         APIRoute("PUT", Bytes("/v1/attachments/\(id)?offset=\(offset)"))
     }
@@ -72,6 +75,7 @@ public struct APIRoute: Hashable, Sendable {
     public static func block(_ user: UserID) -> APIRoute { about(user, "PUT", "/v1/blocks/") }
     public static func unblock(_ user: UserID) -> APIRoute { about(user, "DELETE", "/v1/blocks/") }
 
+    /// Declines all chat requests from one sender.
     public static func declineRequests(from sender: UserID) -> APIRoute {
         about(sender, "DELETE", "/v1/requests/")
     }
@@ -127,7 +131,7 @@ public struct APIRoute: Hashable, Sendable {
         }
     }
 
-    /// A page without the entries that are no messages.
+    /// A page of messages only, without edits, reactions, changes of members and other entries.
     public static func onlyMessages(
         _ chat: ChatID, _ position: PagePosition, limit: Int
     ) -> APIRoute {
@@ -135,10 +139,12 @@ public struct APIRoute: Hashable, Sendable {
         return APIRoute("GET", writing(page.target) { $0.writeRaw("&only=messages") })
     }
 
+    /// The route whose path is `start`, followed by the user's id.
     private static func about(_ user: UserID, _ method: String, _ start: Bytes) -> APIRoute {
         APIRoute(method, writing(start) { $0.writeDigits(user.rawValue) })
     }
 
+    /// The route whose path is `/v1/chats/{id}`, followed by `rest` and by what `write` appends.
     private static func part(
         _ method: String, of chat: ChatID, _ rest: Bytes,
         _ write: (inout ByteWriter) -> Void = { _ in }

@@ -8,10 +8,13 @@ public struct ConversationHead: Hashable, Sendable {
     public var title: String?
     /// The app's id for the chat. Only server keys see it, and only in the answer about one chat.
     @OnHeap public var external: String?
-    /// Whether the user owns this group and may delete it. Only the answer about one chat says so.
+    /// Whether the user owns this group chat and may delete it. Only the answer about one chat says
+    /// so.
     public var isDeletable = false
-    /// Chat lists have only the avatar, the expiry, `data`, and whether the chat is sealed.
+    /// The settings that all members share. In chat lists, they have only the avatar, the expiry,
+    /// `data`, and whether the chat is sealed.
     @OnHeap public var groupSettings: GroupSettings?
+    /// The `seq` of the chat's newest entry.
     public var head: SequenceNumber
     /// The number of messages up to and including `head`.
     public var ord: UInt64
@@ -28,24 +31,27 @@ public struct ConversationHead: Hashable, Sendable {
     public var repliesMentions: UInt64 = 0
     /// Whether more may be unread than the counts say.
     public var hasMoreUnread = false
-    /// When the first counted message expires, so that the counts must be fetched again.
+    /// When the first of the unread messages expires. The client must then fetch the counts again.
     public var recount: WallTime?
     /// The time of the last activity, by which the chat list is ordered. Nil from earlier releases.
     public var active: WallTime?
     public var preview = RowPreview.newest
-    /// The other user of a direct chat, or up to four other members of a group without a title.
+    /// The other user of a direct chat, or up to four other members of a group chat without a
+    /// title.
     public var users: [UserID] = []
     public var role = ChatRole.member
     /// The number of members of a group chat.
     public var membersCount: UInt64?
-    /// The newest entry, as a preview if it is long.
+    /// The newest entry, shortened if it is long.
     @OnHeap public var last: EntryFrame?
-    /// The newest message, if `last` is another entry and the user may read it. It has no
-    /// reactions, and is a preview if it is long.
+    /// The newest message, if `last` is another kind of entry and the user may read the message. It
+    /// has no reactions, and is shortened if it is long.
     @OnHeap public var lastMessage: EntryFrame?
+    /// Rises with each change of the chat's members or shared settings.
     public var membersVersion: UInt64 = 0
     /// The pinned messages. Chat lists leave them out.
     public var pins: [SequenceNumber] = []
+    /// The user's own settings for the chat, such as muting.
     public var settings = ConversationSettings()
 
     public init(
@@ -72,7 +78,8 @@ public enum RowPreview: Hashable, Sendable {
 }
 
 extension ConversationHead: JSONBody {
-    /// - Parameter plainLast: a short entry to write in place of `last`.
+    /// - Parameter plainLast: the newest entry, if it is a short message with only a text. It is
+    ///   written in place of `last`, which is faster.
     public func write(into json: inout JSONWriter, plainLast: PlainEntry? = nil) {
         json.beginObject()
         writeMembers(into: &json, plainLast: plainLast)

@@ -2,15 +2,16 @@
 public enum RetryAdvice: String, CaseIterable, Sendable {
     /// Do not retry the request unchanged.
     case no
-    /// Retry it on the same connection after `after_ms`.
+    /// Retry the request on the same connection, after the milliseconds in the error's `after_ms`.
     case same
     /// Retry it on a new connection.
     case reconnect
-    /// Retry it at `url`.
+    /// Retry it at the node in the error's `url`.
     case elsewhere
 }
 
-/// Why a request was refused. Frames and HTTP use the same codes.
+/// Why a request was refused. Frames and HTTP use the same codes. Some errors come with further
+/// JSON members, such as `field` or `after_ms` (see `ErrorReport`).
 public enum ErrorCode: String, CaseIterable, Sendable {
     case malformed
     case unknownOperation = "unknown_op"
@@ -19,35 +20,37 @@ public enum ErrorCode: String, CaseIterable, Sendable {
     case unauthenticated
     case tokenExpired = "token_expired"
     case wrongCredentials = "wrong_credentials"
-    /// The user lacks the role.
+    /// The user's role or the server key's rights do not allow the request.
     case notAllowed = "not_allowed"
     /// The object does not exist, or the user is not in the chat.
     case notFound = "not_found"
     case nameTaken = "name_taken"
+    /// The `client_id` or the `Idempotency-Key` was already used for another request.
     case clientIDConflict = "client_id_conflict"
     case alreadyMember = "already_member"
     case notMember = "not_member"
     case alreadyFriends = "already_friends"
     case limitReached = "limit_reached"
-    /// The message that `follows` names is not in the chat yet.
+    /// The request names the sender's previous message in `follows`, and that message is not in the
+    /// chat yet.
     case outOfOrder = "out_of_order"
-    /// With `version`.
+    /// The request expects another version of a value. The error's `version` is the stored one.
     case versionConflict = "version_conflict"
-    /// With `time`.
+    /// The time in the `client_id`, which is a UUID of version 7, is too far in the future. The
+    /// error's `time` is the cluster's time.
     case clientIDEarly = "client_id_early"
-    /// With `time`.
+    /// The time in the `client_id` is too old. The error's `time` is the cluster's time.
     case clientIDExpired = "client_id_expired"
+    /// A message's text has too many characters.
     case tooLong = "too_long"
+    /// A body or a field has too many bytes.
     case tooLarge = "too_large"
-    /// With `url`.
+    /// The session is on another node, which the error's `url` names.
     case wrongNode = "wrong_node"
-    /// With `after_ms`.
+    /// This error and the next three say in `after_ms` how long to wait.
     case rateLimited = "rate_limited"
-    /// With `after_ms`.
     case noQuorum = "no_quorum"
-    /// With `after_ms`.
     case notReady = "not_ready"
-    /// With `after_ms`.
     case overloaded
     /// The outcome is unknown. Retry the request with the same client id.
     case timeout

@@ -3,11 +3,12 @@ public import Base
 /// An error that is sent to a client, in an `error` frame or as the body of an HTTP answer.
 public struct ErrorReport: Error, Hashable, Sendable {
     public var code: ErrorCode
-    /// Whether `message` is also the app's `reason`. This is a flag because a second string would
-    /// make the result of every send larger.
+    /// Whether `message` is also the `reason` for which the app's check has refused a message. The
+    /// result of every send has room for an `ErrorReport`, so a second string would make them all
+    /// larger.
     private var isMessageReason = false
-    /// A code that a later release has added. `code` is then a known code with the same retry
-    /// advice.
+    /// The code that the server has sent, if only a later release knows it. `code` is then a known
+    /// code with the same retry advice.
     public private(set) var unknownCode: String?
     /// For developers of clients. Programs decide by `code`.
     public var message: String

@@ -1,8 +1,9 @@
 import Base
 
 extension FrameFailure {
-    /// JSON's grammar allows half of a surrogate pair, and apps that cut a text send one. That is
-    /// an invalid field, and no reason to close the connection.
+    /// Converts a failure of the JSON parser. It gives `notJSON`, except for half of a surrogate
+    /// pair in a string. JSON's grammar allows that, and apps that cut a text send it. So it is
+    /// reported as an invalid field, and is no reason to close the connection.
     init(_ failure: JSONFailure, in bytes: Bytes) {
         // To find the field, parse the document twice with different characters in place of the
         // surrogates. It is the field that differs.
@@ -20,7 +21,8 @@ extension FrameFailure {
             report, id: one["id"] == other["id"] ? one["id"].flatMap(FrameID.init) : nil)
     }
 
-    /// Nil if the text has other errors.
+    /// Parses the text after replacing the `d` in each escape such as `\ud83d` with `digit`, which
+    /// turns a surrogate into an ordinary character. Nil if the text has other errors.
     private static func object(_ bytes: Bytes, replacingSurrogatesFrom start: Int, by digit: UInt8)
         -> JSONObject?
     {

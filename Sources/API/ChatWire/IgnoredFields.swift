@@ -9,7 +9,8 @@ public struct IgnoredFields: Hashable, Sendable {
     private static let namesMaximum = 40
     private static let nameBytesMaximum = 64
 
-    /// Ends with `...` if there are more.
+    /// The names. If there are more than `namesMaximum`, the list ends with `...` in place of the
+    /// rest.
     public private(set) var names: [String] = []
 
     public init() {}
@@ -30,7 +31,8 @@ public struct IgnoredFields: Hashable, Sendable {
         names.append(names.count < Self.namesMaximum ? name : "...")
     }
 
-    /// An answer with the further member `ignored`.
+    /// Returns the JSON object of an answer with the further member `ignored`, which has these
+    /// names.
     ///
     /// - Parameter object: an encoded object without white space, or no bytes.
     public func added(to object: Bytes) -> Bytes {

@@ -7,7 +7,8 @@ public struct MessageDraft: Hashable, Sendable {
     public var clientID: ClientMessageID
     /// UTF-8, at most `Limits.textScalarsMaximum` scalars.
     public var text: Bytes
-    /// The highest `seq` that the device has displayed.
+    /// The highest `seq` that the device has displayed. Sending moves the user's read position
+    /// there.
     public var seen: SequenceNumber?
     public var replyTo: SequenceNumber?
     /// At most `mentionsMaximum`.
@@ -17,6 +18,7 @@ public struct MessageDraft: Hashable, Sendable {
     public var attachments: [String] = []
     /// The sender's previous message, which must be in the chat before this one.
     public var follows: ClientMessageID?
+    /// The rarely used fields; nil if none is set.
     @OnHeap public var extras: MessageExtras?
 
     public static let mentionsMaximum = 100
@@ -29,6 +31,8 @@ public struct MessageDraft: Hashable, Sendable {
         self.seen = seen
     }
 
+    /// An edit, a deletion, a reaction or a pin.
+    ///
     /// - Parameter text: the new text, if the entry is an edit.
     public init(clientID: ClientMessageID, _ amendment: Amendment, text: Bytes = Bytes()) {
         self.init(clientID: clientID, text: text)
@@ -37,7 +41,8 @@ public struct MessageDraft: Hashable, Sendable {
 }
 
 extension MessageDraft: JSONBody {
-    /// Nil unless the body has only `client_id`, `seen` and a text without escapes.
+    /// Reads a body with the fast reader. Nil unless the body has only `client_id`, `seen` and a
+    /// text without escapes.
     public static func plain(in bytes: Bytes) -> MessageDraft? { PlainFrameReader.readDraft(bytes) }
 
     public init(decoding bytes: Bytes) throws(FrameFailure) {
@@ -68,8 +73,10 @@ extension MessageDraft: JSONBody {
         json.member("type", ifAny: extras?.type)
         json.member("data", document: extras?.data)
         json.member("seen", ifAny: seen)
+        // `seen` applies only to this entry's thread, or only to the main conversation.
         if extras?.limitsSeenToColumn == true { json.member("threads", false) }
         json.member("reply_to", ifAny: replyTo)
+        // An edit replaces these fields even with an empty value, so that value must be written.
         let given = extras?.editedFields ?? []
         json.members(
             "mentions", ifAny: given.contains(.mentions) || !mentions.isEmpty ? mentions : nil)
@@ -150,7 +157,8 @@ extension MessageDraft: JSONBody {
         throw .tooLarge("data", bytesCount: data.count, maximum: MessageExtras.dataBytesMaximum)
     }
 
-    /// Counts scalars only if the number of bytes exceeds the limit.
+    /// Returns the text, or throws if it has too many Unicode scalars. It counts them only if the
+    /// number of bytes exceeds the limit.
     static func bounded(_ text: Bytes) throws(ErrorReport) -> Bytes {
         guard text.count > Limits.textScalarsMaximum else { return text }
         let scalars = text.unicodeScalarsCount

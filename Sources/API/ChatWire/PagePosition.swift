@@ -15,7 +15,7 @@ public enum PagePosition: Hashable, Sendable {
 /// Limits of the pages of a chat's log and of the chat list.
 public enum Page {
     public static let limitDefault = 50
-    /// Higher limits count as this one.
+    /// The most elements on one page. A higher `limit` in a request is reduced to this.
     public static let limitMaximum = 200
 
     public static func clamped(_ limit: UInt64?) throws(ErrorReport) -> Int {
@@ -24,14 +24,15 @@ public enum Page {
         return Int(min(limit, UInt64(limitMaximum)))
     }
 
-    /// Reads the value of `only`.
+    /// Reads a request's parameter `only`. With `only=messages`, the page leaves out other entries.
     public static func isOnlyMessages(_ only: Bytes?) throws(ErrorReport) -> Bool {
         guard let only else { return false }
         guard only.equals("messages") else { throw .invalidField("only", "must be messages") }
         return true
     }
 
-    /// Reads the values of `thread` and `threads`.
+    /// Reads a request's parameters `thread`, which selects the replies of one thread, and
+    /// `threads`, which leaves out all replies if it is false.
     public static func filter(thread: SequenceNumber?, threads: Bool?) throws(ErrorReport)
         -> ThreadFilter
     {

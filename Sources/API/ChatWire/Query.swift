@@ -1,9 +1,10 @@
 public import Base
 
-/// The query of a target: `name=value` pairs after the question mark.
+/// The query of a URL: `name=value` pairs after the question mark.
 public struct Query: Sendable {
     private var pairs: [(name: Bytes, value: Bytes)]
 
+    /// Bounds the work for a long query. The last pair takes the rest of the text.
     private static let pairsMaximum = 32
 
     public init(_ text: Bytes) {
@@ -67,6 +68,7 @@ public struct Query: Sendable {
     ///
     /// - Parameter plus: what `+` stands for: a space in a query, and itself in a path.
     public static func unescaped(_ text: Bytes, plusAs plus: Unicode.Scalar) -> Bytes? {
+        // Most values are numbers, which have no escapes.
         if text.decimalNumber != nil { return text }
         var resolved: [UInt8] = []
         resolved.reserveCapacity(text.count)

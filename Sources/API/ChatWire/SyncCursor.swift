@@ -3,8 +3,9 @@ public import Base
 /// Which changes a device knows: a log index for each message group, and a position in the changes
 /// of the user's chat list. A missing group counts as 0, so an empty cursor means a full sync.
 ///
-/// For clients it is an opaque base64url text, which they return unchanged. A cursor that names a
-/// timeline has version 2. Its numbers are varints, so it is no longer than one of version 1.
+/// For clients it is an opaque base64url text, which they return unchanged. The encoding has two
+/// versions. Version 2 adds the timeline of each index, and is used if any timeline is known. It
+/// writes its numbers as varints, so it is not longer than version 1.
 public struct SyncCursor: Hashable, Sendable {
     public struct GroupPosition: Hashable, Sendable {
         public let group: ReplicaGroupID
@@ -19,12 +20,13 @@ public struct SyncCursor: Hashable, Sendable {
         }
     }
 
-    /// The progress of a sync whose chat list takes several pages. The cursor's own positions stay
-    /// those from before the sync. The positions here are those on which all its pages are based.
+    /// The progress of a sync whose chat list takes several pages. Until the last page, the
+    /// cursor's own `groups` and `stream` keep their values from before the sync. Those here become
+    /// the cursor's values when the sync is complete.
     public struct Unfinished: Hashable, Sendable {
         public var groups: [GroupPosition]
         public var stream: UInt64
-        /// The time by which the last chat of the previous page is ordered.
+        /// The time of the last activity in `chat`, by which the list is ordered.
         public var time: WallTime
         /// The last chat of the previous page.
         public var chat: ChatID
@@ -39,6 +41,7 @@ public struct SyncCursor: Hashable, Sendable {
 
     /// Ascending by group.
     public var groups: [GroupPosition] = []
+    /// How many changes of the user's chat list the device knows.
     public var stream: UInt64 = 0
     public var unfinished: Unfinished?
 
@@ -80,6 +83,7 @@ public struct SyncCursor: Hashable, Sendable {
         guard text.count <= Self.textBytesMaximum, let bytes = Base64.decode(text, as: .urlSafe),
             bytes.count > 4
         else { return nil }
+        // The last four bytes are a checksum.
         let body = bytes.slice(0..<bytes.count - 4)
         var reader = ByteReader(body)
         var trailer = ByteReader(bytes.suffix(from: body.count))

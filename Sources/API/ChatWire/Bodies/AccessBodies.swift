@@ -19,7 +19,8 @@ public struct SessionsAnswer: Hashable, Sendable {
         public var id: String
         public var device: DeviceID
         public var client: ClientApp?
-        /// Nil for the row that stands for a device's log-ins from before an upgrade.
+        /// Log-ins from before an upgrade were not recorded one by one. One row stands for all of
+        /// them on a device, and has nil here.
         public var began: WallTime?
         public var refreshed: WallTime?
         /// The address from which the log-in began or was last refreshed.
@@ -39,14 +40,16 @@ public struct SessionsAnswer: Hashable, Sendable {
     public init(logIns: [LogIn]) { self.logIns = logIns }
 }
 
-/// The body of `PUT /v1/users/me/email`.
+/// The body of `PUT /v1/users/me/email`, which confirms an address with the code that was sent to
+/// it.
 public struct ConfirmationRequest: Hashable, Sendable {
     public var code: String
 
     public init(code: String) { self.code = code }
 }
 
-/// The answer to `POST /v1/users/me/totp`.
+/// The answer to `POST /v1/users/me/totp`: the secret for the authenticator app, which becomes the
+/// account's second factor.
 public struct FactorSecret: Hashable, Sendable {
     /// In base32, for typing.
     public var secret: String
@@ -66,15 +69,15 @@ public struct RecoveryCodesAnswer: Hashable, Sendable {
     public init(codes: [String]) { self.codes = codes }
 }
 
-/// An outside identity, with which a user logs in through an app or a provider. It is also the
-/// answer to linking one.
+/// An outside identity: a user's id at an app or an OpenID Connect provider, through which the user
+/// can log in. This is also the answer to the call that links an identity to an account.
 public struct LinkedIdentity: Hashable, Sendable {
     public var id: String
     /// The provider's name.
     public var issuer: String?
-    /// Nil if the account was created with it.
+    /// When the identity was linked to the account. Nil if the account was created with it.
     public var linked: WallTime?
-    /// Only for server keys.
+    /// The id that the app or the provider has given the user. Only server keys see it.
     public var external: Bytes?
 
     public init(id: String) { self.id = id }

@@ -20,14 +20,15 @@ public struct UserAnswer: Hashable, Sendable {
     public init(user: UserID) { self.user = user }
 }
 
-/// The body of `POST /v1/sessions`.
+/// The body of `POST /v1/sessions`: a log-in with a password.
 public struct SessionRequest: Hashable, Sendable {
     public var name: String
     public var password: Bytes
+    /// The device's id from an earlier log-in; nil for a new device.
     public var device: DeviceID?
     /// The refresh token goes into a cookie that scripts cannot read.
     public var wantsCookie = false
-    /// For an account with a second factor.
+    /// The one-time code, for an account with a second factor.
     public var otp: String?
 
     public init(name: String, password: Bytes, device: DeviceID? = nil) {
@@ -40,15 +41,17 @@ public struct SessionRequest: Hashable, Sendable {
 /// The answer to `POST /v1/sessions`.
 public struct SessionAnswer: Hashable, Sendable {
     public var token: Bytes
-    /// Nil if it is in a cookie.
+    /// The refresh token; nil if it is in a cookie.
     public var refresh: Bytes?
     public var user: UserID
     public var device: DeviceID
     /// When the token expires.
     public var expires: WallTime
+    /// The node to which the client should connect.
     public var gateway: HomeNodeAnswer
-    /// A fresh log-in usually counts as `Proof`. This is false if the assertion's `auth_time` is
-    /// too old for that.
+    /// Sensitive calls usually need the password again (`Proof`), but not just after a log-in. This
+    /// is false if the log-in does not count for that, because it used an app's or a provider's
+    /// assertion whose `auth_time` is too old.
     public var isProof = true
 
     public init(
@@ -71,7 +74,7 @@ public struct HomeNodeAnswer: Hashable, Sendable {
     public var ringEpoch: RingEpoch
     /// How long to wait before connecting.
     public var afterMilliseconds: Int
-    /// Other nodes, for when `url` cannot be reached.
+    /// The URLs of other nodes, for when `url` cannot be reached.
     public var others: [String] = []
 
     public init(node: NodeID, url: String, ringEpoch: RingEpoch, afterMilliseconds: Int = 0) {

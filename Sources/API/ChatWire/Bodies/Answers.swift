@@ -4,6 +4,8 @@ public import Base
 /// means that a majority of the replicas has the message on disk.
 public struct SendReceipt: Hashable, Sendable {
     public var seq: SequenceNumber
+    /// The number of messages in the chat up to and including this one. Unlike `seq`, it does not
+    /// count other entries.
     public var ord: UInt64
     public var time: WallTime
     /// The client id was used before, and these are the values of the first message.
@@ -27,8 +29,11 @@ public struct SendReceipt: Hashable, Sendable {
 /// The answer to `get`: entries in ascending order, with their whole text.
 public struct EntryPage: Hashable, Sendable {
     public var entries: [EntryFrame]
+    /// The `seq` of the chat's newest entry.
     public var head: SequenceNumber
-    /// The digest before the first entry that the user may read, if the page starts there.
+    /// Each entry has a running hash of the chat's log, its digest, which clients can verify. If
+    /// the page starts with the first entry that the user may read, this is the digest of the entry
+    /// before it.
     public var digestBefore: UInt64?
 
     /// A page ends at this size, but contains at least one entry if there is one.
@@ -45,19 +50,21 @@ public struct ConversationPage: Hashable, Sendable {
     public var chats: [ConversationHead]
     /// For the next `sync`. Opaque to clients.
     public var cursor: Bytes
+    /// Whether this is the last page.
     public var isDone: Bool
     /// The user's changes that the rows in `chats` do not show.
     public var changes: [UserChange] = []
-    /// The server cannot say what has changed since the cursor. The list is complete, and
-    /// everything stored before is void.
+    /// Whether the server cannot say what has changed since the cursor. It then lists all chats,
+    /// and the client must discard the chats and entries that it has stored.
     public var isReset = false
-    /// Each user named in the rows.
+    /// The profiles of the users that `chats` names.
     public var people: [UserProfile] = []
-    /// Unread messages in all chats but the muted and archived ones, and the chats that have some.
-    /// Nil if they are not known.
+    /// The number of unread messages in all chats but the muted and archived ones. `unreadChats` is
+    /// the number of chats that have them. Both are nil if they are not known.
     public var unreadTotal: UInt64?
     public var unreadChats: UInt64?
-    /// Rises with each `AccountEvent`; nil before the first one.
+    /// Rises with each event that bears on the account's security (`AccountEvent`); nil before the
+    /// first one.
     public var accountVersion: UInt64?
 
     public init(chats: [ConversationHead], cursor: Bytes, isDone: Bool) {
@@ -97,6 +104,7 @@ extension SendReceipt: JSONBody {
 
 extension EntryPage: JSONBody {
     func writeMembers(into json: inout JSONWriter) {
+        // Reserve about as many bytes as the page needs.
         json.expect(entries.indices.reduce(64) { $0 + 256 + (entries[$1].text?.count ?? 0) })
         writeMembers(into: &json) { json in
             for entry in entries { json.value(entry) }
@@ -143,7 +151,8 @@ extension ConversationPage: JSONBody {
         }
     }
 
-    /// The page with these rows in place of `chats`. They are JSON, with commas between them.
+    /// Encodes the page with `rows` in place of `chats`. `rows` has JSON objects with commas
+    /// between them.
     public func encoded(rows: Bytes) -> Bytes {
         var json = JSONWriter(reserving: rows.count + cursor.count + 256 * (people.count + 1))
         json.beginObject()

@@ -1,19 +1,22 @@
 public import Base
 import ChatTypes
 
-/// What `POST /v1/sessions` has in place of a name and a password.
+/// The body of `POST /v1/sessions` for a log-in without a password.
 public struct AssertionRequest: Hashable, Sendable {
-    /// If neither this nor `code` is given, the log-in uses a password, and the other fields here
-    /// are not read.
+    /// A signed token in which an app's server or an OpenID Connect provider names the user. If
+    /// neither this nor `code` is given, the log-in uses a password, and the other fields here are
+    /// not read.
     public var assertion: String?
     public var code: AuthorizationCode?
     public var device: DeviceID?
+    /// Whether the refresh token goes into a cookie.
     public var wantsCookie = false
 }
 
 /// The fields that only an app's server may give in the body of `POST /v1/users` or
 /// `POST /v1/chats`.
 public struct ExternalRequest: Hashable, Sendable {
+    /// The app's own id for the user or the chat.
     public var external: Bytes?
     /// When an imported chat began. It is read only together with `external`.
     public var time: WallTime?
@@ -31,15 +34,16 @@ public struct AppUserRequest: Hashable, Sendable {
     public var avatar: String?
 }
 
-/// The body of `POST /v1/chats/{id}/messages`, in which an `Idempotency-Key` or nothing may take
-/// the place of `client_id`.
+/// The body of `POST /v1/chats/{id}/messages`. Unlike a frame, it need not have a `client_id`. The
+/// header `Idempotency-Key` can then identify a retry.
 public struct KeyDraft: Hashable, Sendable {
     /// The message to post. Its `clientID` is zero if the request has none.
     public var draft: MessageDraft
+    /// Whether the request has a `client_id`.
     public var hasID: Bool
 }
 
-/// The body of `POST /v1/reports`.
+/// The body of `POST /v1/reports`: a user's complaint about a message or another user.
 public struct ReportRequest: Hashable, Sendable {
     public enum Subject: Hashable, Sendable {
         case message(ChatID, SequenceNumber)

@@ -7,7 +7,7 @@ public struct UploadRequest: Hashable, Sendable {
     public static let unknownType = "application/octet-stream"
 
     public var name: String
-    /// In lower case, without parameters.
+    /// The media type, in lower case and without parameters.
     public var type: String
     public var size: UInt64
 
@@ -53,7 +53,8 @@ extension UploadRequest: JSONBody {
         }
     }
 
-    /// Browsers give no type to files that they do not know, and add parameters to recordings.
+    /// Normalises and checks a media type. Browsers give an empty type to files that they do not
+    /// know, and add parameters such as `;codecs=opus` to recordings.
     private static func mediaType(in text: String) throws(ErrorReport) -> String {
         let type = text.prefix { $0 != ";" }.split(separator: " ").joined(separator: " ")
             .lowercased()

@@ -2,13 +2,13 @@ import Base
 
 /// What a client has got from an OpenID Connect provider, for the node to exchange for an ID token.
 public struct AuthorizationCode: Hashable, Sendable {
-    /// The provider's `name`.
+    /// The provider's `name` in the node's configuration file.
     public var issuer: String
     public var code: String
     /// The secret of PKCE (RFC 7636 §4.1).
     public var verifier: String
     public var redirectURI: String
-    /// What the ID token must have in the claim of that name.
+    /// The value that the ID token's claim `nonce` must have.
     public var nonce: String?
 
     public init(

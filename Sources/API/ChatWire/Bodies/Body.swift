@@ -17,7 +17,7 @@ extension Body {
     }
 }
 
-/// A body that is read from `Fields`.
+/// A body that reads and writes only its JSON members, and gets the rest of `Body` from here.
 protocol JSONBody: Body {
     init(from fields: Fields) throws(ErrorReport)
     func writeMembers(into json: inout JSONWriter)

@@ -6,9 +6,10 @@ public enum CheckAnswer: Hashable, Sendable {
     case accept
     /// Publish the message with these changes. A field that is nil stays as the sender gave it.
     case change(text: Bytes?, data: Bytes?)
-    /// The app wants a change that no message can have. The original must not be published then.
+    /// The app wants a change that is not valid, for the reason in the text. The original must not
+    /// be published then.
     case invalidChange(String)
-    /// The reason is never empty.
+    /// Do not publish the message. The reason is for the sender, and is nil or not empty.
     case refuse(reason: String?)
 
     public static let reasonBytesMaximum = 256
@@ -57,7 +58,8 @@ public enum CheckAnswer: Hashable, Sendable {
         }
     }
 
-    /// Cuts a long text between two Unicode scalars.
+    /// The app's reason, cut to `reasonBytesMaximum` between two Unicode scalars; nil if it is
+    /// empty.
     private static func reason(_ text: Bytes) -> String? {
         var end = min(text.count, reasonBytesMaximum)
         while end > 0, end < text.count, text[end] & 0xC0 == 0x80 { end -= 1 }
@@ -66,8 +68,8 @@ public enum CheckAnswer: Hashable, Sendable {
 }
 
 extension EntryFrame {
-    /// Writes a message or an edit for the event `check`: without the position and the digest,
-    /// which it does not have yet, and without a ciphertext.
+    /// Writes a message or an edit for the event `check`. It leaves out the `seq` and the running
+    /// hash, which the entry does not have yet, and any ciphertext.
     public func writeUnpublished(into json: inout JSONWriter) {
         json.beginObject()
         json.member("chat", chat)

@@ -13,11 +13,11 @@ public struct GroupRequest: Hashable, Sendable {
     /// Ascending and without duplicates. At most `membersMaximum`.
     public var members: [UserID]
     public var history = HistoryAccess.all
-    /// Return the group of exactly these members if one exists.
+    /// If a group chat with exactly these members exists, return it and create none.
     public var isReused = false
     /// Whether the chat is end-to-end encrypted, and so takes only ciphertext.
     public var isSealed = false
-    /// A new group takes `avatar`, `about`, `posting` and `slowSeconds`.
+    /// Only `avatar`, `about`, `posting` and `slowSeconds` take effect in a new group chat.
     public var settings = GroupSettings()
 
     /// Larger lists are refused with `limit_reached`, even if the configured limit were higher.
@@ -49,7 +49,7 @@ public struct ConversationAnswer: Hashable, Sendable {
 /// The body of `PUT /v1/chats/{id}/members/{user}`.
 public struct MemberRequest: Hashable, Sendable {
     public var role: ChatRole?
-    /// Time 0 ends a silence.
+    /// Forbids the member to write until this time. Time 0 lifts the restriction.
     public var silencedUntil: WallTime?
 
     public init(role: ChatRole? = nil, silencedUntil: WallTime? = nil) {
@@ -58,9 +58,11 @@ public struct MemberRequest: Hashable, Sendable {
     }
 }
 
-/// The answer to a change of members, which is in force on all nodes.
+/// The answer to a change of members. The change is then in force on all nodes.
 public struct MemberAnswer: Hashable, Sendable {
+    /// The `seq` of the chat's entry for the change.
     public var seq: SequenceNumber
+    /// Rises with each change of the chat's members or settings.
     public var membersVersion: UInt64
 
     public init(seq: SequenceNumber, membersVersion: UInt64) {
@@ -72,9 +74,9 @@ public struct MemberAnswer: Hashable, Sendable {
 /// The answer to `GET /v1/chats/{id}/members`.
 public struct MembersAnswer: Hashable, Sendable {
     public var members: [ChatMember]
-    /// Until when some of them are silenced.
+    /// The members who may not write at present, and until when.
     public var silences = UserTimes()
-    /// The app's ids of some of them. Only server keys see these.
+    /// The app's own ids, for the members that have one. Only server keys see these.
     public var externalIDs: [UserID: String] = [:]
     public var membersVersion: UInt64
 
@@ -139,8 +141,8 @@ extension ConversationRequest: JSONBody {
     }
 
     init(from fields: Fields) throws(ErrorReport) {
-        // These fields are refused and not ignored, because the caller would otherwise believe that
-        // its messages are protected.
+        // `expire_s`, and `sealed` in a direct chat, are refused and not ignored. The caller would
+        // otherwise believe that its messages expire or are encrypted.
         guard fields.optional("expire_s") == nil else {
             throw .invalidField(
                 "expire_s", "is set with PATCH /v1/chats/{id}, once the chat exists")
@@ -171,6 +173,7 @@ extension GroupRequest {
         isSealed = try fields.optionalFlag("sealed") ?? false
     }
 
+    /// The members in ascending order, without duplicates.
     private static func set(of members: [UserID]) -> [UserID] {
         var set: [UserID] = []
         for member in members.sorted() where member != set.last { set.append(member) }

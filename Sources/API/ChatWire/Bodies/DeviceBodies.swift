@@ -1,9 +1,9 @@
 public import Base
 public import ChatTypes
 
-/// The body of `POST /v1/sessions/refresh`.
+/// The body of `POST /v1/sessions/refresh`, which exchanges a refresh token for new tokens.
 public struct RefreshRequest: Hashable, Sendable {
-    /// Nil if the token comes in a cookie.
+    /// The refresh token; nil if it comes in a cookie.
     public var refresh: Bytes?
 
     public init(refresh: Bytes?) { self.refresh = refresh }
@@ -12,7 +12,7 @@ public struct RefreshRequest: Hashable, Sendable {
 /// The answer to `POST /v1/sessions/refresh`.
 public struct RefreshAnswer: Hashable, Sendable {
     public var token: Bytes
-    /// Nil if it is in a cookie.
+    /// The next refresh token; nil if it is in a cookie.
     public var refresh: Bytes?
     /// When `token` expires.
     public var expires: WallTime
@@ -45,6 +45,7 @@ public struct DevicesAnswer: Hashable, Sendable {
         public var client: ClientApp?
         /// Accurate to a day.
         public var lastSeen: WallTime?
+        /// Whether the device has registered a token for push notifications.
         public var hasPush: Bool
 
         public init(device: DeviceID, client: ClientApp?, lastSeen: WallTime?, hasPush: Bool) {
@@ -76,7 +77,7 @@ public struct PushRequest: Hashable, Sendable {
 /// The answer to `GET /v1/push`.
 public struct PushProviders: Hashable, Sendable {
     /// The push services to which the node itself sends. Notifications for other services go to the
-    /// operator's hooks.
+    /// operator's webhooks.
     public var providers: [String]
     /// The `applicationServerKey` with which a browser subscribes, in base64url.
     public var webPushKey: String?

@@ -1,6 +1,6 @@
 import Base
 
-/// The answer to `GET /v1/users?q=`.
+/// The answer to `GET /v1/users?q=`, which searches the directory of all users.
 public struct DirectoryAnswer: Hashable, Sendable {
     /// The user with exactly this name, then the caller's contacts, then others.
     public var users: [UserProfile]

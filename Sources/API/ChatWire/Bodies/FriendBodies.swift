@@ -20,7 +20,7 @@ public struct FriendsAnswer: Hashable, Sendable {
     public struct Friend: Hashable, Sendable {
         public var user: UserID
         public var relation: Relation
-        /// The presence, which only friends have.
+        /// Whether the user is online. It is known only for friends.
         public var state: Presence.State?
 
         public init(user: UserID, relation: Relation) {
@@ -30,7 +30,7 @@ public struct FriendsAnswer: Hashable, Sendable {
     }
 
     public var friends: [Friend]
-    /// Each user named in `friends`.
+    /// The profiles of the users in `friends`.
     public var people: [UserProfile]
 
     public init(friends: [Friend], people: [UserProfile]) {
@@ -62,6 +62,7 @@ extension FriendsAnswer: JSONBody {
 
     init(from fields: Fields) throws(ErrorReport) {
         self.init(
+            // Leave out relations that a later release has added.
             friends: try fields.list("friends") { friend throws(ErrorReport) in
                 Relation(rawValue: try friend.text("relation")) == nil
                     ? nil : try Friend(from: friend)

@@ -10,10 +10,10 @@ public struct GroupEditRequest: Hashable, Sendable {
 
 /// The answer to `PATCH /v1/chats/{id}`.
 public struct GroupEditAnswer: Hashable, Sendable {
-    /// From this entry on, the group has the requested values.
+    /// From the entry with this `seq` on, the chat has the requested values.
     public var seq: SequenceNumber
-    /// Echoes the request. A node of a release without expiry leaves it out, which shows the client
-    /// that it had no effect.
+    /// Echoes the request's `expire_s`. A node of a release without expiry leaves it out, which
+    /// shows the client that the field had no effect.
     public var expireSeconds: UInt32?
 
     public init(seq: SequenceNumber) { self.seq = seq }
@@ -31,7 +31,8 @@ public struct InviteRequest: Hashable, Sendable {
     }
 }
 
-/// An invite: the answer to its creation, which has only the code, or an element of a list.
+/// An invite to a group chat. The list of invites has all fields, and the answer to the creation of
+/// one has only `code`.
 public struct InviteAnswer: Hashable, Sendable {
     public var code: String
     /// How many users may still join.
@@ -52,7 +53,7 @@ public struct InvitesAnswer: Hashable, Sendable {
     public init(invites: [InviteAnswer]) { self.invites = invites }
 }
 
-/// The answer to `GET /v1/invites/{code}`.
+/// The answer to `GET /v1/invites/{code}`: the group chat that the invite is for.
 public struct InvitedGroupAnswer: Hashable, Sendable {
     public var chat: ChatID
     public var title: String?

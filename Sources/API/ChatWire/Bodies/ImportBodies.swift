@@ -1,7 +1,7 @@
 public import Base
 import ChatTypes
 
-/// The body of `POST /v1/chats/{id}/import`.
+/// The body of `POST /v1/chats/{id}/import`, which adds old entries from another system to a chat.
 public struct ImportRequest: Hashable, Sendable {
     public struct Entry: Hashable, Sendable {
         public var time: WallTime
@@ -16,6 +16,7 @@ public struct ImportRequest: Hashable, Sendable {
     public struct Item: Hashable, Sendable {
         /// The entry's id in the system that it comes from. Empty if the id is not valid.
         public var source: Bytes
+        /// The entry, or why it is not valid.
         public var entry: Result<Entry, ErrorReport>
     }
 
@@ -26,7 +27,7 @@ public struct ImportRequest: Hashable, Sendable {
     public static let formerMembersMaximum = 100
 
     public var isDryRun: Bool
-    /// Authors who are not members of the group.
+    /// Authors of entries who are not members of the group chat.
     public var formerMembers: [UserID]
     public var items: [Item]
     /// The entries as they were received, so that encoding the request gives the same JSON.
@@ -98,7 +99,9 @@ extension ImportRequest.Entry {
 /// The answer to `POST /v1/chats/{id}/import`.
 public struct ImportAnswer: Hashable, Sendable {
     public struct Item: Hashable, Sendable {
+        /// The entry's id in the system that it comes from.
         public var source: Bytes
+        /// The `seq` of the imported entry, or why it was refused.
         public var seq: Result<SequenceNumber, ErrorReport>
 
         public init(source: Bytes, seq: Result<SequenceNumber, ErrorReport>) {
@@ -108,6 +111,7 @@ public struct ImportAnswer: Hashable, Sendable {
     }
 
     public var items: [Item]
+    /// The `seq` of the chat's newest entry.
     public var head: SequenceNumber
 
     public init(items: [Item], head: SequenceNumber) {

@@ -1,14 +1,16 @@
 public import Base
 import ChatTypes
 
-/// The body of `PUT /v1/devices/{id}/keys`.
+/// The body of `PUT /v1/devices/{id}/keys`. A device stores key packages of MLS (RFC 9420) in
+/// advance, so that others can add it to end-to-end encrypted chats.
 public struct KeyPackagesRequest: Hashable, Sendable {
     /// The one-time key packages of MLS. Each is given out once.
     public var packages: [Bytes]
     /// The key package that is given out when no one-time package is left. Nil keeps the stored
     /// one.
     public var lastResort: Bytes?
-    /// The number of their cipher suite in MLS. A device has a stock for each suite.
+    /// The number of the packages' cipher suite in MLS. A device's packages are kept separately for
+    /// each suite.
     public var suite: UInt16?
     /// When the packages of this request are no longer given out.
     public var expires: WallTime?
@@ -82,7 +84,7 @@ extension KeyPackagesAnswer: JSONBody {
     }
 }
 
-/// The body of `POST /v1/keys`.
+/// The body of `POST /v1/keys`, which claims a key package for each device of some users.
 public struct ClaimKeysRequest: Hashable, Sendable {
     /// Up to `KeyPackageBounds.usersMaximum`.
     public var users: [UserID]

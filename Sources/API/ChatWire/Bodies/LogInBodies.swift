@@ -1,14 +1,14 @@
 public import Base
 import ChatTypes
 
-/// The body of `POST /v1/passwords`.
+/// The body of `POST /v1/passwords`, which asks for a code to reset a forgotten password.
 public struct ResetCodeRequest: Hashable, Sendable {
     public var name: String
 
     public init(name: String) { self.name = name }
 }
 
-/// The body of `PUT /v1/passwords`.
+/// The body of `PUT /v1/passwords`, which sets a new password with that code.
 public struct PasswordResetRequest: Hashable, Sendable {
     public var name: String
     public var code: String
@@ -21,7 +21,7 @@ public struct PasswordResetRequest: Hashable, Sendable {
     }
 }
 
-/// The answer to `GET /v1/logins`.
+/// The answer to `GET /v1/logins`: the ways to register and log in that the cluster offers.
 public struct LogInsAnswer: Hashable, Sendable {
     /// An OpenID Connect provider, for the code flow with PKCE.
     public struct Provider: Hashable, Sendable {
@@ -49,14 +49,15 @@ public struct LogInsAnswer: Hashable, Sendable {
     }
 
     public var isRegistrationOpen: Bool
-    /// Whether a hook brings users the codes for forgotten passwords.
+    /// Whether the cluster can send users the codes for resetting forgotten passwords.
     public var hasPasswordReset: Bool
     public var providers: [Provider]
     /// Whether the cluster can send the codes that confirm e-mail addresses.
     public var hasEmailConfirmation = false
-    /// The setting `accounts.strict`.
+    /// Whether the stricter rules for passwords and log-ins apply: the setting `accounts.strict`.
     public var isStrict = false
-    /// The setting `accounts.reach`: `everybody` or `shared_chat`. Nil from earlier releases.
+    /// Whom users can find and write to. It is the setting `accounts.reach`: `everybody` or
+    /// `shared_chat`. Nil from earlier releases.
     public var reach: String?
 
     public init(isRegistrationOpen: Bool, hasPasswordReset: Bool, providers: [Provider]) {

@@ -1,10 +1,11 @@
 public import Base
 
-/// The body of `PUT /v1/users/me/data/{key}`.
+/// The body of `PUT /v1/users/me/data/{key}`. A user's *own data* is a small key-value store that
+/// the user's devices share.
 public struct ValueRequest: Hashable, Sendable {
     /// Any JSON value.
     public var value: JSONValue
-    /// The version that must be stored; nil if any may be.
+    /// The write succeeds only if the stored value has this version. Nil writes in any case.
     public var version: UInt64?
 
     public init(value: JSONValue, version: UInt64? = nil) {

@@ -9,21 +9,22 @@ public struct OwnUserAnswer: Hashable, Sendable {
     public var email: String?
     public var about: String?
     public var status: StatusNote?
+    /// Whether the user sends and gets read receipts.
     public var sharesReads = true
     public var avatar: String?
     public var isBot = false
     public var data: AppData?
     public var privacy = PrivacyChoices()
-    /// Where reset codes and notices go.
+    /// The address that gets the codes for resetting the password, and security notices.
     public var recoveryEmail: String?
     /// Whether `email` is the recovery address, and confirmed.
     public var isEmailConfirmed = false
     /// The address that the user can confirm with a code.
     public var unconfirmedEmail: String?
     public var hasPassword = true
-    /// Nil while the second factor is off.
+    /// The unused recovery codes of the second factor (TOTP). Nil while that factor is off.
     public var recoveryCodesCount: Int?
-    /// Rises with each `AccountEvent`.
+    /// Rises with each event that bears on the account's security (`AccountEvent`).
     public var accountVersion: UInt64 = 0
 
     public init(user: UserID, name: String, displayName: String? = nil, email: String? = nil) {

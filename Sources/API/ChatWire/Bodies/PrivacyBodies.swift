@@ -1,7 +1,8 @@
 public import Base
 import ChatTypes
 
-/// The body of `DELETE /v1/users/me`, which may be left out.
+/// The body of `DELETE /v1/users/me`: the password and the one-time code with which the user
+/// confirms the deletion. The body may be left out.
 public typealias DeletionRequest = Proof
 
 /// The answer to `GET /v1/chats/{id}/bans`.
@@ -18,7 +19,7 @@ public struct BansAnswer: Hashable, Sendable {
 
     /// The newest first.
     public var bans: [Ban]
-    /// The profiles for the first 1,000 bans.
+    /// The profiles of the first 1,000 banned users.
     public var people: [UserProfile]
 
     public init(bans: [Ban], people: [UserProfile] = []) {

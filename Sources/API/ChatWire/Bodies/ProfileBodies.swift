@@ -15,7 +15,8 @@ public struct UserProfile: Hashable, Sendable {
     public var isBot = false
     /// The app's id for the user. Only server keys see it.
     public var external: String?
-    /// Lists of `people` leave it out.
+    /// The app's data about the user. The lists `people`, which come with chats and messages, leave
+    /// it out.
     public var data: AppData?
 
     public init(user: UserID, name: String, displayName: String? = nil) {
@@ -56,9 +57,9 @@ public struct ProfileRequest: Hashable, Sendable {
     public var sharesReads: Bool?
     /// The id of a picture. Server keys can also give an `https` address.
     public var avatar: String?
-    /// Only for server keys.
+    /// Whether the user's log-ins are refused. Only server keys may set it.
     public var isDisabled: Bool?
-    /// The fields to merge. Only for server keys.
+    /// Fields to merge into the app's data about the user. Only server keys may set them.
     public var data: AppData?
     public var privacy = PrivacyChange()
 
@@ -69,7 +70,7 @@ public struct ProfileRequest: Hashable, Sendable {
 public struct PasswordRequest: Hashable, Sendable {
     public var old: Bytes
     public var new: Bytes
-    /// For an account with a second factor.
+    /// The one-time code, for an account with a second factor.
     public var otp: String?
 
     public init(old: Bytes, new: Bytes) {

@@ -1,10 +1,11 @@
 public import Base
 
-/// The answer to `DELETE /v1/chats/{id}/messages`.
+/// The answer to `DELETE /v1/chats/{id}/messages`, which removes one user's messages and reactions
+/// from a chat. That can take several calls.
 public struct RemovalAnswer: Hashable, Sendable {
     /// How many messages and reactions this call has removed.
     public var removed: UInt64
-    /// The `before` for the next call; nil after the last one.
+    /// The value of the query parameter `before` for the next call; nil if no call is needed.
     public var before: SequenceNumber?
 
     public init(removed: UInt64, before: SequenceNumber?) {

@@ -2,9 +2,9 @@ import Base
 
 /// The answer to `GET /v1/search`.
 public struct SearchAnswer: Hashable, Sendable {
-    /// The newest first. Long ones are written as previews.
+    /// The messages that were found, the newest first. Long ones are shortened in the JSON.
     public var entries: [EntryFrame]
-    /// Their senders.
+    /// The profiles of their senders.
     public var people: [UserProfile] = []
     /// For the next page; nil after the last one.
     public var cursor: String?

@@ -1,11 +1,12 @@
 public import Base
 
-/// The body of `POST /v1/chats/{id}/signals`.
+/// The body of `POST /v1/chats/{id}/signals`. A signal is app-defined data for the connected
+/// devices of a chat's members. It is not stored.
 public struct SignalRequest: Hashable, Sendable {
     public var name: String
     /// A JSON value.
     public var data: Bytes?
-    /// Nil sends the signal to all members.
+    /// The recipients. Nil sends the signal to all members.
     public var users: [UserID]?
 
     public init(name: String, data: Bytes? = nil, to users: [UserID]? = nil) {

@@ -3,7 +3,7 @@ public import ChatTypes
 
 /// The answer to `GET /v1/threads`. It can be short or empty although more pages follow.
 public struct ThreadPage: Hashable, Sendable {
-    /// Higher limits count as this one.
+    /// The most threads on one page. A higher `limit` in a request is reduced to this.
     public static let limitMaximum: Int = 50
 
     /// The thread with the newest reply comes first.
@@ -24,7 +24,8 @@ public struct ThreadRow: Hashable, Sendable {
     public var chat: ChatID
     /// The `seq` of the thread's first message.
     public var thread: SequenceNumber
-    /// The first message, shortened if long. Nil if the user may not read it or has cleared it.
+    /// The first message, shortened if it is long. Nil if the user may not read it, or has hidden
+    /// it by clearing the chat's history.
     public var first: EntryFrame?
     /// `replies.count` is 0 before the first reply, or if the replies are gone but still count as
     /// unread.

@@ -2,7 +2,9 @@ public import Base
 
 /// A row of `GET /v1/attachments`.
 public struct ListedUpload: Hashable, Sendable {
+    /// The attachment's id.
     public var attachment: String
+    /// The name, the media type and the size with which the upload began.
     public var upload: UploadRequest
     /// The number of bytes that are stored; nil if all are.
     public var offset: UInt64?

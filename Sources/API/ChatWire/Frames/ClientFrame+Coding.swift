@@ -4,6 +4,7 @@ import ChatTypes
 extension ClientFrame {
     /// Reads one text message of a client.
     public static func decode(_ bytes: Bytes) throws(FrameFailure) -> ClientFrame {
+        // Try the fast reader first, which handles the most frequent frames in their simple forms.
         if let frame = PlainFrameReader.readFrame(bytes) { return frame }
         let fields = try Fields(decoding: bytes)
         let id = fields.optional("id").flatMap(FrameID.init)
@@ -44,6 +45,7 @@ extension ClientFrame {
             let users: [UserID] = try fields.identifiers("to", maximum: Signal.recipientsMaximum)
             return .signal(try Signal(fields), to: fields.optional("to") == nil ? nil : users)
         }
+        // An edit, a deletion, a reaction or a pin.
         if Amendment.isNamed(by: operation) { return .send(try SendFrame(id: id, fields)) }
         let name = operation.prefix(unicodeScalars: 32).text ?? ""
         return .unknown(operation: name, id: id)
@@ -135,6 +137,7 @@ extension SendFrame {
     }
 
     func write(into json: inout JSONWriter) {
+        // For an edit, a deletion, a reaction or a pin, the draft writes its own `op`.
         if draft.extras?.amendment == nil { json.member("op", "send") }
         json.member("id", ifAny: id)
         json.member("chat", chat)

@@ -10,12 +10,14 @@ public enum ClientFrame: Hashable, Sendable {
     case sync(SyncFrame)
     case mark(MarkFrame)
     case call(CallFrame)
+    /// Names the users whose presence the client wants to see.
     case watch(WatchFrame)
     case typing(chat: ChatID, isOn: Bool)
-    /// Without `to`, it goes to all members.
+    /// App-defined data that is not stored. Without `to`, it goes to all members of the chat.
     case signal(Signal, to: [UserID]?)
-    /// Acknowledges the pushes up to `push`. `front` says whether the app is in the foreground, so
-    /// that its user needs no notifications.
+    /// The server numbers the frames that it pushes, and `push` acknowledges those up to that
+    /// number. `front` says whether the app is in the foreground, so that its user needs no
+    /// notifications.
     case ping(push: UInt64?, front: Bool? = nil)
     /// Any other `op`. The answer is the error `unknown_op`.
     case unknown(operation: String, id: FrameID?)
@@ -25,16 +27,19 @@ public enum ClientFrame: Hashable, Sendable {
 public enum ReceiptMode: String, CaseIterable, Sendable {
     /// The receipts of every member, in chats with up to 1,024 members.
     case each
-    /// Only those that raise the highest position that the session knows.
+    /// Only the receipts that go beyond the highest position of any member that the session has
+    /// been told.
     case summary
 }
 
 /// The first frame of a connection.
 public struct Hello: Hashable, Sendable {
+    /// Whether the client asks to continue a session whose connection was lost.
     public enum Resume: Hashable, Sendable {
         case none
+        /// Continue this session after the pushed frame with the number `push`.
         case from(session: ClientSessionID, push: UInt64)
-        /// The field `resume` is not valid. The server closes the connection with 4005.
+        /// The field `resume` is not valid. The server closes the connection with the code 4005.
         case malformed
     }
 
@@ -43,7 +48,7 @@ public struct Hello: Hashable, Sendable {
     /// Must match the token.
     public var device: DeviceID?
     public var resume: Resume = .none
-    /// Opaque; see `SyncCursor`.
+    /// Says which changes the device knows already. It is opaque to clients; see `SyncCursor`.
     public var cursor: Bytes?
     public var client: ClientApp?
     public var receipts = ReceiptMode.each
@@ -66,13 +71,14 @@ public struct SendFrame: Hashable, Sendable {
     }
 }
 
+/// Asks for a page of a chat's entries.
 public struct GetFrame: Hashable, Sendable {
     public var id: FrameID
     public var chat: ChatID
     public var position: PagePosition
     /// In `1 ... Page.limitMaximum`.
     public var limit: Int
-    /// Whether the page leaves out all entries that are no messages.
+    /// Whether the page has only messages, and no edits, reactions, changes of members and so on.
     public var isOnlyMessages = false
     public var threads = ThreadFilter.everything
 
@@ -86,9 +92,10 @@ public struct GetFrame: Hashable, Sendable {
     }
 }
 
+/// Asks for the chats that have changed since `cursor`.
 public struct SyncFrame: Hashable, Sendable {
     public var id: FrameID
-    /// Opaque; see `SyncCursor`.
+    /// From the previous `sync` or `welcome`. It is opaque to clients; see `SyncCursor`.
     public var cursor: Bytes?
     /// In `1 ... Page.limitMaximum`.
     public var limit: Int

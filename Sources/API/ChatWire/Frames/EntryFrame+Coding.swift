@@ -1,6 +1,11 @@
 public import Base
 import ChatTypes
 
+/// The JSON of a chat's entry.
+///
+/// Each entry has a `digest`, a running hash of the chat's log that clients can verify. If a client
+/// cannot hash the entry's content itself, for example because the text was deleted, it gets the
+/// content's hash in `body_hash`.
 extension EntryFrame {
     func writeMembers(into json: inout JSONWriter) {
         json.member("chat", chat)
@@ -105,6 +110,8 @@ extension EntryFrame {
         hasMore || isDeleted || edited != nil || data != nil || kind == .edit || hasNewerFields
     }
 
+    /// Empty fields are usually omitted. This writes those that an edit clears, so that clients can
+    /// tell them from the fields that the edit leaves alone.
     func writeEmptiedFields(into json: inout JSONWriter) {
         if editedFields.contains(.mentions), mentions.isEmpty { json.emptyList("mentions") }
         if editedFields.contains(.mentionsAll), !mentionsAll { json.member("mention_all", false) }
@@ -194,6 +201,8 @@ extension JSONWriter {
     public mutating func value(_ entry: PlainEntry) {
         raw { writer in
             writer.write(UInt8(ascii: "{"))
+            // The fast writer refuses a text that needs escapes. The general encoder then writes
+            // it.
             guard !entry.writeTail(into: &writer) else { return }
             var frame = EntryFrame(
                 chat: entry.chat, seq: entry.seq, ord: entry.ord, time: entry.time,
@@ -209,14 +218,16 @@ extension JSONWriter {
         endObject()
     }
 
-    /// The entry as a list has it: a large one as its preview.
+    /// Writes the entry for a list. A large entry is replaced by its preview, which has only the
+    /// beginning of the text.
     mutating func shortened(_ entry: EntryFrame) {
         // Only short `data` is included. Every two bytes of it can be a JSON value, and the
         // client's parser accepts only so many values in one answer.
         guard entry.data?.count ?? 0 <= 512, !entry.hasLongCiphertext else {
             return value(entry.preview())
         }
-        // Escapes make a text six times as long at most.
+        // Most entries are certainly small enough, and need not be encoded twice to find their
+        // size. Escapes make a text six times as long at most.
         let isSmall =
             entry.text?.count ?? 0 < 1_024 && entry.attachments.isEmpty && entry.users.count < 100
         value(

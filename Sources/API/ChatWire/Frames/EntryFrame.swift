@@ -8,8 +8,9 @@ public enum EntryKind: String, CaseIterable, Sendable {
 
 /// An entry of a chat's log as clients see it. `chat` and `seq` identify it.
 ///
-/// An entry is encoded once for all receivers: `encodedTail()` returns the frame without `op` and
-/// `push`, and `write(push:tail:into:)` adds these for each receiver.
+/// An entry is encoded once for all receivers. `encodedTail()` returns its *tail*: the JSON that
+/// follows `op` and `push`, which is the frame's number in the receiver's session.
+/// `write(push:tail:into:)` adds these two for each receiver.
 public struct EntryFrame: Hashable, Sendable {
     public var chat: ChatID
     public var seq: SequenceNumber
@@ -19,8 +20,9 @@ public struct EntryFrame: Hashable, Sendable {
     public var time: WallTime
     public var from: UserID
     public var kind: EntryKind
-    /// A later release has added the entry's kind. It reads as `settings` that change nothing,
-    /// because a new case of `EntryKind` would break the switches of apps.
+    /// Whether only a later release knows the entry's kind. The entry then appears as one of the
+    /// kind `settings` that changes nothing, because a new case of `EntryKind` would break the
+    /// `switch` statements of apps.
     public internal(set) var hasUnknownKind = false
     /// The running hash of the chat's log up to this entry.
     public var digest: UInt64 = 0
@@ -32,7 +34,7 @@ public struct EntryFrame: Hashable, Sendable {
     public var target: SequenceNumber?
     /// The users who joined, left, or got a role.
     public var users: [UserID] = []
-    /// The text is a preview.
+    /// Whether this is only a `preview()` of a large entry. A page of the chat has the whole entry.
     public var hasMore = false
     public var replyTo: SequenceNumber?
     public var mentions: [UserID] = []
@@ -41,18 +43,19 @@ public struct EntryFrame: Hashable, Sendable {
     /// In an edit: which of `mentions`, `mentionsAll` and `attachments` it replaces, even with an
     /// empty value.
     public var editedFields: EditedFields = []
+    /// The app's name for the kind of content; nil for plain text.
     public var type: Bytes?
     /// A JSON value.
     public var data: Bytes?
     public var reactions: [Reaction] = []
-    /// The edit whose text this message shows.
+    /// In an edited message: the `seq` of the edit whose text it shows.
     public var edited: SequenceNumber?
     public var isDeleted = false
     /// Whether the app's check has replaced the text or `data` that the sender gave.
     public var isChanged = false
     /// When clients must drop the content, also offline.
     public var expires: WallTime?
-    /// Only together with `isDeleted`.
+    /// Whether the message is gone because it has expired. `isDeleted` is then true as well.
     public var isExpired = false
     /// In a reply: the first message of its thread.
     public var thread: SequenceNumber?
@@ -76,14 +79,16 @@ public struct EntryFrame: Hashable, Sendable {
     public var moderator: UserID?
     public var role: ChatRole?
     public var title: String?
-    /// Those of a group's settings that changed.
+    /// The settings of a group chat that this entry changes.
     @OnHeap public var settings: GroupSettings?
     /// The user who left cannot return through an invite.
     public var isBanned = false
     /// All members have left, because the chat was deleted. Only hooks get such an entry.
     public var isChatDeleted = false
+    /// Until when the users in `users` may not write.
     public var silencedUntil: WallTime?
-    /// Stands for the content when clients calculate the digest. Only sent if they need it.
+    /// The hash of the entry's original content, from which clients can calculate `digest`. It is
+    /// sent only if they cannot calculate it from the other fields.
     public var bodyHash: UInt64?
 
     /// Entries with more bytes than this are pushed as previews.
@@ -102,7 +107,7 @@ public struct EntryFrame: Hashable, Sendable {
         self.kind = kind
     }
 
-    /// Whether lists and notifications leave `sealed` out.
+    /// Whether `sealed` has over 2 KiB, so that lists and notifications leave it out.
     public var hasLongCiphertext: Bool { sealed?.count ?? 0 > 2 << 10 }
 
     /// The same entry with only the beginning of its text, and without `data` or `sealed`.

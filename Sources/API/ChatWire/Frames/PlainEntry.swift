@@ -1,16 +1,19 @@
 public import Base
 
-/// An entry that is a message with only a text, as nearly all entries are. It is written in one
-/// step.
+/// An entry that is a message with only a text, as nearly all entries are. It gives the same JSON
+/// as an `EntryFrame`, but faster: it reserves enough bytes once, and a `pen` then writes into
+/// them.
 public struct PlainEntry: Sendable {
     public var chat: ChatID
     public var seq: SequenceNumber
+    /// The number of messages in the chat up to and including this one.
     public var ord: UInt64
     public var time: WallTime
     public var from: UserID
     public var clientID: ClientMessageID
     /// At most `textBytesMaximum` bytes.
     public var text: Bytes
+    /// The running hash of the chat's log up to this entry.
     public var digest: UInt64
 
     /// Longer texts are too expensive to copy for each receiver.
@@ -33,16 +36,19 @@ public struct PlainEntry: Sendable {
         digest = message.digest
     }
 
-    /// Appends the `EntryFrame.encodedTail()` of the same entry. Returns false and writes nothing
-    /// if the text is long or needs escaping.
+    /// Appends the entry's *tail*, which is its JSON object without the opening brace, as in
+    /// `EntryFrame.encodedTail()`. Returns false and writes nothing if the text is long or needs
+    /// escaping.
     public func writeTail(into writer: inout ByteWriter) -> Bool {
         guard isWrittenAsItIs else { return false }
         writeMembers(endingWith: #""}"#, into: &writer)
         return true
     }
 
-    /// Writes the object of the same entry as a reply in a thread. It returns false like
-    /// `writeTail`.
+    /// Writes the JSON object of this entry as a reply in the thread of the message `first`.
+    /// Returns false and writes nothing if the text is long or needs escaping.
+    ///
+    /// - Parameter bodyHash: the hash of the entry's content, as in `EntryFrame.bodyHash`.
     public func write(inThread first: SequenceNumber, bodyHash: UInt64, into json: inout JSONWriter)
         -> Bool
     {
@@ -63,6 +69,8 @@ public struct PlainEntry: Sendable {
         return true
     }
 
+    /// Whether the fast writer can handle the entry: its text is short and needs no escapes, and
+    /// its time needs no sign.
     private var isWrittenAsItIs: Bool {
         text.count <= Self.textBytesMaximum && time.milliseconds >= 0 && text.isPlainJSON
     }
@@ -104,7 +112,10 @@ extension Bytes {
             var marks = Lanes()
             for start in stride(from: 0, to: buffer.count, by: Lanes.scalarCount) {
                 let bytes = buffer.loadUnaligned(fromByteOffset: min(start, last), as: Lanes.self)
-                // A byte of ASCII that is less than what is subtracted gets its highest bit set.
+                // Test 16 bytes at once. Subtracting from a smaller ASCII byte wraps around, and so
+                // sets its highest bit. That marks a quote or a backslash, which the XOR has made
+                // 0, and each byte below 0x20. `~bytes` clears the marks of bytes that are not
+                // ASCII.
                 let equals: Lanes = ((bytes ^ quote) &- 1) | ((bytes ^ backslash) &- 1)
                 marks |= (equals | (bytes &- 0x20)) & ~bytes
             }

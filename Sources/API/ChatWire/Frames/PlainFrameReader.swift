@@ -14,6 +14,7 @@ struct PlainFrameReader {
     private var chat: UInt64?
     private var clientID: ClientMessageID?
     private var text: Range<Int>?
+    /// In a `send`: the highest `seq` that the device has displayed.
     private var seen: SequenceNumber?
     private var delivered: SequenceNumber?
     private var read: SequenceNumber?
@@ -27,7 +28,7 @@ struct PlainFrameReader {
         }
     }
 
-    /// The draft in the body of an HTTP request, if it is valid and plain.
+    /// The message in the body of an HTTP request, if the body is valid and plain.
     static func readDraft(_ bytes: Bytes) -> MessageDraft? {
         bytes.withUnsafeBytes { buffer in
             var reader = PlainFrameReader(buffer)
@@ -88,6 +89,7 @@ struct PlainFrameReader {
         return false
     }
 
+    /// Stores the value in `member`, and returns whether there was a value.
     @inline(__always) private static func keep<Value>(_ value: Value?, in member: inout Value?)
         -> Bool
     {

@@ -1,6 +1,7 @@
 public import Base
 
-/// A client names the users whose presence it wants to see, in place of those named before.
+/// The frame in which a client names the users whose presence it wants to see. The list replaces
+/// that of the previous such frame.
 public struct WatchFrame: Hashable, Sendable {
     public var id: FrameID
     public var users: [UserID]

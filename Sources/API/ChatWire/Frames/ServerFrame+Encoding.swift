@@ -31,6 +31,7 @@ extension ServerFrame {
             json.beginObject()
             json.member("op", "ok")
             json.member("id", ifAny: id)
+            // The page's members and its closing brace complete the frame.
             json.raw(page.suffix(from: 1))
         }
     }
@@ -90,8 +91,11 @@ extension ServerFrame {
 }
 
 extension SendReceipt {
-    /// Writes the whole frame in one step, which works for nearly all acknowledgements. Returns
-    /// false and writes nothing for the others.
+    /// Writes the whole frame `ok` in one step, which works for nearly all acknowledgements.
+    /// Returns false and writes nothing for the others.
+    ///
+    /// It reserves 256 bytes, into which `pen` then writes. These suffice for up to four offline
+    /// users.
     fileprivate func writePlainly(id: Int64, into writer: inout ByteWriter) -> Bool {
         let offline = offline ?? []
         guard id >= 0, time.milliseconds >= 0, !isDuplicate, !isChanged, !hasMoreOffline,

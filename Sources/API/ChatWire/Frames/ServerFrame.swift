@@ -4,6 +4,9 @@ import ChatTypes
 
 /// A frame that the server sends over a WebSocket: one JSON object, with `op` first, then `push` if
 /// it has one.
+///
+/// Each session numbers the frames with entries, gaps and changes 1, 2, 3, ... in `push`. The
+/// client acknowledges these numbers, and can resume from one after a lost connection.
 public enum ServerFrame: Hashable, Sendable {
     case welcome(Welcome)
     case ok(id: FrameID?, Answer)
@@ -16,6 +19,7 @@ public enum ServerFrame: Hashable, Sendable {
     case receipt(Receipt)
     case presence([Presence])
     case typing(chat: ChatID, user: UserID, isOn: Bool)
+    /// App-defined data from another device. It is not stored.
     case signal(Signal, from: UserID, device: DeviceID)
     /// Something has happened to the user's account, through another log-in or the operator.
     case account(AccountEvent)
@@ -34,7 +38,7 @@ public enum ServerFrame: Hashable, Sendable {
         case nothing
     }
 
-    /// The number of a push.
+    /// The frame's number in its session; nil for frames that are not numbered.
     public var push: UInt64? {
         switch self {
         case .entry(let push, _), .gap(let push, _, _), .change(let push, _): push
@@ -64,10 +68,11 @@ public struct Welcome: Hashable, Sendable {
     public var limits = ClientLimits()
     /// The version of the node's program.
     public var version: String?
-    /// Addresses of other nodes.
+    /// The URLs of other nodes, for when this one cannot be reached.
     public var others: [String] = []
-    /// The one-time key packages that the device has left. Nil if it has never stored any, or if
-    /// the node has not looked up the changes since a cursor in the `hello`.
+    /// How many one-time key packages of MLS the device has left, with which others add it to
+    /// sealed chats. Nil if it has never stored any. It is also nil if the `hello` had no cursor,
+    /// or the node has not compared that cursor with the user's state.
     public var keyPackagesCount: Int?
 
     public init(
@@ -106,22 +111,24 @@ public struct ClientLimits: Hashable, Sendable {
 public struct ConversationChange: Hashable, Sendable {
     public enum Change: String, CaseIterable, Sendable {
         case added, removed, read
-        /// Only `mutedUntil` has changed.
+        /// Of the user's settings for the chat, only `mutedUntil` has changed.
         case muted
         case settings
     }
 
     public var chat: ChatID
     public var change: Change
-    /// With `read`.
+    /// For the change `read`: the user's new read position.
     public var read: SequenceNumber?
-    /// With `read`: the unread messages at this point, and the mentions among them. Nil after an
-    /// interruption.
+    /// For the change `read`: the unread messages at this point, and in `mentions` the mentions
+    /// among them. Nil if the change is reported late, after an interruption.
     public var unread: UInt64?
     public var mentions: UInt64?
-    /// The next counts come with `unread`, and mean what they do in `ConversationHead`.
+    /// The unread replies in threads at or before `read`, and in `repliesMentions` the mentions
+    /// among them. Add them to `unread` and `mentions` for the totals.
     public var repliesUnread: UInt64 = 0
     public var repliesMentions: UInt64 = 0
+    /// Whether more may be unread than the counts say.
     public var hasMoreUnread = false
     /// The first message of a thread that has new replies for the user, or in which the user has
     /// read.
@@ -130,7 +137,7 @@ public struct ConversationChange: Hashable, Sendable {
     public var threadRead: SequenceNumber?
     /// The user's state in `thread`.
     public var threadState: ThreadState?
-    /// With `muted` and `settings`.
+    /// For the changes `muted` and `settings`: the user's own settings for the chat.
     public var settings: ConversationSettings?
 
     public init(
@@ -168,6 +175,8 @@ public struct Receipt: Hashable, Sendable {
 /// The server asks the client to connect again, here or at `url`.
 public struct Goaway: Hashable, Sendable {
     public enum Reason: String, CaseIterable, Sendable {
+        /// With `ring`, another node is now the user's home node. With `restart`, this node is
+        /// stopping. Nodes do not send `drain`.
         case drain, ring, restart
     }
 
@@ -185,17 +194,21 @@ public struct Goaway: Hashable, Sendable {
 
 /// Why a WebSocket was closed.
 public enum ClientCloseCode: UInt16, CaseIterable, Sendable {
+    /// The node restarts, or is not ready.
     case restart = 4000
+    /// No `hello` has arrived in time.
     case noHello = 4001
-    /// Do not send the frame again.
+    /// A frame was not JSON, or `hello` was missing or invalid. Do not send the frame again.
     case badFrame = 4002
     case authenticationFailed = 4003
+    /// The session was resumed on another connection.
     case sessionReplaced = 4004
-    /// Connect without `resume`.
+    /// The field `resume` of the `hello` is malformed. Connect without it.
     case resumeLost = 4005
-    /// Connect and sync.
+    /// The client has read too slowly. Connect again, and call `sync`.
     case tooSlow = 4006
     case rateLimited = 4007
+    /// Another node is the user's home node.
     case wrongNode = 4008
     case accountDisabled = 4009
 }

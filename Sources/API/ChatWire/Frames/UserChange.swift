@@ -6,17 +6,20 @@ import ChatTypes
 public enum UserChange: Hashable, Sendable {
     case chat(ConversationChange)
     case friend(UserID, FriendEvent)
-    /// The version is 0 if the value was removed.
+    /// A value in the user's own key-value data has changed. The version is 0 if the value was
+    /// removed.
     case data(key: String, version: UInt64)
 }
 
+/// What has happened between the user and another user. `requested` means that the other user asks
+/// for a friendship.
 public enum FriendEvent: String, CaseIterable, Sendable {
     case requested, accepted, declined, removed, blocked
     /// The user asks the other one for a friendship, on another device.
     case sent
 }
 
-/// How a user sees a chat. Members that are absent have their usual values.
+/// One user's own settings for a chat. The JSON omits those that have their default values.
 public struct ConversationSettings: Hashable, Sendable {
     /// No notifications until then.
     public var mutedUntil: WallTime?
@@ -30,7 +33,8 @@ public struct ConversationSettings: Hashable, Sendable {
     public var hiddenThrough: SequenceNumber?
     /// While the chat is an open chat request: the user who began the chat or added this user.
     public var requestedBy: UserID?
-    /// The user has declined this direct chat, so the other one cannot write in it.
+    /// The user has declined the chat request of this direct chat, so the other user cannot write
+    /// in it.
     public var isDeclined = false
 
     public init() {}
@@ -49,7 +53,7 @@ public struct SettingsRequest: Hashable, Sendable {
     public init() {}
 }
 
-/// What `notify` can be.
+/// The values of the JSON member `notify`.
 private enum Notify: String, CaseIterable { case all, mentions }
 
 extension ConversationSettings {
@@ -95,8 +99,8 @@ extension SettingsRequest: JSONBody {
             .map { $0 == .mentions }
         isPinned = try fields.optionalFlag("pinned")
         isArchived = try fields.optionalFlag("archived")
-        // Earlier releases accepted any value here. So a wrong value is not refused, but only
-        // listed in `ignored`.
+        // Earlier releases accepted any value here. So a wrong value is not refused. The answer
+        // only lists the field among those that were ignored.
         isArchivedUntilMessage = fields.optional("until_message")?.bool == true
         hiddenThrough = try fields.optionalSequence("hidden_through")
     }

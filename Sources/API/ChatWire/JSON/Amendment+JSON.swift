@@ -1,9 +1,12 @@
 import Base
 import ChatTypes
 
+/// The JSON of an edit, a deletion, a reaction or a pin in a client's request. `op` says which of
+/// these it is, and `seq` names the message that it changes.
 extension Amendment {
     private static let operations: [StaticString] = ["edit", "delete", "react", "pin"]
 
+    /// Whether a frame's `op` is one of `operations`.
     static func isNamed(by operation: Bytes) -> Bool {
         operations.contains { operation.equals($0) }
     }

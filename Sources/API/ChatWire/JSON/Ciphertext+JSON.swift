@@ -1,12 +1,16 @@
 public import Base
 import ChatTypes
 
-/// The members `sealed`, `epoch`, `welcomes`, `group_info`, `in_epoch` and `proposal` of a message.
+/// The JSON of a message in an end-to-end encrypted chat: the members `sealed`, which is the
+/// ciphertext, `epoch`, `welcomes`, `group_info`, `in_epoch` and `proposal`.
+///
+/// Commits, proposals, epochs, welcomes and GroupInfos are those of MLS (RFC 9420) here. A message
+/// with `epoch` is an MLS commit.
 extension Ciphertext {
     /// The `type` of entries with a ciphertext. Clients without MLS show that they cannot read it.
     public static let entryType: Bytes = Bytes("sealed")
 
-    /// Nil without `sealed`.
+    /// Nil if the message has no member `sealed`.
     init?(_ fields: Fields) throws(ErrorReport) {
         let epoch = try fields.optionalNumber("epoch")
         guard epoch != nil || fields.optional("welcomes") == nil else {
@@ -28,6 +32,7 @@ extension Ciphertext {
         try checkCombination()
     }
 
+    /// Refuses members that do not belong together, and a commit that is too large in all.
     private func checkCombination() throws(ErrorReport) {
         guard epoch != nil else {
             if groupInfo != nil {

@@ -11,7 +11,8 @@ extension Fields {
 
 extension AppData {
     /// Refuses a change that is too long by itself, too deep, or has a number that is too large to
-    /// stay exact. Only the membership group can check the size of the merged result.
+    /// stay exact. The change is later merged into the stored data, and only the membership group
+    /// can check the size of that result.
     public func checkLimits() throws(ErrorReport) {
         guard fits else { throw .invalidField("data", Self.rule) }
         let value: JSONValue
@@ -27,8 +28,8 @@ extension AppData {
 }
 
 extension JSONValue {
-    /// The deepest nesting of an app's value. Answers add levels around it, and the parser accepts
-    /// only `depthMaximum`.
+    /// The deepest nesting of an app's value. Answers wrap the value in further objects, and must
+    /// still stay within the parser's limit, `depthMaximum`.
     private static let levelsMaximum = 16
 
     func checkLevels(ofField field: String) throws(ErrorReport) {
@@ -43,6 +44,7 @@ extension JSONValue {
         return inner?.contains(where: \.hasHugeNumber) == true
     }
 
+    /// The elements of an array or the values of an object; nil for other values.
     private var inner: [JSONValue]? { array ?? object?.members.map(\.value) }
 
     private func isDeeper(than levels: Int) -> Bool {

@@ -1,8 +1,9 @@
 import Base
 
 extension Fields {
-    /// These fields without `name`, if only a later release knows its value. Clients read answers
-    /// in this way. Servers refuse such a value in a request.
+    /// Returns these fields with the member `name` removed if its value is no case of `type`.
+    /// Clients read answers in this way, because a later release may add cases. Servers do not use
+    /// this: they refuse an unknown value in a request.
     func ignoringUnknown<Choice: JSONNamed>(_ type: Choice.Type, in name: StaticString) -> Fields {
         guard let text = optional(name)?.string, Choice(jsonName: text) == nil else { return self }
         var known = object

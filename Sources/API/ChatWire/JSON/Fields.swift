@@ -205,7 +205,7 @@ struct Fields {
         SequenceNumber(try number(name))
     }
 
-    /// A list of positions; empty if it is absent.
+    /// A list of `seq` numbers; empty if it is absent.
     func sequences(_ name: StaticString) throws(ErrorReport) -> [SequenceNumber] {
         guard let value = optional(name) else { return [] }
         let failure = ErrorReport.invalidField("\(name)", "must be a list of integers from 0 on")

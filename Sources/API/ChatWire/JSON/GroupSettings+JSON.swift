@@ -12,8 +12,8 @@ extension GroupSettings {
         json.member("data", document: data?.json)
     }
 
-    /// The settings of a new group, without those that `PATCH` would refuse. Earlier releases
-    /// accepted any value in these fields, so a wrong one must not fail the creation.
+    /// Reads the settings for a new group chat, and leaves out those with invalid values. Earlier
+    /// releases accepted any value in these fields, so a wrong one must not fail the creation.
     init(validIn fields: Fields) {
         func valid(_ one: GroupSettings) -> GroupSettings? {
             GroupEdit(settings: one).invalidField == nil ? one : nil

@@ -1,6 +1,7 @@
 import Base
 
-// Ids are strings in JSON; positions and times are numbers.
+// Writes the values of the client protocol. Ids are strings in JSON; `seq` numbers and times are
+// numbers.
 extension JSONWriter {
     mutating func member(_ key: StaticString, _ id: some Identifier) {
         self.key(key)

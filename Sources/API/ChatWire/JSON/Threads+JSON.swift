@@ -17,6 +17,7 @@ extension ThreadFilter {
     }
 }
 
+/// The JSON of the summary that a thread's first message has of its replies.
 extension Replies {
     func write(into json: inout JSONWriter) {
         json.beginObject()
@@ -31,6 +32,7 @@ extension Replies {
         self.init(
             count: try fields.number("count"), last: try fields.sequence("last"),
             users: try fields.identifiers("users"))
+        // The reader's own state in the thread is optional, and always has `following`.
         if fields.optional("following") != nil { state = try ThreadState(fields) }
     }
 }
