@@ -1,21 +1,23 @@
 /// Why a call or a sequence of a `RookeryClient` has failed.
 public enum ChatClientFailure: Error, Hashable, Sendable, CustomStringConvertible {
-    /// An argument is wrong, or the folder cannot be written. Nothing was sent.
+    /// An argument is wrong, or `ClientOptions.folder` cannot be written. Nothing was sent.
     case invalid(String)
-    /// The cluster's answer; decide by its `code`.
+    /// The cluster has refused the call. Programs should decide by the report's `code`.
     case refused(ErrorReport)
     /// No node answered, so the outcome is unknown.
     case unreachable(String)
     /// The log-in has ended, for example because another device removed this one.
     case loggedOut
-    /// Too many messages wait for the cluster, or too many events for the app.
+    /// Too many messages wait to be sent, or too many events wait for the app to read them.
     case overflow
     /// The task was cancelled. The request may still take effect.
     case cancelled
+    /// The app has called `close`.
     case closed
 
-    /// The failure for a field that the answer does not echo: a node of an earlier release has
-    /// ignored it.
+    /// The failure for a request's field that has had no effect, because a node of an earlier
+    /// release does not know it. The client notices that because the answer does not echo the
+    /// field.
     static func ignored(_ field: String) -> ChatClientFailure {
         .refused(.invalidField(field, "was ignored, since the cluster's upgrade is not finished"))
     }
@@ -25,6 +27,7 @@ public enum ChatClientFailure: Error, Hashable, Sendable, CustomStringConvertibl
         if case .refused(let report) = self { report.code } else { nil }
     }
 
+    /// Whether a retry of the same call may succeed.
     var isTemporary: Bool {
         if case .unreachable = self { true } else { code?.retry ?? .no != .no }
     }

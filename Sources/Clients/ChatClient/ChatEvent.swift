@@ -1,20 +1,23 @@
 import ClientCore
 
-/// What a `RookeryClient` learns without asking.
+/// Something that happens in the user's chats or to the connection. `RookeryClient.events()`
+/// delivers these.
 public enum ChatEvent: Hashable, Sendable {
     case connected(NodeID)
-    /// The client connects again by itself, and then reports the entries that it has missed.
+    /// The connection has ended. The client connects again by itself, and then reports the entries
+    /// that it has missed.
     case disconnected
-    /// The next entry of a chat, if it is a message. The user's own ones come as well.
+    /// The next entry of a chat, if it is a message. That includes the user's own messages.
     case message(ChatMessage)
     /// The next entry of a chat, if it is no message: an edit, a deletion, a reaction, a pin, or a
     /// change of the group chat. A message that is already deleted or expired also comes this way.
     case entry(EntryFrame)
-    /// The user was added to a chat or removed, has read it, or has changed its settings. `read`
-    /// also comes, with the new counts, after a reply in one of the user's threads.
+    /// The user was added to a chat or removed, has read it, or has changed its settings. After a
+    /// reply in one of the user's threads, the change `read` also comes, with the new unread
+    /// counts.
     case chat(ConversationChange)
     case receipt(Receipt)
-    /// The presence of users that `watch` has named.
+    /// Whether users are online. It comes for the users given to `RookeryClient.watch`.
     case presence([Presence])
 
     var isConnection: Bool { if case .connected = self { true } else { false } }

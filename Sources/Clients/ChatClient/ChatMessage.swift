@@ -1,10 +1,11 @@
-/// An entry with a text. It has all members of its entry, such as `chat`, `seq` and `from`.
+/// A message that has a text. The properties of its `EntryFrame`, such as `chat`, `seq` and `from`,
+/// can be read directly on it.
 @dynamicMemberLookup
 public struct ChatMessage: Hashable, Sendable {
     public let text: String
     let entry: EntryFrame
 
-    /// Nil for entries of other kinds.
+    /// Nil if the entry is not a message, or has no text because it was deleted.
     public init?(_ entry: EntryFrame) {
         guard entry.kind == .message, let text = entry.text?.text else { return nil }
         self.text = text

@@ -1,12 +1,14 @@
-/// News that is not a `ChatEvent`. Unlike entries, notices are not fetched again after a lost
-/// connection.
+/// Passing news for the app, such as typing. Unlike the entries in a `ChatEvent`, notices are not
+/// fetched again after a lost connection.
 ///
 /// Later releases may add cases, so give your `switch` a `default`.
 public enum ChatNotice: Hashable, Sendable {
     case typing(chat: ChatID, user: UserID, isOn: Bool)
+    /// App-defined data from another device. The cluster does not store it.
     case signal(Signal, from: UserID, device: DeviceID)
     case friend(UserID, FriendEvent)
-    /// A value of the user's own data has changed. Version 0 means that it was removed.
+    /// A value in the key-value data that the user's devices share has changed. Version 0 means
+    /// that it was removed.
     case data(key: String, version: UInt64)
     /// Another log-in has begun, or has changed how the user logs in.
     case account(AccountEvent)
@@ -14,7 +16,7 @@ public enum ChatNotice: Hashable, Sendable {
     case refused(ErrorReport)
     /// A call such as `POST /v1/chats` has succeeded, but these fields have not taken effect.
     case ignored(fields: [String], call: String)
-    /// The result of `unsent(in:)` has changed.
+    /// The result of `RookeryClient.unsent(in:)` has changed for this chat.
     case unsent(chat: ChatID)
     /// The results of `storedChats()` and `storedHistory(of:)` may have changed.
     case folderUpdated

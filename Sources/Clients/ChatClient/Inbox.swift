@@ -9,8 +9,9 @@ public struct Inbox: AsyncSequence, Sendable {
 
     public func makeAsyncIterator() -> AsyncIterator { AsyncIterator(self) }
 
-    /// Pushes only wake the reader. The list of changed chats says where to look, and the messages
-    /// come from pages. So lost pushes do not matter, and a slow reader holds one page in memory.
+    /// The iterator does not read messages from pushed frames, which only wake it. It works in
+    /// rounds: it asks which chats have changed, and fetches one page of each. So lost pushes do
+    /// not matter, and a slow reader holds only one page in memory.
     public struct AsyncIterator: AsyncIteratorProtocol {
         private static let retryInterval = Duration.milliseconds(500)
         /// The reader also looks again after this time without a push, because the list leaves out
@@ -19,14 +20,16 @@ public struct Inbox: AsyncSequence, Sendable {
 
         private let client: RookeryClient
         private var positions: InboxPositions
+        /// Yields when there may be new messages.
         private let alarm = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
         private var hasBegun = false
+        /// Says which changes of the chat list the iterator has seen.
         private var cursor: Bytes?
         /// The chats that may have further entries, with the user's read position in each.
         private var due: [ChatID: SequenceNumber] = [:]
         /// The chats that are left in this round. Each gets one page in a round, so that a long
         /// history does not hold up the others.
-        private var turns: [ChatID] = []
+        private var chatsLeftInRound: [ChatID] = []
         private var fetched: ArraySlice<ChatMessage> = []
 
         fileprivate init(_ inbox: Inbox) { (client, positions) = (inbox.client, inbox.positions) }
@@ -38,7 +41,7 @@ public struct Inbox: AsyncSequence, Sendable {
                     return message
                 }
                 do {
-                    if let chat = turns.popLast() {
+                    if let chat = chatsLeftInRound.popLast() {
                         try await fetchPage(of: chat)
                     } else {
                         try await beginRound()
@@ -67,6 +70,7 @@ public struct Inbox: AsyncSequence, Sendable {
                 )
                 .value(ConversationPage.self)
                 for row in page.chats {
+                    // Skip the chat if its newest entry is the one at the iterator's position.
                     if let last = row.last, last.digest == positions.chats[row.chat]?.digest {
                         continue
                     }
@@ -74,7 +78,7 @@ public struct Inbox: AsyncSequence, Sendable {
                 }
                 (cursor, isDone) = (page.cursor, page.isDone)
             }
-            turns = due.keys.sorted(by: >)
+            chatsLeftInRound = due.keys.sorted(by: >)
         }
 
         private func waitForAlarm() async {
@@ -99,6 +103,7 @@ public struct Inbox: AsyncSequence, Sendable {
             }
         }
 
+        /// The entries that follow the iterator's position in the chat.
         private func nextPage(of chat: ChatID) async throws(ChatClientFailure) -> EntryPage {
             guard let position = positions.chats[chat] else {
                 // Begin after the user's join. Search backwards from the read position, which is
@@ -107,6 +112,9 @@ public struct Inbox: AsyncSequence, Sendable {
                     $0.kind == .join && $0.users.contains(client.user)
                 }
             }
+            // Fetch the entry at the position again. If it is gone or has another digest, the
+            // cluster was restored from a backup. Then go on after the last entry that is not newer
+            // than it.
             let before = SequenceNumber(Swift.max(position.seq.rawValue, 1) - 1)
             var found = try await client.entries(of: chat, .after(before))
             let isReplaced = found.entries.contains {
@@ -123,7 +131,8 @@ public struct Inbox: AsyncSequence, Sendable {
             return try await client.entries(of: chat, .after(position.seq))
         }
 
-        /// The page after the last entry up to `end` that matches; without one, the first page.
+        /// Searches backwards from `end` for an entry that matches, and returns the page after that
+        /// entry. If none matches, it returns the chat's first page.
         private func page(
             of chat: ChatID, searchingFrom end: SequenceNumber, after matches: (EntryFrame) -> Bool
         ) async throws(ChatClientFailure) -> EntryPage {

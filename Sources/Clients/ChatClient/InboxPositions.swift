@@ -3,8 +3,9 @@
 /// Programs store it, so its encoding must stay readable. It is that of the JavaScript library: an
 /// object with `"seq-time-digest"` for each chat.
 public struct InboxPositions: Hashable, Sendable {
-    /// If the entry at `seq` has another `digest`, the cluster was restored from a backup. `time`
-    /// then says where to go on.
+    /// The last handled entry of a chat. `digest` is the running hash of the chat's log up to it.
+    /// If the entry at `seq` has another digest, the cluster was restored from a backup and has
+    /// lost the entry. The reader then goes on after `time`.
     struct Position: Hashable, Sendable {
         let seq: SequenceNumber
         let time: WallTime

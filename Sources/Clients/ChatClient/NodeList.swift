@@ -1,6 +1,7 @@
 import ClientCore
 
-/// The known nodes of a cluster. Makes an HTTP call at one after the other until it is answered.
+/// The known nodes of a cluster. It makes an HTTP call at one node after the other, until one
+/// answers.
 actor NodeList {
     /// No attempt begins later than this after the first one.
     static let retryTimeout = Duration.seconds(30)
@@ -37,15 +38,16 @@ actor NodeList {
         return given + learned
     }
 
-    /// Retries the call at the next node while the error is temporary. Gives up when all nodes in a
-    /// row have not answered, or after `retryTimeout`.
+    /// Makes the call, and retries it at the next node while the error is temporary. Gives up when
+    /// every node in turn has failed to answer, or after `retryTimeout`.
     func perform(_ call: HTTPCall) async throws(ChatClientFailure) -> HTTPAnswer {
         let nodes = given + learned
         let deadline = DeviceSystem.instant() + Self.retryTimeout
         var index = nodes.firstIndex { $0 == lastAnswered } ?? 0
         var random = SeededRandom(seed: DeviceSystem.seed())
         var backoff = Backoff(minimum: .milliseconds(100), maximum: .seconds(2))
-        var silences: [String] = []
+        // Why each node has not answered, since the last node that did.
+        var unanswered: [String] = []
         while !Task.isCancelled {
             var delay = Duration.zero
             let failure: ChatClientFailure
@@ -56,14 +58,14 @@ actor NodeList {
             } catch let report as ErrorReport {
                 failure = .refused(report)
                 guard report.code.retry != .no else { throw failure }
-                silences = []
+                unanswered = []
                 delay = .requested(milliseconds: report.afterMilliseconds) + backoff.fail(&random)
             } catch {
-                silences.append("\(nodes[index]): \(error)")
+                unanswered.append("\(nodes[index]): \(error)")
                 failure =
-                    Task.isCancelled ? .cancelled : .unreachable(silences.joined(separator: "; "))
+                    Task.isCancelled ? .cancelled : .unreachable(unanswered.joined(separator: "; "))
             }
-            guard silences.count < nodes.count, DeviceSystem.instant() + delay < deadline else {
+            guard unanswered.count < nodes.count, DeviceSystem.instant() + delay < deadline else {
                 throw failure
             }
             index = (index + 1) % nodes.count
@@ -76,7 +78,10 @@ actor NodeList {
         let description: String
     }
 
-    /// - Throws: an `ErrorReport` only if the node has sent it.
+    /// Makes the call at one node, on a new connection.
+    ///
+    /// - Throws: an `ErrorReport` if the node has refused the call, and another error if it has not
+    ///   answered.
     private func exchange(_ call: HTTPCall, with node: ServerAddress) async throws -> HTTPAnswer {
         let connection = try NodeConnection(
             to: node, over: transport, silenceMaximum: Self.answerTimeout)
@@ -100,6 +105,7 @@ actor NodeList {
         throw NoAnswer(description: "no complete answer")
     }
 
+    /// Starts a timer that ends the connection after `answerTimeout`.
     private static func endAfterSilence(_ events: TransportEvents) -> Task<Void, Never> {
         Task {
             guard await pause(for: answerTimeout) else { return }
@@ -137,7 +143,7 @@ extension HTTPAnswer {
     }
 }
 
-/// - Returns: false if the task was cancelled.
+/// Sleeps. Returns false if the task was cancelled.
 @discardableResult
 func pause(for duration: Duration) async -> Bool {
     do {

@@ -3,8 +3,9 @@ public struct OutgoingMessage: Hashable, Sendable {
     public var text: String
     public var replyTo: SequenceNumber?
     public var mentions: [UserID]
-    /// In groups, only admins may set it.
+    /// Mentions all members. In group chats, only admins may set it.
     public var mentionsAll: Bool
+    /// The ids of uploaded files.
     public var attachments: [String]
     /// The app's name for the content, such as `shop/order`. Other apps show `text`.
     public var type: String?
@@ -18,9 +19,9 @@ public struct OutgoingMessage: Hashable, Sendable {
     /// How many MLS commits the device had read when it encrypted `sealed`. If the chat has more,
     /// it refuses the message with `versionConflict`.
     public var inEpoch: UInt64?
-    /// Also marks the chat as read up to here: only the message's thread if it has one, and
-    /// otherwise only the main conversation. During an upgrade, a node of release 0.5 marks the
-    /// whole chat.
+    /// Also moves the user's read position to this `seq`: in the message's thread if it has one,
+    /// and otherwise in the main conversation. During an upgrade, a node of release 0.5 moves the
+    /// positions in the whole chat.
     public var seen: SequenceNumber?
 
     public init(

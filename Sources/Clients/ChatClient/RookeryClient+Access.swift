@@ -10,7 +10,9 @@ extension RookeryClient {
         try await perform("GET", "/v1/sessions").value(SessionsAnswer.self).logIns
     }
 
-    /// - Parameter id: that of a row of `logIns()`.
+    /// Ends one of the user's log-ins.
+    ///
+    /// - Parameter id: the `id` of an element of `logIns()`.
     public func endLogIn(_ id: String, proof: Proof = Proof()) async throws(ChatClientFailure) {
         // In the path, these words would select other calls.
         guard id != "current", id != "others" else {
@@ -31,7 +33,7 @@ extension RookeryClient {
 
     // MARK: The recovery address
 
-    /// Has another code sent to the account's `unconfirmedEmail`.
+    /// Asks the cluster to send another confirmation code to the account's `unconfirmedEmail`.
     public func requestEmailConfirmation() async throws(ChatClientFailure) {
         try await perform("POST", "/v1/users/me/email")
     }
@@ -42,16 +44,18 @@ extension RookeryClient {
 
     // MARK: The second factor
 
-    /// A secret for the user's authenticator app. Log-ins need it only after `turnOnSecondFactor`.
+    /// Returns a new secret for the user's authenticator app. Log-ins need its codes only after
+    /// `turnOnSecondFactor`.
     public func beginSecondFactor(
         proof: Proof = Proof()
     ) async throws(ChatClientFailure) -> FactorSecret {
         try await perform("POST", "/v1/users/me/totp", proof.encoded()).value(FactorSecret.self)
     }
 
-    /// Ends all other log-ins, and returns the recovery codes, which nobody can read again.
+    /// Turns the second factor on, and ends all other log-ins. Returns the recovery codes, which
+    /// cannot be fetched again later.
     ///
-    /// - Parameter otp: six digits that the app has made from the new secret.
+    /// - Parameter otp: six digits that the authenticator app has made from the new secret.
     public func turnOnSecondFactor(
         otp: String, password: String? = nil
     ) async throws(ChatClientFailure) -> [String] {
@@ -66,7 +70,8 @@ extension RookeryClient {
 
     // MARK: Outside identities
 
-    /// The oldest first.
+    /// The user's ids at apps and OpenID Connect providers that can log in to this account, the
+    /// oldest first.
     public func identities() async throws(ChatClientFailure) -> [LinkedIdentity] {
         try await perform("GET", Self.identitiesPath).value(IdentitiesAnswer.self).identities
     }
@@ -89,7 +94,7 @@ extension RookeryClient {
         try await link(code.encoded(), proof)
     }
 
-    /// For a server key: gives an existing account an id of the app.
+    /// For a server key: links the app's own id for a user, `external`, to an existing account.
     @discardableResult
     public func linkIdentity(
         external: String, onBehalfOf user: UserID
@@ -100,7 +105,9 @@ extension RookeryClient {
             .value(LinkedIdentity.self)
     }
 
-    /// - Parameter id: that of a row of `identities()`.
+    /// Removes an identity from the account.
+    ///
+    /// - Parameter id: the `id` of an element of `identities()`.
     public func unlinkIdentity(
         _ id: String, proof: Proof = Proof()
     ) async throws(ChatClientFailure) {

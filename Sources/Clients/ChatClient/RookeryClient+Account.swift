@@ -9,8 +9,8 @@ extension RookeryClient {
         try await changeAccount(change, proof: Proof())
     }
 
-    /// Like `changeAccount(_:)`. With proof, a new `email` also becomes the address for reset
-    /// codes.
+    /// Like `changeAccount(_:)`. If `proof` has the user's password, a new `email` also becomes the
+    /// address that gets the codes for resetting the password.
     public func changeAccount(
         _ change: ProfileRequest, proof: Proof
     ) async throws(ChatClientFailure) {
@@ -40,12 +40,14 @@ extension RookeryClient {
         try await perform("DELETE", "/v1/devices/\(device.digits)")
     }
 
-    /// Removes a device, with the proof that `accounts.strict` asks for.
+    /// Removes a device. If the cluster has the setting `accounts.strict`, that needs a `proof`,
+    /// such as the user's password.
     public func removeDevice(_ device: DeviceID, proof: Proof) async throws(ChatClientFailure) {
         try await perform("DELETE", "/v1/devices/\(device.digits)", proof.encoded())
     }
 
-    /// The keys and versions of the user's own data, without the values.
+    /// The keys and versions of the key-value data that the user's devices share, without the
+    /// values.
     public func dataKeys() async throws(ChatClientFailure) -> [ValueAnswer] {
         try await perform("GET", "/v1/users/me/data").value(ValuesAnswer.self).data
     }
@@ -62,7 +64,8 @@ extension RookeryClient {
 
     /// Stores a value that only the user's devices can read, and returns its version.
     ///
-    /// - Parameter version: the one that the stored value must have; 0 if there must be none.
+    /// - Parameter version: the write succeeds only if the stored value has this version, or with 0
+    ///   if there is no stored value. Nil writes in any case.
     @discardableResult
     public func setData(_ value: JSONValue, for key: String, ifVersion version: UInt64? = nil)
         async throws(ChatClientFailure) -> UInt64

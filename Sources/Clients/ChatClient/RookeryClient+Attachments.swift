@@ -48,7 +48,7 @@ extension RookeryClient {
                     .body.array
             } catch {
                 if error.mayBeSlowLink, size.shrink(below: range.count) { continue }
-                // The file ends where the range begins.
+                // A refused `Range` means that the file ends exactly where the range begins.
                 guard case .refused(let report) = error, report.field == "Range" else {
                     throw error
                 }
@@ -83,6 +83,7 @@ extension RookeryClient {
 }
 
 extension ChatClientFailure {
+    /// Whether the chunk may have failed because it was too large for a slow connection.
     fileprivate var mayBeSlowLink: Bool {
         if case .unreachable = self { true } else { code == .timeout }
     }

@@ -2,6 +2,12 @@ import ClientCore
 
 // Calls for an app's server, which need the rights of a server key. A key has its rights only in
 // HTTP requests, and not on a WebSocket.
+//
+// In these calls, `external` is the app's own id for a user or a chat. An *assertion* is a signed
+// token in which the app's server names a user, who can log in with it.
+//
+// `requireThreadCalls()` checks that the cluster has finished its upgrade to format 4. Older nodes
+// would ignore fields such as `data`.
 extension RookeryClient {
     /// Creates an account under the app's id. A retry returns the same user, and changes nothing.
     ///
@@ -33,9 +39,11 @@ extension RookeryClient {
         return try await perform(.createUser, body: request.encoded()).value(UserAnswer.self).user
     }
 
-    /// Gives a user an address that the app has verified, so that it serves for log-ins and resets.
+    /// Gives a user an e-mail address that the app has verified. The user can then log in with it,
+    /// and gets codes for resetting the password there.
     ///
-    /// - Returns: false if it is not confirmed, such as when another account has confirmed it.
+    /// - Returns: false if the address is not confirmed, for example because another account has
+    ///   confirmed it.
     public func setConfirmedEmail(_ email: String, of user: UserID) async throws(ChatClientFailure)
         -> Bool
     {
@@ -96,8 +104,9 @@ extension RookeryClient {
             .value(SendReceipt.self)
     }
 
-    /// Like `signal`, but over HTTP: it throws a refusal, and with the right `chats` the bot need
-    /// not be a member.
+    /// Sends app-defined data to the connected devices of a chat's members. Unlike `signal`, it
+    /// uses HTTP. So it throws if the cluster refuses, and with the right `chats` the bot need not
+    /// be a member.
     public func postSignal(
         _ name: String, data: JSONValue? = nil, in chat: ChatID, to users: [UserID]? = nil
     ) async throws(ChatClientFailure) {

@@ -1,6 +1,10 @@
 import ClientCore
 
 // Finds users, and creates and reads chats.
+//
+// A node of an earlier release ignores fields that it does not know. So calls with newer fields
+// first check that the cluster has finished its upgrade: `requirePrivacyCalls()` to format 3, and
+// `requireThreadCalls()` to format 4.
 extension RookeryClient {
     /// Nil if no account has this name.
     public func findUser(_ name: String) async throws(ChatClientFailure) -> UserProfile? {
@@ -24,7 +28,7 @@ extension RookeryClient {
         try await changedChats(since: nil).chats
     }
 
-    /// All pages of the list as one.
+    /// The chats that have changed since the cursor. It fetches all pages, and joins them.
     func changedChats(since cursor: Bytes?) async throws(ChatClientFailure) -> ConversationPage {
         var all = try await perform(.chats(cursor: cursor, limit: Page.limitMaximum))
             .value(ConversationPage.self)
@@ -72,7 +76,8 @@ extension RookeryClient {
         return answer.chat
     }
 
-    /// Like `createChat`, and returns the chat's id together with the `ignored` fields.
+    /// Like `createChat`, but it does not throw for settings that have not taken effect. The answer
+    /// has the chat's id, and lists those settings in `ignored`.
     public func create(
         _ request: ConversationRequest, external: String? = nil, onBehalfOf: UserID? = nil,
         data: JSONValue? = nil
@@ -84,7 +89,7 @@ extension RookeryClient {
             }
             isSealed = group.isSealed || group.settings.isSealed
         }
-        // A node of an earlier release would create an ordinary group.
+        // A node of an earlier release would create a group chat without encryption.
         if isSealed { try await requirePrivacyCalls() }
         if data != nil { try await requireThreadCalls() }
         var body = request.encoded()
@@ -99,7 +104,7 @@ extension RookeryClient {
         return answer
     }
 
-    /// One chat. Unlike a row of `chats`, it has the pins and all settings of a group.
+    /// One chat. Unlike an element of `chats()`, it has the pins and all settings of a group chat.
     public func chat(_ chat: ChatID) async throws(ChatClientFailure) -> ConversationHead {
         try await perform(.chat(chat)).value(ConversationHead.self)
     }
@@ -119,8 +124,8 @@ extension RookeryClient {
         try await perform(.removeMember(chat, user))
     }
 
-    /// The last `limit` messages of a chat, or those before a position, the oldest first. Fewer
-    /// mean that the user may read no older ones.
+    /// The last `limit` messages of a chat, or the last ones before `before`, the oldest first. A
+    /// shorter result means that the user may read no older messages.
     public func history(
         of chat: ChatID, before: SequenceNumber? = nil, limit: Int = 50
     ) async throws(ChatClientFailure) -> [ChatMessage] {
@@ -170,8 +175,9 @@ extension RookeryClient {
         return try await perform(.messages(chat, position, limit: limit)).value(EntryPage.self)
     }
 
-    /// One page of the replies in a thread, or of a chat's messages without such replies. The
-    /// oldest comes first. A chat's page has deleted messages too, since they may have `replies`.
+    /// One page of the replies in a thread, or of the main conversation, the oldest first. A page
+    /// of the main conversation has deleted messages too, since their threads may still have
+    /// replies.
     public func messagePage(
         of chat: ChatID, _ threads: ThreadFilter, _ position: PagePosition = .newest,
         limit: Int = 50
@@ -204,7 +210,8 @@ extension RookeryClient {
         try await perform("PUT", "/v1/chats/\(chat.digits)/marks", marks.encoded())
     }
 
-    /// The page has only messages if the cluster can leave the other entries out.
+    /// A page of messages only. A node of an earlier release refuses that filter, and the page then
+    /// has entries of all kinds.
     private func page(
         of chat: ChatID, _ position: PagePosition, limit: Int
     ) async throws(ChatClientFailure) -> EntryPage {

@@ -2,11 +2,12 @@ import ClientCore
 
 // Messages that expire.
 extension RookeryClient {
-    /// Compare `expires` with this time, because the device's clock may be wrong.
+    /// The present time by the cluster's clock. Compare a message's `expires` with this, because
+    /// the device's clock may be wrong.
     public var clusterTime: WallTime { instance.serverTime(at: DeviceSystem.now()) }
 
     /// Lets later messages expire after so many seconds; 0 turns that off. The admins of a group
-    /// may do it, and both members of a direct chat.
+    /// chat may do it, and both members of a direct chat.
     public func setExpiry(of chat: ChatID, seconds: UInt32) async throws(ChatClientFailure) {
         try await changeGroup(chat, GroupEdit(settings: GroupSettings(expireSeconds: seconds)))
     }

@@ -18,7 +18,7 @@ extension RookeryClient {
         try await perform("POST", "/v1/friends/\(user.digits)/decline")
     }
 
-    /// Also withdraws a request.
+    /// Ends a friendship, or withdraws the user's request for one.
     public func endFriendship(with user: UserID) async throws(ChatClientFailure) {
         try await perform("DELETE", "/v1/friends/\(user.digits)")
     }

@@ -4,7 +4,7 @@ extension RookeryClient {
         try await perform(.members(chat)).value(MembersAnswer.self)
     }
 
-    /// Gives a member a role, or silences the member.
+    /// Gives a member a role, or forbids the member to write for a time.
     public func changeMember(_ user: UserID, of chat: ChatID, _ change: MemberRequest)
         async throws(ChatClientFailure)
     {
@@ -17,13 +17,14 @@ extension RookeryClient {
         let body = GroupEditRequest(edit).encoded()
         let answer = try await perform("PATCH", "/v1/chats/\(chat.digits)", body)
             .value(GroupEditAnswer.self)
+        // A node of a release without expiry ignores the field, and does not echo it.
         guard answer.expireSeconds == edit.settings.expireSeconds else {
             throw .ignored("expire_s")
         }
     }
 
     /// Deletes a chat for all its members. A server key with the rights `chats` and `members` may
-    /// do that, and so may the owner of a group chat that `isDeletable`.
+    /// do that. So may the owner of a group chat, if its `ConversationHead.isDeletable` is true.
     public func deleteChat(_ chat: ChatID) async throws(ChatClientFailure) {
         try await perform("DELETE", "/v1/chats/\(chat.digits)")
     }

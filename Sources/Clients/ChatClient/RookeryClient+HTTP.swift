@@ -36,6 +36,7 @@ extension RookeryClient {
         } catch {
             throw .invalid("invalid path \((route.target.text ?? "").debugDescription): \(error)")
         }
+        // A client that was resumed with a folder starts without an access token.
         if token.isEmpty, let failure = await refreshToken() { throw failure }
         var call = HTTPCall(route, body: body, token: token)
         if route.method == "POST" { call.idempotencyKey = String(DeviceSystem.seed(), radix: 16) }
@@ -48,6 +49,7 @@ extension RookeryClient {
         } catch {
             guard error.code == .tokenExpired || error.code == .unauthenticated else { throw error }
         }
+        // Another call may have refreshed the token meanwhile.
         if call.token == token, let failure = await refreshToken() { throw failure }
         call.token = token
         return try await performOnce(call)
@@ -68,6 +70,8 @@ extension String {
 
     /// The text as one segment of a path. It refuses `.` and `..`, which a proxy would resolve into
     /// the path of another call.
+    ///
+    /// - Parameter meaning: what the text should be, for the error message.
     func pathSegment(for meaning: String) throws(ChatClientFailure) -> String {
         guard !["", ".", ".."].contains(self) else {
             throw .invalid("\(debugDescription) is no \(meaning)")

@@ -6,7 +6,8 @@ extension RookeryClient {
         Inbox(client: self, positions: positions)
     }
 
-    /// The positions after which only future messages come.
+    /// The present end of each chat. An inbox that starts from these positions has only future
+    /// messages.
     public func inboxHeads() async throws(ChatClientFailure) -> InboxPositions {
         var positions = InboxPositions()
         for row in try await chats() {
@@ -46,18 +47,22 @@ extension RookeryClient {
         }
     }
 
-    /// The `client_id` that `answerOnce` uses. The signals of a streamed answer must name it.
+    /// The `client_id` that `answerOnce` uses. A bot that streams its answer in signals before
+    /// sending it must name this id in them.
     public nonisolated func answerID(for message: ChatMessage, part: UInt16 = 0)
         throws(ChatClientFailure) -> ClientMessageID
     {
         guard part < 4_096 else { throw .invalid("part is \(part), and must be below 4096") }
-        // The id must be the same in every release, and in the JavaScript library.
+        // Derive the id from the message's time and its digest, which is a hash that identifies it.
+        // The formula must be the same in every release, and in the JavaScript library.
         return ClientMessageID(
             time: message.time, random: (UInt64(part), 1 << 60 | message.digest >> 4))
     }
 
+    /// Registers a stream through which `wakeInboxes` tells an `Inbox` of new messages.
     func addInboxAlarm(_ alarm: AsyncStream<Void>.Continuation) { inboxAlarms.append(alarm) }
 
+    /// Wakes the reader of each `Inbox`, and forgets the readers that have ended.
     func wakeInboxes() {
         inboxAlarms.removeAll { if case .terminated = $0.yield() { true } else { false } }
     }

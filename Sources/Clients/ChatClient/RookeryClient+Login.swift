@@ -2,8 +2,9 @@ import ClientCore
 
 // Begins, keeps and ends the log-in.
 extension RookeryClient {
-    /// An access token is replaced when a node refuses it, so the device's clock does not matter.
-    /// This interval only keeps the refresh token from expiring during a long session.
+    /// How often the tokens are refreshed without need. That only keeps the refresh token from
+    /// expiring during a long session. The access token is replaced whenever a node refuses it, so
+    /// the device's clock does not matter.
     static let refreshInterval = Duration.seconds(12 * 3_600)
     private static let refreshRetryInterval = Duration.seconds(2)
     /// The most unanswered sends. A node closes the connection after 60 refusals in a row, and this
@@ -31,7 +32,9 @@ extension RookeryClient {
         return try await logIn(name, password: password, options)
     }
 
-    /// - Parameter device: that of an earlier `Login`; nil adds a device to the account.
+    /// Logs in with a password.
+    ///
+    /// - Parameter device: the device of an earlier `Login`; nil adds a device to the account.
     public static func logIn(
         _ name: String, password: String, device: DeviceID? = nil, _ options: ClientOptions
     ) async throws(ChatClientFailure) -> RookeryClient {
@@ -89,9 +92,10 @@ extension RookeryClient {
         return try await connect(bot.user, nil, token: token, home: home, nodes, options)
     }
 
-    /// Continues the log-in that `saveLogin` got last.
+    /// Continues the log-in that `ClientOptions.saveLogin` got last.
     ///
-    /// With a folder it returns at once, also offline, and connects in the background.
+    /// With `ClientOptions.folder` it returns at once, also offline, and connects in the
+    /// background.
     public static func resume(
         _ login: Login, _ options: ClientOptions
     ) async throws(ChatClientFailure) -> RookeryClient {
@@ -115,7 +119,7 @@ extension RookeryClient {
     }
 
     /// Ends the client with `loggedOut` and erases the user's files, also offline. The device stays
-    /// in the account, and keeps its notifications.
+    /// in the account, and still gets push notifications.
     public func logOutLocally() async throws(ChatClientFailure) {
         if let ending, ending != .loggedOut { throw ending }
         end(.loggedOut)
@@ -172,6 +176,7 @@ extension RookeryClient {
         }
     }
 
+    /// Whether the token can stand in an HTTP header: it is printable ASCII without spaces.
     private static func fitsHeader(_ token: Bytes) -> Bool {
         !token.isEmpty && token.array.allSatisfy { $0 > 0x20 && $0 < 0x7F }
     }
@@ -193,7 +198,9 @@ extension RookeryClient {
         }
     }
 
-    /// - Returns: nil if there is a new token.
+    /// Gets a new access token. Concurrent callers share one refresh.
+    ///
+    /// - Returns: the failure, or nil if there is a new token.
     func refreshToken() async -> ChatClientFailure? {
         if let ending { return ending }
         let task = refresh ?? Task { await replaceToken() }

@@ -67,7 +67,7 @@ extension RookeryClient {
     /// Up to 20 users whose names match: each word of `text` must begin a word of the name. The
     /// exact name comes first, then the user's contacts. It needs the setting `accounts.directory`.
     ///
-    /// - Parameter cursor: that of the previous page.
+    /// - Parameter cursor: the `cursor` of the previous page; nil for the first page.
     public func findUsers(
         matching text: String, cursor: String? = nil
     ) async throws(ChatClientFailure) -> DirectoryAnswer {
@@ -103,11 +103,12 @@ extension RookeryClient {
         end(.loggedOut)
     }
 
-    /// Throws `unknown_op` until the cluster has finished its upgrade to format 3.
+    /// Throws `unknown_op` until the cluster has finished its upgrade to format 3, which added the
+    /// calls for privacy.
     ///
     /// A node of an earlier release ignores the fields that it does not know, and reports success.
-    /// So a call that relies on a new field first makes a new call, which every node refuses until
-    /// no such node is left.
+    /// So a call that relies on a new field first makes a harmless call of that format, which lists
+    /// the user's uploads. Every node refuses that call until no older node is left.
     func requirePrivacyCalls() async throws(ChatClientFailure) {
         guard !hasPrivacyCalls else { return }
         try await perform(.uploads(cursor: nil))

@@ -7,7 +7,8 @@ extension RookeryClient {
         try await perform(.pushProviders).value(PushProviders.self)
     }
 
-    /// Turns notifications on for this device. Call it after each log-in, and for each new token.
+    /// Turns notifications on for this device. Call it after each log-in, and whenever the push
+    /// service gives the app a new token.
     public func turnOnPush(provider: String, token: String) async throws(ChatClientFailure) {
         try await turnOnPush(provider: provider, token: token, options: PushOptions())
     }
@@ -17,6 +18,7 @@ extension RookeryClient {
     public func turnOnPush(
         provider: String, token: String, options: PushOptions
     ) async throws(ChatClientFailure) {
+        // The calls for threads came with format 4 too, so they show whether the cluster has it.
         if !options.isEmpty { try await requireThreadCalls() }
         let request = PushRequest(provider: provider, token: token, options: options)
         try await perform(.setPush(of: device), body: request.encoded())

@@ -1,11 +1,17 @@
 // Sealed chats, which are end-to-end encrypted with MLS (RFC 9420). The app's MLS library makes and
-// reads all these bytes.
+// reads all these bytes. Key packages, commits, proposals, epochs, welcomes and GroupInfos are
+// those of MLS here.
+//
+// `requireThreadCalls()` checks that the cluster has finished its upgrade to format 4. Older nodes
+// would ignore the fields that this format has added.
 extension RookeryClient {
-    /// Stores key packages with which others can add this device. It keeps the newest 20 of each
-    /// suite, and each is given out once. With an empty list, it only asks how many are left.
+    /// Stores key packages with which others can add this device. The cluster keeps the newest 20
+    /// of each cipher suite, and gives each out once. With an empty list, the call only asks how
+    /// many are left.
     ///
     /// - Parameters:
-    ///   - lastResort: is given out when no other is left. Nil keeps the stored one.
+    ///   - lastResort: the package that is given out when no other is left. Nil keeps the stored
+    ///     one.
     ///   - suite: the number of the packages' cipher suite in MLS.
     ///   - expires: from then on, these packages are not given out.
     @discardableResult
@@ -63,9 +69,10 @@ extension RookeryClient {
         }
     }
 
-    /// Replaces the ciphertext of the user's own message. It returns like `send`.
+    /// Replaces the ciphertext of the user's own message. Like `send`, it returns when the edit is
+    /// stored.
     ///
-    /// - Parameter inEpoch: as in `OutgoingMessage`.
+    /// - Parameter inEpoch: how many MLS commits the device had read when it encrypted `sealed`.
     @discardableResult
     public func edit(
         _ seq: SequenceNumber, in chat: ChatID, sealed: Bytes, inEpoch: UInt64? = nil

@@ -1,12 +1,15 @@
 import ClientCore
 
 // Messages, edits, deletions, reactions and pins. They are sent over the WebSocket, and retried
-// until they are stored.
+// until they are stored. Each call returns only then.
+//
+// `requirePrivacyCalls()` checks that the cluster has finished its upgrade to format 3. Older nodes
+// would ignore the fields that this format has added.
 extension RookeryClient {
     /// Sends a message, and returns when a majority of the replicas has stored it, however long the
     /// cluster is unreachable. The chat gets it once. To keep the order of two messages, await the
-    /// first. With a folder, the message is still sent after the call has thrown `closed` or
-    /// `cancelled`, by this client or the next one.
+    /// first. With `ClientOptions.folder`, the message is still sent after the call has thrown
+    /// `closed` or `cancelled`, by this client or by the next one that uses the folder.
     @discardableResult
     public func send(
         _ text: String, to chat: ChatID, replyTo: SequenceNumber? = nil, mentions: [UserID] = [],
@@ -25,9 +28,10 @@ extension RookeryClient {
         try await send(draft(of: message), to: chat)
     }
 
-    /// Edits, deletes, reacts to or pins the message at `seq`. It returns like `send`.
+    /// Edits, deletes, reacts to or pins the message at `seq`. Like `send`, it returns when that is
+    /// stored.
     ///
-    /// - Parameter text: of an edit.
+    /// - Parameter text: the new text, for an edit.
     @discardableResult
     public func amend(
         _ seq: SequenceNumber, in chat: ChatID, _ action: Amendment.Action, text: String = ""
@@ -39,8 +43,8 @@ extension RookeryClient {
         return try await send(draft, to: chat)
     }
 
-    /// Replaces the text of the user's own message, and whatever else is not nil. An empty list
-    /// clears. It returns like `send`.
+    /// Replaces the text of the user's own message, and each other field that is not nil. An empty
+    /// list clears its field.
     @discardableResult
     public func edit(
         _ seq: SequenceNumber, in chat: ChatID, text: String, mentions: [UserID]? = nil,
@@ -61,7 +65,7 @@ extension RookeryClient {
         return try await send(draft, to: chat)
     }
 
-    /// Replaces the text and the `data` of the user's own message. It returns like `send`.
+    /// Replaces the text and the `data` of the user's own message.
     @discardableResult
     public func edit(
         _ seq: SequenceNumber, in chat: ChatID, text: String, data: JSONValue
@@ -71,8 +75,7 @@ extension RookeryClient {
         return try await send(draft, to: chat)
     }
 
-    /// Removes another user's reaction from the message at `seq`. Admins may do that. It returns
-    /// like `send`.
+    /// Removes another user's reaction from the message at `seq`. Admins may do that.
     @discardableResult
     public func removeReaction(
         _ emoji: String, of user: UserID, from seq: SequenceNumber, in chat: ChatID
@@ -99,6 +102,8 @@ extension RookeryClient {
         (extras.type, extras.data) = (message.type.map { Bytes($0) }, message.data?.encoded())
         (extras.thread, extras.ciphertext) = (message.thread, message.sealed.map { Ciphertext($0) })
         extras.ciphertext?.inEpoch = message.inEpoch
+        // `seen` moves the read position only in the message's thread, or only in the main
+        // conversation.
         (draft.seen, extras.limitsSeenToColumn) = (message.seen, message.seen != nil)
         guard extras != MessageExtras() else { return draft }
         draft.extras = extras

@@ -1,13 +1,15 @@
 import ClientCore
 
-// Carries out the directives of the `ChatClientInstance`, and passes on its reports.
+// The shell around `ChatClientInstance`, which has the WebSocket's logic. It carries out the
+// instance's directives, and passes on its reports to the app.
 extension RookeryClient {
     /// Longer than the interval of pings plus their timeout, so that the instance notices a silent
     /// connection before the transport does.
     private static let silenceMaximum = Duration.seconds(60)
 
-    /// Returns when the client follows all chats, so that it reports every later entry. Without
-    /// a token it returns at once.
+    /// Connects, and returns when the client has read the list of chats and fetched what it lacks.
+    /// From then on it reports every new entry. A client that was resumed with a folder has no
+    /// token yet, and returns at once.
     func start() async throws(ChatClientFailure) {
         // Messages may have expired while no client ran.
         saveCache()
@@ -33,6 +35,7 @@ extension RookeryClient {
         }
     }
 
+    /// Ends the client for good. Waiting calls throw `reason`.
     func end(_ reason: ChatClientFailure) {
         guard ending == nil else { return }
         ending = reason
@@ -48,6 +51,7 @@ extension RookeryClient {
         wakeInboxes()
     }
 
+    /// Calls the instance with the present time, and carries out the directives that it returns.
     func step<Value>(
         _ call: (inout ChatClientInstance, Moment, inout [ChatClientDirective]) -> Value
     ) -> Value {
@@ -124,7 +128,8 @@ extension RookeryClient {
         }
     }
 
-    /// - Returns: whether a call still waited for the result.
+    /// Gives the result of a send to the calls that wait for it. Returns whether there was such a
+    /// call.
     @discardableResult
     func settle(_ key: SendKey, _ result: Result<SendReceipt, ChatClientFailure>) -> Bool {
         var isAwaited = false
@@ -134,8 +139,9 @@ extension RookeryClient {
         return isAwaited
     }
 
-    /// The first `connected` waits until the client follows all chats. Otherwise an entry could
-    /// fall between the history that the app then reads and the events.
+    /// Publishes the first `connected`, now that the client knows the end of each chat. An app
+    /// reads its history after that event. If the event came earlier, an entry could fall between
+    /// that history and the later events.
     private func didCatchUp() {
         guard !hasCaughtUp else { return }
         hasCaughtUp = true

@@ -1,11 +1,13 @@
 import ClientCore
 
-// Typing and signals. The cluster does not store them, and without a connection they are dropped.
+// Typing indicators, and signals, which carry app-defined data. The cluster does not store them,
+// and without a connection they are dropped.
 extension RookeryClient {
     /// The notices from now on. The sequence ends and throws like `events`.
     public func notices() -> AsyncThrowingStream<ChatNotice, any Error> { noticeSubscribers.add() }
 
-    /// Repeat it with `true` every 3 seconds while the user types.
+    /// Tells the chat's members whether the user is typing. Repeat it with `true` every 3 seconds
+    /// while the user types.
     public func setTyping(_ isOn: Bool, in chat: ChatID) throws(ChatClientFailure) {
         try tell(.typing(chat: chat, isOn: isOn))
     }
@@ -17,6 +19,7 @@ extension RookeryClient {
         try tell(.signal(Signal(chat: chat, name: name, data: data?.encoded()), to: users))
     }
 
+    /// Sends a frame that has no answer.
     private func tell(_ frame: ClientFrame) throws(ChatClientFailure) {
         if let ending { throw ending }
         try require(valid: frame)

@@ -60,7 +60,9 @@ extension RookeryClient {
         try await perform("PUT", path, request.encoded())
     }
 
-    /// Throws `unknown_op` until the cluster has finished its upgrade to format 4.
+    /// Throws `unknown_op` until the cluster has finished its upgrade to format 4. That format
+    /// added the list of threads, so this tries to fetch it. Other calls use the check for any
+    /// field of that format, which older nodes would ignore.
     func requireThreadCalls() async throws(ChatClientFailure) {
         guard !hasThreadCalls else { return }
         _ = try await threads(limit: 1)

@@ -4,7 +4,8 @@
 @_exported public import ChatWire
 import ClientCore
 
-/// One device of a user. It stays connected to some node and logged in until `close` is called.
+/// The client of one user on one device. It stays logged in, and connected to some node, until
+/// `close` is called.
 ///
 /// ```swift
 /// let options = ClientOptions(urls: ["https://chat.example"])
@@ -37,19 +38,23 @@ public actor RookeryClient {
     var refresh: Task<ChatClientFailure?, Never>?
     var refreshTimer: Task<Void, Never>?
 
+    /// The logic of the WebSocket: it connects, retries sends, and fetches missed entries.
     var instance: ChatClientInstance
     var connections: [ConnectionID: NodeConnection] = [:]
     /// The node of the last `welcome`.
     var node: NodeID?
-    /// Whether the client has begun to follow all chats.
+    /// Whether the client has once read the list of chats and fetched the entries that it lacked.
     var hasCaughtUp = false
+    /// Calls `instance` at its next deadline.
     var timer: (deadline: Instant, task: Task<Void, Never>)?
-    /// Why the client has ended.
+    /// Why the client has ended; nil while it runs.
     var ending: ChatClientFailure?
     /// Whether `close` was called, so that no further message is accepted.
     var isClosing = false
 
+    /// Lets `start` return when `hasCaughtUp` becomes true.
     var firstSync: Promise<Void>?
+    /// Why the last WebSocket has failed, for the error if `start` times out.
     var socketFailure = "no session began in time"
     /// The calls that wait for each message's acknowledgement. Two calls of `answerOnce` can wait
     /// for the same message.
@@ -58,19 +63,24 @@ public actor RookeryClient {
     var noticeSubscribers = Subscribers<ChatNotice>()
     /// Each wakes the reader of an `Inbox`.
     var inboxAlarms: [AsyncStream<Void>.Continuation] = []
+    /// The users whose presence the app wants. Each new connection asks for it again.
     var watched: [UserID] = []
-    /// Whether the cluster is known to have the privacy calls, and so all else that format 3 added.
+    /// Whether the cluster is known to have finished its upgrade to format 3, which added the calls
+    /// for privacy. Calls with fields of that format check this first.
     var hasPrivacyCalls = false
-    /// Whether the cluster is known to have the thread calls, and so all else that format 4 added.
+    /// The same for format 4, which added the calls for threads.
     var hasThreadCalls = false
 
-    /// Without a folder, `outbox` and `cache` stay empty.
+    /// The files for offline use. Without a folder, `outbox` and `cache` stay empty.
     let folder: UserFolder?
+    /// The unsent messages in the folder.
     var outbox: UnsentQueue
+    /// The list of chats in the folder, and their newest messages.
     var cache: ChatCache
     var saveTimer: (deadline: Instant, task: Task<Void, Never>)?
     /// The last call of `updateFolder`.
     var update: Task<ChatClientFailure?, Never>?
+    /// Calls `updateFolder` every few seconds, for as long as `isUpdateDue` is set again.
     var updateLoop: Task<Void, Never>?
     var isUpdateDue = false
 
@@ -85,8 +95,9 @@ public actor RookeryClient {
         var settings = settings
         if let folder {
             settings.reportsOutOfOrder = true
-            // The outbox limits the messages instead. It can start above its own limit, with the
-            // files that two clients have left.
+            // The outbox limits the number of messages instead. It may start with more than its own
+            // limit, if two clients have left their files in the folder, and must still send them
+            // all.
             settings.sendsQueuedMaximum = .max
             settings.clockOffsetMilliseconds =
                 folder.load(StoredClock.self).first?.offsetMilliseconds ?? 0
@@ -147,19 +158,22 @@ public actor RookeryClient {
         end(.closed)
     }
 
-    /// The messages that `close` waits for. Offline, those of `enqueue` just stay in the folder.
+    /// The number of messages that `close` waits for. While the client is offline, it does not wait
+    /// for those from `enqueue` alone, because they stay in the folder.
     private var unfinishedCount: Int {
         sends.isEmpty && !instance.isConnected ? 0 : max(sends.count, outbox.waitingCount)
     }
 
+    /// Throws if `count` exceeds `limit`, and also if the client has ended or the task was
+    /// cancelled.
     func require(_ count: Int, _ unit: String, atMost limit: Int) throws(ChatClientFailure) {
         if let ending { throw ending }
         if Task.isCancelled { throw .cancelled }
         guard count <= limit else { throw .invalid("\(count) \(unit), at most \(limit)") }
     }
 
-    /// Waits for the first result of a promise. A promise is a stream and not a continuation, so
-    /// that the wait can be cancelled.
+    /// Creates a promise, hands it to `keep`, and waits for its first result. A promise is a stream
+    /// and not a continuation, so that the wait can be cancelled.
     func result<Value: Sendable>(
         _ keep: (Promise<Value>) -> Void
     ) async throws(ChatClientFailure) -> Value {

@@ -1,10 +1,12 @@
-/// The sequences through which an app gets one kind of value.
+/// The async sequences through which an app gets one kind of value, such as events. Each sequence
+/// gets every value. A sequence that falls too far behind ends with `overflow`.
 struct Subscribers<Element: Sendable> {
     typealias Stream = AsyncThrowingStream<Element, any Error>
 
     private static var elementsWaitingMaximum: Int { 10_000 }
 
     private var continuations: [Stream.Continuation] = []
+    /// Why the client has ended; nil while it runs.
     private var ending: ChatClientFailure?
 
     mutating func add() -> Stream {

@@ -1,10 +1,11 @@
 import ClientCore
 
-/// The copy in memory of what `ClientOptions.folder` stores for offline use: the list of chats, and
-/// the newest messages of up to 50 chats. It decides what to fetch and what to save.
+/// The copy in memory of what `ClientOptions.folder` stores for offline use: the list of chats,
+/// with one *row* for each, and the *histories* of up to 50 chats, which are their newest messages.
+/// It decides what to fetch and what to save.
 struct ChatCache {
     private static let historiesMaximum = 50
-    private static let overtakingMaximum = 10_000
+    private static let reportsDuringFetchMaximum = 10_000
 
     private(set) var list = StoredList()
     private(set) var histories: [ChatID: StoredHistory] = [:]
@@ -15,12 +16,13 @@ struct ChatCache {
     private(set) var opened: [ChatID] = []
     /// The chats that were fetched in full since the app started. Each needs that once, because no
     /// entry tells the client when the operator's retention has removed messages.
-    private var filled: Set<ChatID> = []
+    private var fullyFetched: Set<ChatID> = []
     /// The chats that have no row yet, although a push has added the user.
     private var added: Set<ChatID> = []
     /// The pushed changes since the present fetch began. The fetch's answer may be older, so they
-    /// are applied again after it. Nil without a fetch, or if there were too many.
-    private var overtaking: [ChatClientReport]?
+    /// are applied again after it. Nil without a fetch. Also nil if there were too many changes,
+    /// and the answer is then ignored.
+    private var reportsDuringFetch: [ChatClientReport]?
 
     init() {}
 
@@ -42,20 +44,20 @@ struct ChatCache {
             .receipt, .presence, .notice:
             return false
         }
-        overtaking?.append(report)
-        if overtaking?.count == Self.overtakingMaximum { overtaking = nil }
+        reportsDuringFetch?.append(report)
+        if reportsDuringFetch?.count == Self.reportsDuringFetchMaximum { reportsDuringFetch = nil }
         return true
     }
 
-    /// The app reads this chat. Returns whether that calls for a new fetch.
+    /// Records that the app reads this chat. Returns whether its history must now be fetched.
     mutating func open(_ chat: ChatID) -> Bool {
         if histories[chat] != nil { use(chat) }
-        guard !filled.contains(chat), !opened.contains(chat) else { return false }
+        guard !fullyFetched.contains(chat), !opened.contains(chat) else { return false }
         opened = (opened + [chat]).suffix(Self.historiesMaximum)
         return true
     }
 
-    /// Removes the content that has expired, or that the user has cleared.
+    /// Removes the content that has expired, or that the user has hidden by clearing a chat.
     mutating func sweep(at now: WallTime) {
         for chat in Set(list.rows.keys).union(histories.keys) { sweep(chat, at: now) }
     }
@@ -72,6 +74,7 @@ struct ChatCache {
         }
     }
 
+    /// When the next stored message expires, in a history or in the preview of a row.
     var nextExpiry: WallTime? {
         let quoted = list.rows.values.flatMap { $0.quotedEntries.compactMap(\.expires) }
         return (quoted + histories.values.flatMap { $0.messages.compactMap(\.expires) }).min()
@@ -85,11 +88,12 @@ struct ChatCache {
 
     // MARK: Fetches
 
-    mutating func beginFetch() { overtaking = [] }
+    mutating func beginFetch() { reportsDuringFetch = [] }
 
-    mutating func endFetch() { overtaking = nil }
+    mutating func endFetch() { reportsDuringFetch = nil }
 
-    /// The chats whose rows are out of date although `page` has no new row for them.
+    /// The chats whose rows are out of date although `page` has no new row for them: the user was
+    /// added, an unread message has expired (`recount`), or the page reports another change.
     func outdatedRows(beside page: ConversationPage, at now: WallTime) -> Set<ChatID> {
         var chats = added
         for row in list.rows.values where row.recount.map({ $0 <= now }) == true {
@@ -101,9 +105,9 @@ struct ChatCache {
         return chats.subtracting(page.chats.map(\.chat))
     }
 
-    /// Takes all that has changed since the cursor of the list.
+    /// Applies the fetched page, which has all that has changed since the cursor of the list.
     mutating func receive(_ page: ConversationPage) {
-        guard let reports = overtaking.take() else { return }
+        guard let reports = reportsDuringFetch.take() else { return }
         if page.isReset { list.rows = [:] }
         for case .chat(let change) in page.changes where change.change == .removed {
             remove(change.chat)
@@ -123,12 +127,14 @@ struct ChatCache {
         return histories[chat]?.missingCount(head: row.head)
     }
 
-    /// Takes a page of a chat's newest entries.
+    /// Applies a fetched page of a chat's newest entries.
+    ///
+    /// - Parameter limit: how many entries were requested.
     mutating func receive(_ page: EntryPage, of chat: ChatID, limit: Int) {
-        guard let reports = overtaking.take(), list.rows[chat] != nil else { return }
+        guard let reports = reportsDuringFetch.take(), list.rows[chat] != nil else { return }
         if limit == StoredHistory.entriesMaximum {
             opened.removeAll { $0 == chat }
-            filled.insert(chat)
+            fullyFetched.insert(chat)
         }
         if histories[chat] == nil { use(chat) }
         histories[chat]?.receive(page)
@@ -157,6 +163,8 @@ struct ChatCache {
         isListUnsaved = true
     }
 
+    /// A row *quotes* the chat's newest entries as its preview. This replaces those for which
+    /// `change` returns an entry.
     private mutating func replaceQuotedEntries(
         of chat: ChatID, _ change: (EntryFrame) -> EntryFrame?
     ) {
@@ -181,7 +189,7 @@ struct ChatCache {
     }
 
     private mutating func dropHistory(of chat: ChatID) {
-        filled.remove(chat)
+        fullyFetched.remove(chat)
         if histories.removeValue(forKey: chat) != nil { unsavedChats.insert(chat) }
     }
 }

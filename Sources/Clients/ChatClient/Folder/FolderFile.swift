@@ -1,5 +1,6 @@
-/// A value that has a file in a `UserFolder`. Entries, rows and drafts are in it as the JSON of the
-/// protocol, which every later release reads.
+/// A value that is stored as one file in a `UserFolder`. Entries, rows of the chat list and unsent
+/// messages are stored as the JSON of the client protocol, because every later release can read
+/// that.
 protocol FolderFile {
     static var kind: UserFolder.Kind { get }
     /// The name of the file, without its extension.
@@ -19,7 +20,8 @@ struct StoredClock: FolderFile {
 }
 
 extension StoredClock {
-    /// Bounds a stored offset to the range of the time in a client id.
+    /// The cluster's time goes into the `client_id` of each message, which has 48 bits for it. So a
+    /// larger stored offset is cut to this.
     private static let offsetMillisecondsMaximum: Int64 = 1 << 48
 
     init(from reader: inout ByteReader) throws {

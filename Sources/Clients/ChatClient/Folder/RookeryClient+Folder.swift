@@ -1,6 +1,7 @@
 import ClientCore
 
-// Reads the list and the histories of the folder, and writes their files.
+// The offline store in `ClientOptions.folder`. These functions read the list of chats and their
+// newest messages from its copy in memory, `cache`, and write that copy to the files.
 extension RookeryClient {
     /// Changes within this time share one write.
     private static let saveDelayMilliseconds: Int64 = 1_000
@@ -27,10 +28,12 @@ extension RookeryClient {
         return folder
     }
 
+    /// Records that the app reads this chat, so that its newest messages are fetched and stored.
     func keepHistory(of chat: ChatID) {
         if folder != nil, cache.open(chat) { scheduleUpdate() }
     }
 
+    /// Applies a pushed change to `cache`, and schedules saving it.
     func store(_ report: ChatClientReport) {
         guard let folder else { return }
         if case .welcomed = report {
@@ -45,7 +48,7 @@ extension RookeryClient {
 
     /// Writes what has changed, and sets the timer for the next expiry.
     ///
-    /// - Returns: the last of the failures, which are all reported.
+    /// - Returns: the last failure. All failures also go to `ClientOptions.reportFolderProblem`.
     @discardableResult
     func saveCache() -> ChatClientFailure? {
         guard let folder else { return nil }
@@ -69,8 +72,9 @@ extension RookeryClient {
                 return false
             }
         }
-        // Save the list last. Once its cursor is saved, the cluster does not send a `reset` again,
-        // so outdated histories must be gone by then.
+        // Save the list last. After a restore, the cluster answers the list's old cursor with
+        // `reset`, which drops all histories. Once the new cursor is saved, that does not happen
+        // again, so the files of outdated histories must be gone by then.
         for chat in cache.unsavedChats where save(cache.historyToSave(of: chat), as: chat.digits) {
             cache.unsavedChats.remove(chat)
         }
@@ -82,7 +86,8 @@ extension RookeryClient {
         return failure
     }
 
-    /// The client has ended, and does not touch the folder after this.
+    /// Saves the files for the last time, or erases them if the user is logged out. Call it when
+    /// the client has ended.
     func closeFolder() {
         saveTimer?.task.cancel()
         updateLoop?.cancel()

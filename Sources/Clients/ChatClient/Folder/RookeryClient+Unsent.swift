@@ -1,8 +1,11 @@
 import ClientCore
 
-// The outbox: unsent messages in the folder. A message is written to a file with its client id
-// before it is first sent, and the file is removed after the acknowledgement. So after a restart of
-// the app, the retry has the same id, and the chat gets the message once.
+// The client's outbox: unsent messages in `ClientOptions.folder`. A message is written to a file
+// with its client id before it is first sent, and the file is removed after the acknowledgement. So
+// after a restart of the app, the retry has the same id, and the chat gets the message once.
+//
+// A client id contains the time at which it was made, and the cluster refuses an id whose time is
+// in the future or too old. Such a message gets a new id.
 extension RookeryClient {
     /// How far the time in a client id may be ahead of the time of its entry.
     private static let clientIDLeadMilliseconds: Int64 = 60_000
@@ -44,7 +47,8 @@ extension RookeryClient {
     {
         let folder = try requireFolder()
         if isClosing { throw .closed }
-        // `answerOnce` may reuse the id of an earlier call, also from before a restart of the app.
+        // A bot's `answerOnce` derives the id from the message that it answers. So it may reuse the
+        // id of an earlier call, also from before a restart of the app.
         if let same = outbox.message(draft.clientID, in: chat) {
             try retry(same)
             return same
@@ -66,6 +70,7 @@ extension RookeryClient {
         for message in unsent() where message.refusal == nil { fail(message, report) }
     }
 
+    /// Sends the next few messages of each chat whose earlier messages have all been answered.
     func sendBatches() {
         guard folder != nil, instance.isConnected else { return }
         let batches = outbox.takeBatches(at: clusterTime)
@@ -99,19 +104,23 @@ extension RookeryClient {
             return
         }
         switch report.code {
+        // The message before it in its batch is not stored yet. The next batch sends it again.
         case .outOfOrder: outbox.putBack(message)
         case .clientIDEarly: renewID(of: message, after: report)
         case .clientIDExpired: Task { await renewIDUnlessArrived(message, after: report) }
-        // Before a restart, the app has answered this message with another text in `answerOnce`.
+        // Before a restart, `answerOnce` has already sent another text under this id.
         case .clientIDConflict: finish(message, .failure(.refused(report)))
         default: fail(message, report)
         }
     }
 
+    /// Stops the connection's retries of the message.
     private func withdraw(_ message: UnsentMessage) {
         step { $0.withdraw(message.clientID, from: message.chat, at: $1, into: &$2) }
     }
 
+    /// Returns the message to the outbox, where it waits for the next batch or, if it was refused,
+    /// for `retry`.
     private func putBack(_ message: UnsentMessage) {
         outbox.putBack(message)
         noticeSubscribers.publish(.unsent(chat: message.chat))
@@ -175,6 +184,7 @@ extension RookeryClient {
         }
     }
 
+    /// Searches the chat backwards for the entry of an earlier attempt to send the message.
     private func findEntry(of message: UnsentMessage) async throws(ChatClientFailure) -> EntryFrame?
     {
         let earliest = message.clientID.time.milliseconds - Self.clientIDLeadMilliseconds

@@ -1,12 +1,13 @@
 import ClientCore
 
-// Fetches what pushes do not bring into the folder: rows, missed entries and changed messages.
+// Keeps the offline store in `ClientOptions.folder` up to date. It fetches what pushed frames do
+// not bring: the rows of the chat list, missed entries, and messages that were changed.
 extension RookeryClient {
     /// The least time between two updates. Each fetch opens a connection, so a busy chat must not
     /// cause one for each entry.
     private static let updateInterval = Duration.seconds(5)
 
-    /// Brings the list and the histories in the folder up to date, and returns when they are
+    /// Brings the list of chats and their stored messages up to date, and returns when they are
     /// saved. While the client is connected, it does that by itself within seconds.
     public func updateFolder() async throws(ChatClientFailure) {
         _ = try requireFolder()
@@ -21,9 +22,10 @@ extension RookeryClient {
         }
     }
 
-    /// Checks that the folder belongs to this cluster. It may have the files of another one, where
-    /// the same ids meant other people. Clients are told no cluster id, but a cluster answers
-    /// another cluster's cursor with `reset`.
+    /// Checks that the folder belongs to this cluster. It may have the files of another cluster,
+    /// where the same ids meant other people. Clients are told no cluster id, so this sends the
+    /// stored cursor. A cluster answers another cluster's cursor with `reset`, which means that all
+    /// stored data is void. Unsent messages are then held back.
     func checkFolderAfterLogIn() async throws(ChatClientFailure) {
         guard let cursor = cache.list.cursor else { return }
         let page = try await changedChats(since: cursor)
@@ -94,6 +96,7 @@ extension RookeryClient {
         cache.beginFetch()
         do throws(ChatClientFailure) {
             var page = try await entries(of: chat, limit: limit)
+            // If the short page does not join up with the stored messages, fetch a full one.
             if limit < StoredHistory.entriesMaximum,
                 cache.histories[chat]?.isContinued(by: page) != true
             {

@@ -1,4 +1,5 @@
-/// The messages among the newest entries of one chat, with none missing in between.
+/// The stored messages of one chat: all messages among its newest 200 entries, as far as they fit
+/// into a file.
 ///
 /// A deletion is applied locally at once. After an edit, a reaction or a reply, the changed message
 /// is fetched again. So the library needs no copy of the cluster's rules for these.
@@ -13,15 +14,19 @@ struct StoredHistory {
     var lastUse: UInt64 = 0
     /// The oldest first. None is deleted.
     private(set) var messages: [EntryFrame] = []
-    /// The last entry that `messages` takes account of, and its digest.
+    /// The last entry that `messages` takes account of.
     private(set) var position = SequenceNumber.zero
+    /// The running hash of the chat's log at `position`. If the cluster has another hash there, it
+    /// was restored from a backup and has lost that entry.
     private var digest: UInt64 = 0
     /// The oldest message that has changed since it was stored.
     private var firstChanged: SequenceNumber?
 
     init(of chat: ChatID) { self.chat = chat }
 
-    /// How many of the newest entries would bring it up to date; nil if it is.
+    /// How many of the newest entries to fetch to bring the history up to date; nil if it is.
+    ///
+    /// - Parameter head: the `seq` of the chat's newest entry.
     func missingCount(head: SequenceNumber) -> Int? {
         guard firstChanged != nil || head > position else { return nil }
         let distance =
@@ -70,11 +75,11 @@ struct StoredHistory {
     /// Drops the oldest messages until the rest fits into a file.
     mutating func limitBytes() {
         var bytes = 0
-        let lastTooMuch = messages.lastIndex { message in
+        let lastToDrop = messages.lastIndex { message in
             bytes += message.encodedTail().count
             return bytes > Self.bytesMaximum
         }
-        if let lastTooMuch { messages.removeFirst(lastTooMuch + 1) }
+        if let lastToDrop { messages.removeFirst(lastToDrop + 1) }
     }
 
     private mutating func append(_ entries: [EntryFrame]) {
@@ -95,6 +100,7 @@ struct StoredHistory {
         markChanged(entry.thread)
     }
 
+    /// Records that the stored message with this `seq` must be fetched again.
     private mutating func markChanged(_ seq: SequenceNumber?) {
         guard let seq, messages.contains(where: { $0.seq == seq }) else { return }
         firstChanged = min(firstChanged ?? seq, seq)
@@ -118,7 +124,8 @@ extension StoredHistory: FolderFile {
         for word in [chat.rawValue, lastUse, digest] { writer.write(word) }
         writer.writeOptional(firstChanged) { $0.write($1.rawValue) }
         writer.write(position.rawValue)
-        // One document for all could have more values than the parser takes.
+        // Each message is a JSON document of its own, because one document for all could have more
+        // values than the parser takes.
         for message in messages {
             writer.writeCounted(EntryPage(entries: [message], head: position).encoded())
         }

@@ -1,5 +1,6 @@
 /// The user's list of chats. The rows and their cursor share one file, so they always agree.
 struct StoredList {
+    /// Says up to which change `rows` is current. The next fetch asks for the changes since then.
     var cursor: Bytes?
     var rows: [ChatID: ConversationHead] = [:]
 
@@ -31,6 +32,7 @@ extension StoredList: FolderFile {
 }
 
 extension ConversationHead {
+    /// The entries that the row has copies of, to show as the chat's preview.
     var quotedEntries: [EntryFrame] {
         var entries = [last, lastMessage].compactMap(\.self)
         if case .message(let entry) = preview { entries.append(entry) }

@@ -1,16 +1,19 @@
 /// A message, edit, deletion, reaction or pin in `ClientOptions.folder` that the cluster has not
 /// acknowledged.
 public struct UnsentMessage: Hashable, Identifiable, Sendable {
-    /// The first `clientID`. Its `time` says when the message was written.
+    /// The `clientID` that the message got first. Unlike `clientID`, it never changes. Its `time`
+    /// says when the message was written.
     public let id: ClientMessageID
     public let chat: ChatID
-    /// Why it was refused. It then waits for `retry` or `discard`.
+    /// Why the cluster has refused the message, if it has. The message then waits until the app
+    /// calls `RookeryClient.retry` or `RookeryClient.discard`.
     public internal(set) var refusal: ErrorReport?
     /// Orders the messages, also if the clock has gone back.
     let number: UInt64
     var draft: MessageDraft
 
-    /// The `clientID` that its entry will have. It changes if the cluster refuses the id's time.
+    /// The `clientID` that the message's entry will have. The id contains a time, and is replaced
+    /// if the cluster refuses that time as too early or too old.
     public var clientID: ClientMessageID { draft.clientID }
     /// The edit, deletion, reaction or pin; nil for a message.
     public var amendment: Amendment? { draft.extras?.amendment }

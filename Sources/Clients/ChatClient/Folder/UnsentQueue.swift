@@ -1,8 +1,9 @@
 /// Decides which unsent messages are sent next, so that each chat gets them in order.
 ///
-/// A chat has one batch on its way at a time. Each message names the one before it in `follows`,
-/// and the cluster refuses it until that one is stored. The first message of a batch names none. So
-/// a refused message holds up later ones only until the next batch.
+/// A chat's messages are sent in batches, one batch at a time. Within a batch, each message names
+/// the one before it in `follows`, and the cluster refuses it until that one is stored. The first
+/// message of a batch names none. So if a message is refused for good, the later ones fail only in
+/// this batch, and succeed in the next.
 struct UnsentQueue {
     private struct Chat {
         /// The oldest first.
@@ -13,8 +14,8 @@ struct UnsentQueue {
 
     static let messagesMaximum = 10_000
     private static let batchMessagesMaximum = 10
-    /// Messages with an id of this age are sent one at a time. The id may have expired, and the
-    /// cluster does not keep the order after an expired id in `follows`.
+    /// Messages whose client id is older than this are sent one at a time. The cluster forgets old
+    /// ids, and cannot keep the order if `follows` names an id that it has forgotten.
     private static let oldIDMilliseconds: Int64 = 86_400_000
 
     private var chats: [ChatID: Chat] = [:]
@@ -49,7 +50,8 @@ struct UnsentQueue {
         due.insert(message.chat)
     }
 
-    /// Takes the message out of its batch. It keeps its place among the chat's messages.
+    /// Takes the message out of its batch, and stores this version of it. It keeps its place among
+    /// the chat's messages, and can go into a later batch.
     mutating func putBack(_ message: UnsentMessage) {
         if let index = release(message) { chats[message.chat]?.messages[index] = message }
     }

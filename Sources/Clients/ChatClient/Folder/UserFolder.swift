@@ -20,7 +20,8 @@ struct UserFolder {
         case damaged, laterVersion, otherUser
     }
 
-    /// Later releases must still read the unsent messages of this version.
+    /// The version of the files' format. If it is raised, later releases must still read the unsent
+    /// messages of this version, because they exist nowhere else.
     private static let version: UInt8 = 1
     private static let fileBytesMaximum = 64 << 20
     private static let checksumBytes = 4
@@ -29,7 +30,9 @@ struct UserFolder {
 
     private let path: String
     private let user: UserID
+    /// The names of the files that the folder had when the client started.
     private let namesAtStart: [String]
+    /// Tells the app of a problem with a file.
     let report: @Sendable (String) -> Void
 
     /// Nil if the options name no folder.
@@ -73,7 +76,7 @@ struct UserFolder {
                 guard file == path(of: value.name, Value.kind) else { throw ReadFailure.damaged }
                 return value
             } catch {
-                setAside(file, Value.kind, after: error)
+                handleUnusable(file, Value.kind, after: error)
                 return nil
             }
         }
@@ -134,9 +137,9 @@ struct UserFolder {
     }
 
     /// Handles a file that cannot be used. An unsent message exists nowhere else, so its file
-    /// stays. Other files are removed: the cluster has their content, and the client could not
-    /// delete expired messages from them.
-    private func setAside(_ file: String, _ kind: Kind, after error: any Error) {
+    /// stays. Other files are removed. The cluster still has their content, and the client could
+    /// never take expired messages out of a file that it cannot read.
+    private func handleUnusable(_ file: String, _ kind: Kind, after error: any Error) {
         let problem =
             switch error {
             case ReadFailure.laterVersion: "is from a later release"

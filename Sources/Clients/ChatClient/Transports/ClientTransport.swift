@@ -21,7 +21,8 @@ public struct TransportEndpoint: Hashable, Sendable {
     /// A name, or an IP address without brackets.
     public let host: String
     public let port: UInt16
-    /// If so, the transport must check that the certificate is trusted and valid for `host`.
+    /// Whether to use TLS. The transport must then check that the certificate is trusted and valid
+    /// for `host`.
     public let usesTLS: Bool
     /// The library gives up a connection that is silent for so long. A transport whose calls
     /// block can use it as their timeout.
@@ -48,8 +49,8 @@ public struct TransportEvents: Sendable {
 
     public func connected() { output.yield(.connected) }
 
-    /// Passes on the next bytes, best up to 64 KiB at a time. The connection ends if the library
-    /// is more than 1,024 calls behind.
+    /// Passes on the next bytes, preferably at most 64 KiB at a time. The connection ends if more
+    /// than 1,024 such calls wait for the library to process them.
     public func received(_ bytes: [UInt8]) {
         if case .dropped = output.yield(.received(Bytes(bytes))) {
             ended(ChatClientFailure.overflow)

@@ -2,7 +2,8 @@
     import ClientCore
     import SystemIO
 
-    /// Sockets with OpenSSL.
+    /// Connects with Linux's sockets, and with OpenSSL for TLS. The build for the tests of other
+    /// systems (`PORTABLE`) leaves it out.
     struct LinuxTransport: ClientTransport {
         private let trust: TLSTrust?
 
@@ -73,6 +74,8 @@
                     guard case .send(let bytes) = command else { return }
                     try connection.send(bytes)
                 }
+                // A new command ends the wait, with empty bytes. Nil means that the node has
+                // closed.
                 guard let bytes = try connection.receive(unless: commands.wakeUp) else { return }
                 if !bytes.isEmpty { events.received(bytes.array) }
             }

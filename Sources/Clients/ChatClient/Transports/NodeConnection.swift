@@ -16,7 +16,8 @@ struct NodeConnection {
 
     func send(_ bytes: Bytes) { connection.send(bytes.array) }
 
-    /// Ends `events` at once, so that no task depends on the transport for that.
+    /// Ends `events` at once, so that a task that reads them need not wait until the transport
+    /// reports the end.
     func close() {
         events.ended()
         connection.close()
