@@ -18,6 +18,7 @@ public struct Backoff: Sendable {
     public mutating func fail(_ random: inout SeededRandom) -> Duration {
         let bound = min(maximum, minimum * (1 << min(failuresCount, 20)))
         failuresCount += 1
+        // Between 0 and `bound`, in steps of a thousandth.
         return bound * Int(random.below(UInt64(1_001))) / 1_000
     }
 }

@@ -22,6 +22,7 @@ public enum ChatClientDirective: Hashable, Sendable {
 
 /// What the client reports to the application.
 public enum ChatClientReport: Hashable, Sendable {
+    /// A session has begun, or was resumed.
     case welcomed(Welcome)
     /// The connection ended. The client opens another one.
     case disconnected(Disconnection)
@@ -33,17 +34,20 @@ public enum ChatClientReport: Hashable, Sendable {
     case refused(ClientMessageID, chat: ChatID, ErrorReport)
     /// The next entry of its chat.
     case entry(EntryFrame)
-    /// The user may not see the entries in between, because the user's history starts later.
+    /// The chat's entries after `after`, up to `upTo`, are not reported, because the user may not
+    /// read them.
     case skipped(ChatID, after: SequenceNumber, upTo: SequenceNumber)
     /// All entries that were known to be missing have been reported.
     case caughtUp
     /// The user is no longer a member of the chat.
     case left(ChatID)
+    /// The user was added to a chat or removed, has read it, or has changed its settings.
     case changed(ConversationChange)
     case receipt(Receipt)
     /// The presence of users that `watch` has named.
     case presence([Presence])
-    /// Typing, a signal, the refusal of either, or a change of friends or own data.
+    /// A frame that the client passes on unchanged: typing, a signal (app-defined data), the
+    /// refusal of either, or a change of the user's friends, account or key-value data.
     case notice(ServerFrame)
 }
 

@@ -1,8 +1,11 @@
 import Base
 import ChatWire
 
-// Opens, closes and replaces the connection.
+// Opens, closes and replaces the client's WebSocket. A connection goes through three steps: TCP,
+// the HTTP upgrade, and the greeting, in which the client sends `hello` and the node answers
+// `welcome`.
 extension ChatClientInstance {
+    /// Opens a connection to `address`, or else to the next node in turn.
     mutating func dial(
         _ address: ServerAddress?, at now: Moment, into directives: inout [ChatClientDirective]
     ) {
@@ -36,6 +39,7 @@ extension ChatClientInstance {
         into directives: inout [ChatClientDirective]
     ) {
         guard connection == currentConnection else { return }
+        // Any bytes show that the connection is alive.
         deadAt = nil
         socket?.append(bytes)
         // A frame may end the connection. The remaining bytes are then ignored.
@@ -83,6 +87,8 @@ extension ChatClientInstance {
         guard case .greeting(let connection, _) = link else { return }
         link = .open(connection)
         correctClock(by: welcome.time, at: now)
+        // A new session numbers its pushed frames from 1, and entries may have been missed. So
+        // fetch the list of chats, unless the client only reports what is pushed.
         if !welcome.isResumed || session != welcome.session {
             lastPush = 0
             acknowledgedPush = 0
@@ -97,8 +103,9 @@ extension ChatClientInstance {
         isBehind = settings.following != .pushes
         directives.append(.report(.welcomed(welcome)))
         pump(at: now.monotonic)
-        // Send `front` after the queued messages. The node takes each message for a sign that the
-        // user is present, which an old one is not.
+        // Send the queued messages first, and only then say whether the app is in the foreground.
+        // The node takes each message for a sign that the user is present, which is not true of a
+        // message that has waited.
         tellFront(at: now.monotonic)
         catchUp(at: now.monotonic, into: &directives)
     }
@@ -128,6 +135,7 @@ extension ChatClientInstance {
                 .refused(report), wait: .requested(milliseconds: report.afterMilliseconds), at: now,
                 into: &directives)
         case .elsewhere:
+            // Go to the node that the error names, if it uses TLS just as this one does.
             let address = address?.sibling(at: report.url)
             leave(.refused(report), to: address, at: now, into: &directives)
         }
@@ -175,8 +183,8 @@ extension ChatClientInstance {
         directives.append(.report(.disconnected(reason)))
     }
 
-    /// Moves to the node that `goaway` names. No delay is needed, since `goaway` contained a random
-    /// one.
+    /// Moves to the node that the frame `goaway` names. No delay is needed, since the client has
+    /// already waited for the random time in that frame.
     mutating func followGoaway(
         to address: ServerAddress?, _ reason: Goaway.Reason, at now: Moment,
         into directives: inout [ChatClientDirective]

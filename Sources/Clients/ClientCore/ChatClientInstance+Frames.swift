@@ -1,10 +1,12 @@
 import Base
 import ChatWire
 
-// Frames from the server.
+// Handles the frames from the server: answers to sends, pushed entries, and the pages that fill
+// gaps.
 extension ChatClientInstance {
-    /// After this many pushes, the client acknowledges them with a ping. A server keeps only the
-    /// last 512 for a resume.
+    /// The server numbers the frames that it pushes, and keeps only the last 512 unacknowledged
+    /// ones for a client that resumes its session. So after this many, the client acknowledges them
+    /// with a ping.
     private static let pushesUnacknowledgedMaximum: UInt64 = 128
 
     mutating func receive(
@@ -15,6 +17,7 @@ extension ChatClientInstance {
         case .welcome(let welcome): self.welcome(welcome, at: now, into: &directives)
         case .ok(.number(let number)?, let answer):
             backoff.reset()
+            // Sends have positive frame ids, and other requests negative ones.
             if number > 0 {
                 didAcknowledge(number, answer, at: now, into: &directives)
             } else {
@@ -85,6 +88,8 @@ extension ChatClientInstance {
         }
     }
 
+    /// Delays a send that was refused for now: by the time that the server asks for, or by an
+    /// exponential backoff with jitter if that is longer.
     private mutating func pause(_ number: Int64, _ report: ErrorReport, at now: Instant) {
         guard let failuresCount = sends.failuresCount(of: number) else { return }
         let requested = Duration.requested(milliseconds: report.afterMilliseconds)
@@ -92,16 +97,17 @@ extension ChatClientInstance {
             settings.backoffMaximum, settings.backoffMinimum * (1 << min(failuresCount, 20)))
         let drawn = bound * Int(random.below(UInt64(1_001))) / 1_000
         sends.pause(number, until: now + max(requested, drawn))
-        // `sendsDeadline` must not be after the end of this pause; the next sweep computes it
-        // exactly.
+        // `sendsDeadline` must not be after the end of this pause. Setting it to now makes
+        // `sweepSends` run, which calculates it exactly.
         sendsDeadline = now
     }
 
-    // MARK: - Following
+    // MARK: - Reporting each chat's entries in order
 
     private mutating func didPush(
         _ entry: EntryFrame, at now: Moment, into directives: inout [ChatClientDirective]
     ) {
+        // With `pushes`, the client reports entries as they arrive, and does not look for gaps.
         guard settings.following != .pushes else {
             directives.append(.report(.entry(entry)))
             return
@@ -115,6 +121,7 @@ extension ChatClientInstance {
         catchUp(at: now.monotonic, into: &directives)
     }
 
+    /// Handles the news that the chat has entries up to `head`, and fetches the missing ones.
     private mutating func didLearn(
         _ head: SequenceNumber, of chat: ChatID, at now: Moment,
         into directives: inout [ChatClientDirective]
@@ -124,7 +131,9 @@ extension ChatClientInstance {
         catchUp(at: now.monotonic, into: &directives)
     }
 
-    /// The position at which to start following an unknown chat whose entry `seq` has arrived.
+    /// The position after which to report the entries of an unknown chat whose entry `seq` has
+    /// arrived. Before the list of chats was read, the chat may be old, so `fromNow` leaves out its
+    /// history. A chat that appears later is new to the user, and is reported from its start.
     private func start(before seq: SequenceNumber) -> SequenceNumber {
         guard settings.following == .fromNow, !hasSynced, seq > .zero else { return .zero }
         return SequenceNumber(seq.rawValue - 1)
@@ -190,10 +199,12 @@ extension ChatClientInstance {
         catchUp(at: now.monotonic, into: &directives)
     }
 
+    /// Handles a page of the list of chats.
     private mutating func handle(_ page: ConversationPage, at now: Moment) {
         if pageCursor == nil {
-            // After a restore, the server answers an old cursor with `reset`. Without a cursor it
-            // cannot, so check the positions then too.
+            // A restore from a backup may have lost entries that the client has reported. The
+            // server then answers an old cursor with `reset`. Without a cursor it cannot say that,
+            // so check the positions then too.
             if page.isReset || cursor == nil {
                 follower.checkPositions(against: page.chats)
             } else {

@@ -1,7 +1,7 @@
 public import Base
 import ChatWire
 
-// Deadlines.
+// The client's deadlines: reconnecting, heartbeats, overdue answers and retries.
 extension ChatClientInstance {
     /// The earliest moment at which `timeDidAdvance` has something to do; nil if there is none.
     public var nextDeadline: Instant? {
@@ -27,6 +27,7 @@ extension ChatClientInstance {
         return earliest
     }
 
+    /// When to ask again for the list of chats or for missing entries, after a failure.
     private var catchUpDeadline: Instant? {
         guard settings.following != .pushes else { return nil }
         var earliest = fetchesPausedUntil
@@ -70,18 +71,21 @@ extension ChatClientInstance {
         guard let due = pingAt, due <= now else { return }
         acknowledgedPush = lastPush
         write(.ping(push: lastPush > 0 ? lastPush : nil, front: isInFront))
-        // Nodes believe `front` for 60 seconds.
+        // `front` says that the app is in the foreground. Nodes believe that for 60 seconds, so it
+        // must be repeated sooner.
         pingAt = now + (isInFront == true ? min(heartbeat, .seconds(30)) : heartbeat)
         deadAt = deadAt ?? now + settings.pongTimeout
     }
 
-    /// Sends the next heartbeat now, if the app has said whether it is in front.
+    /// Sends the next heartbeat now, if the app has said whether it is in the foreground.
     mutating func tellFront(at now: Instant) {
         guard isInFront != nil else { return }
         pingAt = now
         ping(at: now)
     }
 
+    /// Sends the messages again whose pause after a refusal has ended, and calculates the next
+    /// deadline of the sends.
     private mutating func sweepSends(at now: Instant) {
         guard let due = sendsDeadline, due <= now else { return }
         sends.resume(at: now)

@@ -15,9 +15,12 @@ public import ChatWire
 public struct ChatClientInstance: Sendable {
     enum Link: Sendable {
         case idle
+        /// Waits before the next attempt, which goes to this address or else to the next node.
         case waiting(until: Instant, ServerAddress?)
         case connecting(ConnectionID, until: Instant)
+        /// The HTTP request for a WebSocket is sent.
         case upgrading(ConnectionID, until: Instant)
+        /// `hello` is sent, and the client waits for `welcome`.
         case greeting(ConnectionID, until: Instant)
         case open(ConnectionID)
         case stopped
@@ -26,6 +29,7 @@ public struct ChatClientInstance: Sendable {
     /// A pending request other than a send. Requests have negative frame ids, sends positive ones.
     enum Request: Sendable {
         case page(ChatID)
+        /// A page of the list of chats.
         case conversations
     }
 
@@ -34,7 +38,7 @@ public struct ChatClientInstance: Sendable {
         let deadline: Instant
     }
 
-    /// The state of the list of chats.
+    /// Whether the client must ask the server which chats have changed.
     enum ListState: Sendable {
         case current
         case due(at: Instant)
@@ -52,8 +56,10 @@ public struct ChatClientInstance: Sendable {
     /// A lower bound for the first deadline of `sends`.
     var sendsDeadline: Instant?
     var requests: SortedMap<Int64, PendingRequest> = SortedMap()
+    /// The frame id of the last request. It counts down from 0.
     var lastRequest: Int64 = 0
 
+    /// Puts each chat's entries in order, and finds the missing ones.
     var follower = ChatFollower()
     var listState = ListState.current
     /// Whether the list of chats was read once. Chats that appear later are new.
@@ -64,16 +70,20 @@ public struct ChatClientInstance: Sendable {
     var cursor: Bytes?
     /// The cursor within a list of several pages.
     var pageCursor: Bytes?
+    /// After a failed request for entries, no other is made until then.
     var fetchesPausedUntil: Instant?
 
     var backoff: Backoff
+    /// The element of `settings.nodes` to try next.
     var nodeIndex: Int
     /// The address of the current or last connection.
     var address: ServerAddress?
     var lastConnection: UInt64 = 0
-    /// The node to move to, and when.
+    /// The node has asked the client to reconnect, at this time and perhaps to another node.
     var goaway: (at: Instant, to: ServerAddress?, reason: Goaway.Reason)?
     var session: ClientSessionID?
+    /// The server numbers the frames that it pushes in a session. This is the highest number
+    /// received, and `acknowledgedPush` the highest that a ping has reported back.
     var lastPush: UInt64 = 0
     var acknowledgedPush: UInt64 = 0
     var heartbeat = Duration.seconds(30)
@@ -185,7 +195,7 @@ public struct ChatClientInstance: Sendable {
     }
 
     /// Says whether the app is in the foreground. While it is, the user gets no push notifications.
-    /// Heartbeats and later connections repeat it.
+    /// The client tells the node again with each heartbeat, also on later connections.
     public mutating func setInFront(
         _ isInFront: Bool, at now: Moment, into directives: inout [ChatClientDirective]
     ) {
@@ -255,7 +265,7 @@ public struct ChatClientInstance: Sendable {
 
     // MARK: - Sending
 
-    /// Sends queued messages, as many as the window allows.
+    /// Sends queued messages, until `settings.sendsOutstandingMaximum` of them wait for an answer.
     mutating func pump(at now: Instant) {
         guard isConnected else { return }
         let deadline = now + settings.answerTimeout

@@ -16,17 +16,18 @@ public struct ChatClientSettings: Sendable {
 
     /// At least one node. The first one to try is random; after a failure the next one follows.
     public var nodes: [ServerAddress]
-    /// The first node to try, from `GET /v1/gateway`; nil for a random one.
+    /// The first node to try: the user's home node, from `GET /v1/gateway`. Nil for a random one.
     public var home: ServerAddress?
     public var token: Bytes
     public var device: DeviceID?
     public var following = Following.fromNow
     /// Which receipts the client asks for in large chats.
     public var receipts = ReceiptMode.each
-    /// Whether the client makes `notice` reports.
+    /// Whether the client reports typing, signals and the like, as `ChatClientReport.notice`.
     public var reportsNotices = false
-    /// Whether `out_of_order` is reported as a refusal. Otherwise the message is retried, and that
-    /// never ends if the message that it `follows` was refused.
+    /// A message can name its predecessor in `follows`, and gets the error `out_of_order` while
+    /// that is not stored. If this is true, the client reports the error as a refusal. Otherwise it
+    /// retries the message, which never ends if the predecessor was refused.
     public var reportsOutOfOrder = false
     /// The server's clock minus the client's, until a node tells its time.
     public var clockOffsetMilliseconds: Int64 = 0
@@ -34,7 +35,8 @@ public struct ChatClientSettings: Sendable {
     public var sendsOutstandingMaximum = 64
     /// The largest number of unacknowledged messages. Further ones are not accepted.
     public var sendsQueuedMaximum = 10_000
-    /// The time limit for the connection, the upgrade and the welcome together.
+    /// The time limit for opening a session: the TCP connection, the upgrade to a WebSocket and the
+    /// frame `welcome` together.
     public var greetingTimeout = Duration.seconds(10)
     /// The time limit for an answer. After it the client tries another node.
     public var answerTimeout = Duration.seconds(10)

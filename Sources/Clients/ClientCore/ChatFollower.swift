@@ -1,11 +1,12 @@
 import Base
 import ChatWire
 
-/// Tracks the reported position of each chat and its missing entries, so that entries are reported
+/// Tracks the reported position of each chat and its missing entries, so that the app gets entries
 /// in order and once.
 ///
-/// An entry that is not the next one reveals a gap. Pages of the log fill it. Later entries wait
-/// here in the meantime if they fit; the others come with a later page.
+/// An entry that is not the next one reveals a gap, which the client fills by fetching pages of the
+/// chat's log. Up to 64 later entries of a chat wait here in the meantime. The others are dropped,
+/// and come with a later page.
 struct ChatFollower: Sendable {
     struct Position: Sendable {
         /// The last reported entry.
@@ -21,7 +22,7 @@ struct ChatFollower: Sendable {
         /// Whether the cluster may have been restored from a backup before this session, and may
         /// have lost the entry at `seq`. No entry is reported until the list of chats or a search
         /// has checked that.
-        var isInDoubt = false
+        var isUnconfirmed = false
         /// The search for the last entry that has survived a restore. No entry is reported during
         /// it.
         var search: RestoreSearch?
@@ -32,7 +33,7 @@ struct ChatFollower: Sendable {
         /// Also resets `known`, because a restore may have lost that entry too. The search's pages
         /// set it again.
         mutating func beginSearch() {
-            (search, known, isInDoubt) = (checkpoint.map(RestoreSearch.init), .zero, false)
+            (search, known, isUnconfirmed) = (checkpoint.map(RestoreSearch.init), .zero, false)
         }
 
         mutating func advance(to entry: EntryFrame) {
@@ -83,11 +84,13 @@ struct ChatFollower: Sendable {
         case early
     }
 
+    /// Decides whether the entry is the next one of its chat, a duplicate, or too early, and
+    /// updates the position.
     private static func place(_ entry: EntryFrame, at position: inout Position) -> Verdict {
         position.known = max(position.known, entry.seq)
         guard position.search == nil else { return .early }
         guard entry.seq > position.seq else { return .repeated }
-        guard !position.isInDoubt else { return .early }
+        guard !position.isUnconfirmed else { return .early }
         guard entry.seq > position.seq.next else {
             position.advance(to: entry)
             return .next(Outcome(entries: [entry] + takeEarly(&position)))
@@ -125,7 +128,8 @@ struct ChatFollower: Sendable {
         if isBehind == true { queueFetch(chat) }
     }
 
-    /// Follows an unknown chat from its head. `now` is the time of the server's clock.
+    /// Starts to follow an unknown chat after its newest entry, so that its older entries are not
+    /// reported. `now` is the time of the server's clock.
     mutating func skipHistory(of row: ConversationHead, at now: WallTime) {
         guard chats[row.chat] == nil else { return }
         let last = row.last?.seq == row.head ? row.last : nil
@@ -139,24 +143,26 @@ struct ChatFollower: Sendable {
         for chat in chats.keys {
             chats.update(chat) { position in
                 position.early = []
-                position.isInDoubt = position.checkpoint != nil
+                position.isUnconfirmed = position.checkpoint != nil
                 if position.search != nil { position.beginSearch() }
             }
         }
     }
 
-    /// Handles a list that continues the client's cursor, which shows that nothing was lost.
+    /// The server has accepted the cursor of the client's list of chats, which shows that no
+    /// restore has lost any entry.
     mutating func confirmPositions() {
-        for chat in chats.keys { chats.update(chat) { $0.isInDoubt = false } }
+        for chat in chats.keys { chats.update(chat) { $0.isUnconfirmed = false } }
     }
 
-    /// Handles a list after a `reset` or without a cursor. It begins a search for each unconfirmed
+    /// Handles a list of chats that does not rule out a restore: the server has discarded the
+    /// client's cursor (`reset`), or the client had none. It begins a search for each unconfirmed
     /// position, unless the chat's row shows that its last entry is unchanged.
     mutating func checkPositions(against rows: [ConversationHead]) {
         for chat in chats.keys {
-            guard var position = chats[chat], position.isInDoubt else { continue }
+            guard var position = chats[chat], position.isUnconfirmed else { continue }
             let last = rows.first { $0.chat == chat }?.last
-            position.isInDoubt = false
+            position.isUnconfirmed = false
             if position.isBehind || last?.seq != position.seq
                 || last?.digest != position.checkpoint?.digest
             {
@@ -174,7 +180,7 @@ struct ChatFollower: Sendable {
             guard var position = chats[chat], position.isBehind, !position.isFetching else {
                 continue
             }
-            if position.isInDoubt { position.beginSearch() }
+            if position.isUnconfirmed { position.beginSearch() }
             position.fetch = (position.seq, position.known)
             chats[chat] = position
             fetchesCount += 1
@@ -220,7 +226,8 @@ struct ChatFollower: Sendable {
             position.advance(to: entry)
         }
         guard !outcome.entries.isEmpty else {
-            // Pushes have overtaken the page, so it says nothing about the entries after them.
+            // The page has nothing new. If pushed entries have moved the position since the
+            // request, that says nothing about the entries after them.
             if let fetch = position.fetch, fetch != (position.seq, position.known) {
                 return outcome
             }

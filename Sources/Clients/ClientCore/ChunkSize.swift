@@ -7,7 +7,7 @@ import Base
 public struct ChunkSize: Sendable {
     /// The cluster takes no smaller chunk, except the last one of a file.
     private static let bytesMinimum = 64 << 10
-    /// A third of the time that a client waits for an answer.
+    /// How long one chunk should take: a third of the time that a client waits for an answer.
     private static let durationWanted = Duration.seconds(4)
 
     public private(set) var bytes = 256 << 10
@@ -15,12 +15,13 @@ public struct ChunkSize: Sendable {
 
     public init() {}
 
-    /// A chunk of the present size got through in this time.
+    /// Call it when a chunk of the present size has got through in `duration`.
     public mutating func adapt(to duration: Duration) {
         resize(to: Int(Double(bytes) * (Self.durationWanted / max(duration, .milliseconds(1)))))
     }
 
-    /// A chunk did not get through. Returns false if no smaller one can be tried.
+    /// Call it when a chunk of `failedBytes` has failed. Returns false if no smaller one can be
+    /// tried.
     public mutating func shrink(below failedBytes: Int) -> Bool {
         bytesMaximum = failedBytes / 2
         resize(to: failedBytes / 4)

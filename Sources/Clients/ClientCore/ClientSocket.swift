@@ -67,6 +67,7 @@ struct ClientSocket: Sendable {
             decoder.append(bytes)
             state = .upgrading(decoder)
         case .open(var decoder):
+            // Drop the state's reference to the decoder, so that its buffer is not copied on write.
             state = .ended
             decoder.append(bytes)
             state = .open(decoder)
@@ -74,7 +75,7 @@ struct ClientSocket: Sendable {
         }
     }
 
-    /// The next event; nil until more bytes arrive. Answers pings into `output`.
+    /// The next event; nil until more bytes arrive. It writes the answers to pings into `output`.
     mutating func next(
         into output: inout ByteWriter, random: inout SeededRandom
     ) throws(ClientSocketFailure) -> Event? {

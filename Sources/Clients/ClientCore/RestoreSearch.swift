@@ -4,10 +4,11 @@ import ChatWire
 /// Finds the last entry of a chat that the client has reported and the cluster still has, by
 /// reading the chat backwards.
 ///
-/// A restore or a recovery cuts a chat's log short, and new entries then reuse the lost numbers. If
-/// the last reported entry still has its digest, nothing up to it was lost. Otherwise the search
-/// ends at the last entry that is not newer than the reported one, because times never decrease
-/// within a chat.
+/// A restore or a recovery cuts a chat's log short, and new entries then reuse the lost numbers.
+/// Each entry has a digest, which is a running hash of the log up to it. If the last reported entry
+/// still has the same digest, nothing up to it was lost. Otherwise the search ends at the last
+/// entry whose time is not after that of the reported one, because times never decrease within a
+/// chat.
 struct RestoreSearch: Sendable {
     /// Identifies an entry across a restore.
     struct Checkpoint: Sendable {
@@ -17,6 +18,7 @@ struct RestoreSearch: Sendable {
         let digest: UInt64?
     }
 
+    /// The last entry that the client has reported to the app.
     let reported: Checkpoint
     /// The next page ends before this position.
     private(set) var before: SequenceNumber

@@ -53,8 +53,8 @@ public struct ServerAddress: Hashable, Sendable, CustomStringConvertible {
         self.init(host: String(host), port: port)
     }
 
-    /// The address in a `url` that this node has named. Nil if only one of the two addresses uses
-    /// TLS, so that a node cannot make the client send its token unencrypted.
+    /// Parses the `url` of another node, which this node has named. Nil if only one of the two
+    /// addresses uses TLS, so that a node cannot make the client send its token unencrypted.
     public func sibling(at url: String?) -> ServerAddress? {
         guard let other = url.flatMap(Self.init(url:)), other.usesTLS == usesTLS else { return nil }
         return other
