@@ -1,6 +1,7 @@
 import Base
 
-/// A folder of this module, as the plugin `EmbedFiles` has compiled it in.
+/// A folder of this module's web files. The build plugin `EmbedFiles` compiles them into the
+/// program, as the generated dictionary `embeddedTexts`.
 struct EmbeddedFolder {
     /// By their paths below the folder.
     let files: [String: [UInt8]]

@@ -15,6 +15,8 @@ public enum Minifier {
         var previous: ScriptScanner.Kind = .punctuation
         while let token = scanner.next() {
             let text: ArraySlice<UInt8> = scanner.source[token.range]
+            // `gap` stands for the white space before the token. Keep it only if the two tokens
+            // would otherwise merge, or if it is a line break that may end a statement.
             if let gap = token.gap, let last = output.last {
                 let first: UInt8 = scanner.source[token.range.lowerBound]
                 let wouldMerge: Bool =
@@ -36,7 +38,8 @@ public enum Minifier {
         return Bytes(output)
     }
 
-    /// Removes comments and needless white space. An address in `url()` needs quotes.
+    /// Removes comments and needless white space. An address in `url()` must be in quotes, or its
+    /// `//` would be taken for a comment.
     public static func styleSheet(_ source: Bytes) -> Bytes {
         var scanner = ScriptScanner(source.array)
         var output: [UInt8] = []
@@ -59,11 +62,14 @@ public enum Minifier {
     /// Two of these characters need a space between them. Otherwise they could form another token,
     /// as in `a - -b`, or begin a comment.
     private static let merging = ASCIISet("+-/*<!")
+    /// A line break after one of these, or before one of `closing`, is never needed.
     private static let opening = ASCIISet(";,{([")
     private static let closing = ASCIISet("})]")
+    /// In a style sheet, these need no space before or after them.
     private static let separating = ASCIISet("{};,")
     private static let letters = Array("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ".utf8)
 
+    /// The short name with this number: `#a`, `#b`, and so on.
     private static func privateName(_ number: Int) -> [UInt8] {
         let (rest, digit) = number.quotientAndRemainder(dividingBy: letters.count)
         return (rest == 0 ? [UInt8(ascii: "#")] : privateName(rest - 1)) + [letters[digit]]

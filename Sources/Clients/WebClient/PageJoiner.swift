@@ -32,6 +32,7 @@ public struct PageJoiner: Sendable {
             Self.importedName(in: line).flatMap { parts[$0] } != nil
         }
         let names = Set(imports.flatMap(Self.bindings)).sorted().joined(separator: ", ")
+        // The parts of `file` count as empty here, so the lines that import them just vanish.
         let rest = PageJoiner(parts: additionParts.merging(parts.mapValues { _ in [] }) { $1 })
         let head = Array("import { \(names) } from \"\(path)\";\n".utf8)
         return (join(file + "export { \(names) };\n".utf8), additions.map { rest.join(head + $0) })
@@ -44,6 +45,7 @@ public struct PageJoiner: Sendable {
             }
             guard included.insert(name).inserted else { return [] }
             let keyword = "export "
+            // The line is `export * from`, so the part keeps its exports.
             if line.hasPrefix(keyword) { return expand(Self.lines(of: part), included: &included) }
             let unexported = Self.lines(of: part).map {
                 $0.hasPrefix(keyword) ? String($0.dropFirst(keyword.count)) : $0

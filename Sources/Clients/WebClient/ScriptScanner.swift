@@ -1,11 +1,13 @@
 /// Divides JavaScript into tokens, as far as ``Minifier`` needs to tell code from literals.
 ///
 /// Only a parser could always tell a division from a regular expression. After a word or a closing
-/// bracket, the scanner goes by the spaces: `a / b` and `a/b` divide, and `if (a) /b/` does not.
+/// bracket, the scanner goes by the spaces: a slash with a space before it and none after it begins
+/// a regular expression, as in `if (a) /b/`. `a / b` and `a/b` are divisions.
 struct ScriptScanner {
     enum Kind {
         /// A name, a keyword or digits.
         case word
+        /// The private name of a class, such as `#socket`.
         case privateName
         /// A string, a regular expression, or the last text of a template.
         case literal
@@ -109,6 +111,8 @@ struct ScriptScanner {
         return position > start
     }
 
+    /// Skips to the closing `end`. In a regular expression, a slash in a character class such as
+    /// `[/]` does not close. In a template, it stops early after a `${`.
     private mutating func skipLiteral(through end: Unicode.Scalar) -> Kind {
         var isInClass = false
         while position < source.count {
@@ -138,7 +142,8 @@ struct ScriptScanner {
     }
 }
 
-/// A table of bytes, which is faster than a `Set` without the optimizer.
+/// A set of ASCII characters. It is a table of all bytes, which in a debug build is faster than a
+/// `Set`.
 struct ASCIISet {
     private let isMember: [Bool]
 

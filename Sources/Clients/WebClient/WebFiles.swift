@@ -2,12 +2,15 @@ public import Base
 
 /// The files that nodes give to browsers, by the paths under which they serve them.
 public enum WebFiles {
-    /// For the chat port: the web client, the JavaScript library and what the manual loads.
+    /// The files for the clients' port: the web client, the JavaScript library, and the script and
+    /// style sheet of the manual.
     public static func forClients() -> [String: Bytes] {
         let page = EmbeddedFolder("Page")
         func joined(_ name: String, with folder: String) -> Bytes {
             PageJoiner(parts: EmbeddedFolder("Page/\(folder)").files).join(page[name])
         }
+        // Browsers load `screens.js` and `embed.js` only when they need them. These are the source
+        // files that are bundled into those two.
         let laterParts = EmbeddedFolder("Page/screens").files.merging(
             EmbeddedFolder("Page/embed").files
         ) { _, _ in unreachable("screens/ and embed/ have files of the same name") }
