@@ -1,11 +1,13 @@
 public import Base
 
-/// Each file `NAME.md` as HTML at `/docs/NAME` and as plain text at `/docs/NAME.md`, and the
-/// pictures beside them.
+/// The manual as a node serves it: each file `NAME.md` as HTML at `/docs/NAME` and as plain text at
+/// `/docs/NAME.md`, and the pictures beside them. A build plugin has compiled the files into the
+/// dictionary `embeddedTexts`.
 ///
 /// All links are relative, because a proxy may serve the node below a path.
 public struct ManualPages {
     private let index: MarkdownPage
+    /// Sections that have moved. Their old pages keep a link to the new place.
     private let movedAnchors = MovedAnchor.all()
 
     public init() { index = MarkdownPage(Self.source(of: "index")) }
@@ -38,6 +40,7 @@ public struct ManualPages {
         return bytes
     }
 
+    /// - Parameter base: the relative path from the page's URL to the folder `/docs/`.
     private func page(_ name: String, base: String = "./") -> Bytes {
         let page = MarkdownPage(Self.source(of: name), base: base)
         let moved = movedAnchors.filter { $0.page == name }.map { $0.link(base: base) }
@@ -69,7 +72,8 @@ public struct ManualPages {
         return Bytes(html)
     }
 
-    /// The headings and pages of the index, and the sections of the current page.
+    /// The menu: the headings of the index with the pages under each, and the sections of the
+    /// current page.
     private func navigation(from name: String, _ page: MarkdownPage, base: String) -> String {
         index.sections.flatMap { section in
             let links = section.pages.map { link in
@@ -83,7 +87,9 @@ public struct ManualPages {
         }.joined(separator: "\n")
     }
 
-    /// - Parameter headings: that of a section, and those within it.
+    /// The menu's links to one section.
+    ///
+    /// - Parameter headings: the section's own heading, followed by those within it.
     private static func navigation(to headings: [MarkdownPage.Link]) -> String {
         let links = headings.map { "<a href=\"#\($0.target)\">\($0.label)</a>" }.joined()
         guard headings.count > 1 else { return links }

@@ -1,4 +1,4 @@
-// The markup within a line.
+// Converts the markup within a line to HTML: code, bold text, links and pictures.
 extension MarkdownPage {
     mutating func spans(_ text: Text) -> String {
         var rest = text
@@ -30,6 +30,8 @@ extension MarkdownPage {
         }
     }
 
+    /// The HTML of a link. A link to another page of the manual loses its `.md`, and is recorded in
+    /// the current section for the menu.
     private mutating func link(_ label: String, to target: Text) -> String {
         var fragment = target
         let file = fragment.take { $0 != UInt8(ascii: "#") }.escaped

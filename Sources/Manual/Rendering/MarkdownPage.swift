@@ -4,7 +4,7 @@ public struct MarkdownPage {
     typealias Text = ArraySlice<UInt8>
 
     struct Link {
-        /// In HTML.
+        /// The link's text, as HTML.
         let label: String
         let target: String
     }
@@ -32,6 +32,7 @@ public struct MarkdownPage {
     private enum LineKind: Equatable {
         case blank, fence, indented, row, prose
         case heading(level: Int)
+        /// `list` is the HTML tag of the item's list: `ul` or `ol`.
         case item(list: String)
 
         init(_ line: Text) {
@@ -79,7 +80,8 @@ public struct MarkdownPage {
         return html
     }
 
-    /// Code blocks and tables get a `tabindex`, so that the keyboard can scroll them sideways.
+    /// The HTML of a code block. Code blocks and tables get a `tabindex`, so that the keyboard can
+    /// scroll them sideways.
     private static func code(_ lines: some Sequence<Text>, language: Text = []) -> String {
         let text = lines.map(\.escaped).joined(separator: "\n")
         let attribute = language.isEmpty ? "" : " data-language=\"\(language.escaped)\""
@@ -101,7 +103,8 @@ public struct MarkdownPage {
         return "<h\(level) id=\"\(id)\">\(label)</h\(level)>\n"
     }
 
-    /// Indented lines belong to the item, and may be any blocks.
+    /// Removes one item of a list from `lines`, and returns its HTML. The indented lines after its
+    /// first line belong to it, and may be any blocks.
     private mutating func item(_ lines: inout ArraySlice<Text>) -> String {
         let first = lines.removeFirst()
         let width = first.prefix { $0 != 0x20 }.count + 1
@@ -113,6 +116,7 @@ public struct MarkdownPage {
 
     private mutating func table(_ lines: ArraySlice<Text>) -> String {
         let rows = lines.map(Self.cells)
+        // The second row has only dashes. A colon at the end of its cell aligns the column right.
         let isRightAligned = rows.dropFirst().first?.map { $0.last == UInt8(ascii: ":") } ?? []
         var html = "<table>"
         for (index, row) in rows.enumerated() where index != 1 {
@@ -127,6 +131,7 @@ public struct MarkdownPage {
         return "<figure tabindex=0>\(html)</table></figure>\n"
     }
 
+    /// Splits a table's row at each `|` that has no backslash before it.
     private static func cells(of line: Text) -> [Text] {
         var cells: [Text] = []
         for part in line.trimmed.split(separator: UInt8(ascii: "|")) {
