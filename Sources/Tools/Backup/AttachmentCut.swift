@@ -5,12 +5,15 @@ import Messages
 
 /// Checks that a backup has every attachment that its messages and pictures use.
 ///
-/// A backup captures the groups one after the other, and one such set of states is a cut. A message
-/// that uses an attachment needs a claim on it, which is a reference in the attachment's group that
-/// keeps the file. A use without a claim has two possible causes. The owner may have deleted the
-/// upload, and then the cluster lacks the file too. Or the attachment's group was captured before
-/// the claim, and the message's group after the message. A second cut tells the two apart: a use
-/// that was in the first cut had been claimed before the second cut began.
+/// A backup captures the replica groups one after the other, and one such set of states is a *cut*.
+/// Each *use* of an attachment, by a message or as a picture, needs a *claim*: a reference in the
+/// message group that stores the attachment, which keeps the file from being deleted.
+///
+/// A use without a claim has two possible causes. The owner may have deleted the upload, and then
+/// the cluster lacks the file too. Or the attachment's group was captured before the claim, and the
+/// message's group after the message, and then the cut is incomplete. A second cut tells the two
+/// apart. A use that was already in the first cut had been claimed before the second cut began, so
+/// if its claim is missing there, the upload was deleted.
 ///
 /// Only a hash of each use and claim is kept, which takes 8 bytes.
 public struct AttachmentCut: Sendable {

@@ -1,18 +1,19 @@
 public import Base
 public import LogStorage
 
-/// Why a backup cannot be used, or not be continued.
+/// Why a backup cannot be restored, or cannot be replaced by a newer one.
 public enum BackupFailure: Error, Hashable, Sendable, CustomStringConvertible {
     case damaged(FileName, what: String)
     /// The bytes are as they were written, but this program cannot decode them.
     case undecodable(FileName, DecodeFailure)
     case otherCluster(found: String, expected: String)
-    /// The group does not continue the history that the backup has of it.
+    /// The cluster's group does not continue the history that the existing backup has of it. The
+    /// cluster may have lost data, so its state must not replace the backup.
     case otherHistory(ReplicaGroupID)
     /// The backup was made before the split that created this group, so it only has an ancestor.
     case beforeSplit(ReplicaGroupID)
     case lacksGroup(ReplicaGroupID)
-    /// The restored cluster cannot keep its attachments at this address.
+    /// The restored cluster cannot keep its attachments at this address in an S3 bucket.
     case prefix(String, reason: String)
 
     public var description: String {

@@ -13,10 +13,13 @@ public struct BackupGroups: Hashable, Sendable {
     public init?(_ messages: [GroupShare], accounts: [GroupShare] = []) {
         let first = PartitionMap.firstAccounts.shares
         let accounts = accounts.isEmpty ? first : accounts
+        // Whether the groups are of one kind, and together have each partition once. `divide`
+        // checks that against a parent with a lower id, so `g0` stands in for the parent.
         func divideAll(_ shares: [GroupShare], _ isOfKind: (ReplicaGroupID) -> Bool) -> Bool {
             shares.divide(GroupShare(GroupNumbers.coordination, partitions: .allPartitions))
                 && shares.allSatisfy { isOfKind($0.group) && !$0.partitions.isEmpty }
         }
+        // Apart from an unsplit `g1`, each membership group must come from a split.
         guard divideAll(messages, GroupNumbers.storesMessages),
             divideAll(accounts, GroupNumbers.storesAccounts),
             accounts == first || accounts.allSatisfy({ GroupNumbers.isSuccessor($0.group) })
@@ -24,6 +27,7 @@ public struct BackupGroups: Hashable, Sendable {
         self.init(valid: messages, accounts: accounts)
     }
 
+    /// Creates the value without checking the partitions.
     init(valid messages: [GroupShare], accounts: [GroupShare]) {
         self.accounts = PartitionMap(epoch: 1, shares: accounts)
         self.messages = PartitionMap(epoch: 1, shares: messages)

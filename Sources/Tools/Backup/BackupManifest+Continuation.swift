@@ -12,6 +12,9 @@ extension BackupManifest {
     /// Refuses a group whose history has restarted or gone back. This is an early check, before the
     /// group's state is downloaded. An unknown successor passes, because only its state names its
     /// ancestors.
+    ///
+    /// - Parameter lineage: the random number that all history files of the group share. A group
+    ///   that has begun anew has another.
     public func expectContinuation(
         of group: ReplicaGroupID, at index: LogIndex, lineage: UInt64
     ) throws(BackupFailure) {
@@ -44,14 +47,16 @@ extension BackupManifest {
     /// Returns this backup's entry for `group` or for an ancestor, if the history of `group`
     /// includes the state that this backup has saved; nil if it has another history.
     ///
-    /// A cluster that was rolled back to copies of its data directories begins no new timeline. So
-    /// the random stamps of the flushes are compared too.
+    /// Timelines show most losses. But a cluster that was rolled back to copies of its data
+    /// directories begins no new timeline. So `stamps` are compared too: each flush gets a random
+    /// number, its stamp, so two histories have different stamps from the point where they part.
     func group(continuedBy group: Group, timelines: Timelines, stamps: FlushStamps?) -> Group? {
         let history = KnownHistory(in: group.scope, through: group.flush, stamps: stamps)
         let own = Ancestor(group.share, lastIndex: group.index, lastFlush: group.flush)
-        let line = (group.descent?.ancestors ?? []) + [own]
+        // The group's ancestors and the group itself, each with the last log index that it has.
+        let chain = (group.descent?.ancestors ?? []) + [own]
         return groups.first { known in
-            guard line.contains(where: { $0.share == known.share && known.index <= $0.lastIndex }),
+            guard chain.contains(where: { $0.share == known.share && known.index <= $0.lastIndex }),
                 known.flush.number == 0 || known.flush.lineage == group.flush.lineage
             else { return false }
             if isPlanted(.otherTimelineOverwritten) { return true }

@@ -15,7 +15,9 @@ public struct BackupManifest: Hashable, Sendable {
     /// The state of one group, and the history files (runs) and attachment parts that it needs.
     public struct Group: Hashable, Sendable {
         public let id: ReplicaGroupID
+        /// The log index at which the state was captured.
         public let index: LogIndex
+        /// The group's last flush at that index.
         public let flush: HistoryFlush
         /// XXH64 of the state's file.
         let stateHash: UInt64
@@ -34,6 +36,7 @@ public struct BackupManifest: Hashable, Sendable {
         /// The group's ancestors by splits; nil for a group with which the cluster began.
         public internal(set) var descent: Descent?
 
+        /// The group's id with its partitions.
         var share: GroupShare { GroupShare(id, partitions: partitions) }
 
         init(_ share: GroupShare, at index: LogIndex, flush: HistoryFlush, state: Bytes) {
@@ -54,7 +57,9 @@ public struct BackupManifest: Hashable, Sendable {
                 made: "\(BackupManifest.statePrefix)\(id.digits)-\(HexDigits.encode(stateHash))")
         }
 
-        /// - Parameter bytes: those of `stateFile`.
+        /// Checks and decodes the group's saved state. The state machine's own bytes stay encoded.
+        ///
+        /// - Parameter bytes: the content of `stateFile`.
         func image(in bytes: Bytes) throws(BackupFailure) -> StateImage {
             guard bytes.count == stateBytes else {
                 throw .damaged(stateFile, what: "it has \(bytes.count) of \(stateBytes) bytes")
@@ -83,9 +88,10 @@ public struct BackupManifest: Hashable, Sendable {
     public static let file = FileName(made: "manifest")
     private static let statePrefix = "state-"
     private static let magic: UInt64 = 0x0A4B_4142_4B4F_4F52  // "ROOKBAK\n"
-    /// Each version adds something: 2 attachment parts, 3 timelines, 4 successors, 5 losses, and 6
-    /// the stamps of purges. A manifest is written in the oldest version from 2 on that can express
-    /// it, so that older programs can read it if possible.
+    /// Each version adds something: 2 attachment parts, 3 timelines, 4 the successors of splits, 5
+    /// lost files, and 6 the names of purged history files, which contain a random stamp. A
+    /// manifest is written in the oldest version from 2 on that can express it, so that older
+    /// programs can read it if possible.
     private static let newestVersion: UInt8 = 6
 
     public let cluster: String
@@ -209,6 +215,7 @@ public struct BackupManifest: Hashable, Sendable {
         } catch {
             throw .undecodable(Self.file, error)
         }
+        // Each kind of group must cover all partitions, in order.
         let layout = BackupGroups(
             messageGroups.map(\.share), accounts: membershipGroups.map(\.share))
         guard layout?.ids == groups.map(\.id),
@@ -227,6 +234,8 @@ public struct BackupManifest: Hashable, Sendable {
             var group = groups[index]
             if version > 1 { group.parts = try reader.readList() }
             if version > 2 { group.timeline = try reader.read() }
+            // Before version 4 the partitions are not stored. No group was split then, so they
+            // follow from the number of groups.
             group.partitions =
                 group.id == GroupNumbers.membership
                 ? .allPartitions
@@ -241,7 +250,7 @@ public struct BackupManifest: Hashable, Sendable {
             if version > 4 {
                 group.lostFlushes = try reader.readList { (reader) throws(DecodeFailure) in
                     let (first, last): (UInt64, UInt64) = try reader.readFields()
-                    try reader.expect(first <= last, "the lost seals \(first) to \(last)")
+                    try reader.expect(first <= last, "the lost flushes \(first) to \(last)")
                     return first...last
                 }
                 group.lostParts = try reader.readList()

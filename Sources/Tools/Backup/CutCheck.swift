@@ -33,18 +33,25 @@ public struct CutCheck: Sendable {
 
     private let groups: BackupGroups
     private let previous: BackupManifest?
+    /// For each message group, its chats with the versions of their members that the group may have
+    /// applied, according to the membership groups.
     private var expected: SortedMap<ReplicaGroupID, [(ChatID, ClosedRange<UInt64>)]> = SortedMap()
+    /// For each membership group, which cross-partition commands it has sent and received.
     private var cuts: [(group: ReplicaGroupID, cut: CrossPartitionCut)] = []
     private var histories: [(group: BackupManifest.Group, timelines: Timelines)] = []
+    /// For each message group, the random numbers that identify its flushes.
     private var stamps: SortedMap<ReplicaGroupID, FlushStamps> = SortedMap()
     public private(set) var mismatches: [Mismatch] = []
     public private(set) var crossPartitionMismatches: [CrossPartitionMismatch] = []
+    /// Checks that the states have the attachments that they use.
     public private(set) var attachments = AttachmentCut()
     /// The attachment parts that the backup's cluster kept only in a bucket.
     public private(set) var coldParts: [AttachmentPart] = []
     /// The newest format of the states.
     public private(set) var format: ClusterFormat = ClusterFormat.supported.lowerBound
+    /// The addresses under which the message groups keep attachments in an S3 bucket.
     private var buckets: [String] = []
+    /// Whether all states are in a format that can keep attachments in a bucket.
     private var canUseBucket = true
 
     public var usesBucket: Bool { !buckets.isEmpty }
@@ -91,10 +98,12 @@ public struct CutCheck: Sendable {
         }
     }
 
-    /// Why the added states may not go into the series that ends with this backup; nil if they may.
+    /// Why the added states may not join the series that ends with this backup; nil if they may. A
+    /// series is the successive backups of one cluster in a bucket, of which the older ones are
+    /// deleted.
     ///
     /// A restored cluster continues the history of its backup. But it may be a test restore that
-    /// runs beside the real cluster, whose backups it must not prune.
+    /// runs beside the real cluster, whose backups it must not delete.
     public func objection(toSeriesOf backup: BackupManifest) -> String? {
         for (group, timelines) in histories {
             guard
@@ -117,7 +126,8 @@ public struct CutCheck: Sendable {
         try messages(of: group, in: try group.image(in: state))?.lastFlush ?? .none
     }
 
-    /// The attachment prefix of the backup's cluster that equals `address` or contains it, if any.
+    /// The address under which the backup's cluster keeps attachments in a bucket, if that equals
+    /// `address` or contains it.
     public func attachmentPrefix(around address: String) -> String? {
         buckets.first { (address + "/").hasPrefix($0 + "/") }
     }
@@ -129,8 +139,9 @@ public struct CutCheck: Sendable {
             let reason = "the backup is from before format 5, so it has none in a bucket"
             throw .prefix(address, reason: reason + ". Omit --files")
         }
-        // A prefix inside that of the backup's cluster would look empty and without an owner, so
-        // `RestoredPrefix` could not detect it.
+        // A restore accepts only a prefix that is empty and that no cluster owns
+        // (`RestoredPrefix`). A prefix inside that of the backup's cluster would pass both tests,
+        // so it is refused here.
         guard let outer = buckets.first(where: { address.hasPrefix($0 + "/") }) else { return }
         throw .prefix(address, reason: "it is inside \(outer), which the backup's cluster uses")
     }

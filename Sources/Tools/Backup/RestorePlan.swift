@@ -16,7 +16,8 @@ import ZooKeeperWire
 /// restore, and the directories fit together. What must differ between two restores comes from the
 /// groups' first leaders, which begin timelines.
 public struct RestorePlan: Sendable {
-    private struct Seeded: Sendable {
+    /// A group whose snapshot was made, with what its voters' logs must say about it.
+    private struct FirstSnapshot: Sendable {
         let group: ReplicaGroupID
         let voters: [RaftMember]
         let index: LogIndex
@@ -24,16 +25,20 @@ public struct RestorePlan: Sendable {
 
     private static let term = Term(1)
 
+    /// The hash of the cluster's name.
     private let cluster: UInt64
     private let groups: [GroupPlan]
     /// A hash of all states so far, from which the ids of the replicas are derived.
     private var statesHash: UInt64 = 0
-    private var seeded: [Seeded] = []
-    /// The partitions of the groups so far, except `g1`, whose assignment names none.
+    private var firstSnapshots: [FirstSnapshot] = []
+    /// The partitions of the groups so far. An unsplit `g1` is left out, because it has all
+    /// partitions of accounts without an entry in the tables.
     private var shares: [GroupShare] = []
     /// The rules with the highest revision among the states so far.
     private var rules = MachineRules()
+    /// The address in an S3 bucket at which the new cluster keeps old attachments; nil for none.
     private let files: String?
+    /// For each message group, the attachment parts that go onto the disks and not into the bucket.
     private var local = SortedMap<ReplicaGroupID, [AttachmentPart]>()
 
     /// The attachment parts that must be copied to the prefix `files`, for all groups whose
@@ -90,7 +95,8 @@ public struct RestorePlan: Sendable {
             local[group.id] = machine.flushedContents.parts
             coldParts += machine.coldParts
         }
-        // A restored group needs timelines. Its leader proposes the newest rules later.
+        // A restored group needs timelines, so raise older rules to the first format that has them.
+        // Its leader proposes the newest rules later.
         if !image.rules.has(.timelines) {
             image.rules.version = MachineRules.newestVersion(in: Feature.timelines.format)
         }
@@ -120,7 +126,9 @@ public struct RestorePlan: Sendable {
         return seed(GroupNumbers.coordination, with: image, at: LogIndex(1))
     }
 
-    /// No assignment has a `parent`: all voters get their snapshots from the restore.
+    /// The znodes with which the coordination group begins: the partition maps, and each group's
+    /// voters. No group names a `parent` to split from, because all voters get their snapshots from
+    /// the restore.
     private var tables: [(path: ZnodePath, data: Bytes)] {
         let assignments = groups.map { group in
             var assignment = GroupAssignment(
@@ -143,6 +151,7 @@ public struct RestorePlan: Sendable {
             + assignments
     }
 
+    /// Makes a group's snapshot file, and derives the ids of its replicas from the states' hash.
     private mutating func seed(
         _ group: ReplicaGroupID, with image: StateImage, at index: LogIndex
     ) -> SnapshotFile {
@@ -153,7 +162,7 @@ public struct RestorePlan: Sendable {
             let id = XXH64.hash(UInt64(node.rawValue), seed: hash)
             return RaftMember(node: node, replica: ReplicaID(max(1, id)))
         }
-        seeded.append(Seeded(group: group, voters: members, index: index))
+        firstSnapshots.append(FirstSnapshot(group: group, voters: members, index: index))
         return SnapshotFile(
             format: image.rules.format, cluster: cluster, group: group, index: index,
             term: Self.term,
@@ -164,7 +173,7 @@ public struct RestorePlan: Sendable {
 
     /// The files of a node's log, which names its snapshots; none for a node without any.
     public func log(of node: NodeID) -> SortedMap<FileName, Bytes> {
-        let records = seeded.flatMap { seed -> [WriteAheadLogRecord] in
+        let records = firstSnapshots.flatMap { seed -> [WriteAheadLogRecord] in
             guard let member = seed.voters.first(where: { $0.node == node }) else { return [] }
             let file = SnapshotFile.name(group: seed.group, index: seed.index)
             return [
@@ -188,8 +197,9 @@ public struct RestorePlan: Sendable {
         var settings = LogStorageSettings()
         (settings.segmentBytes, settings.batchBytesMaximum) = (2 << 20, 1 << 20)
         let identity = LogIdentity(cluster: cluster, node: node, incarnation: Incarnation(1))
-        // The origin in the cluster id keeps out the nodes from before the restore, because they
-        // have another origin, or 0.
+        // The hash of the states becomes the `origin` in the new cluster id. That keeps out the
+        // nodes from before the restore, whose origin is another hash, or 0 if they were never
+        // restored.
         return WriteAheadLog.begin(
             StoredFiles(), identity: identity, settings: settings,
             format: Feature.clusterID.format,

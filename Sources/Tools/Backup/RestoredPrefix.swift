@@ -1,11 +1,12 @@
 public import Base
 
-/// Copies the attachment parts that a backup's cluster kept in a bucket into the prefix that the
-/// restored cluster will own.
+/// Copies the attachment parts that a backup's cluster kept in an S3 bucket to where the restored
+/// cluster will keep them: under a new *prefix* of keys.
 ///
-/// - The prefix must be empty, or have the marker of the same backup. So a restore can be retried,
-///   and can run on several machines at once: all write the same bytes under the same keys.
-/// - Each batch first checks that no cluster owns the prefix. Nothing is ever deleted.
+/// - The restore first writes a *marker*, an object that names the backup. The prefix must be
+///   empty, or have the marker of the same backup. So a restore can be retried, and can run on
+///   several machines at once: all write the same bytes under the same keys.
+/// - Each batch first checks that no running cluster owns the prefix. Nothing is ever deleted.
 /// - A part counts as copied only after it was read back intact.
 public struct RestoredPrefix: Sendable {
     /// Performs the requests in any order, and returns their results in the order of the requests.
@@ -36,6 +37,7 @@ public struct RestoredPrefix: Sendable {
         guard try read([Self.markerKey], perform) == [.bytes(marker)] else {
             throw reservedByAnother
         }
+        // Write the marker once more, to test whether the server honours conditional writes.
         if try results(of: [write], perform) != [.exists] { try reserveByListing(perform) }
     }
 
@@ -60,6 +62,7 @@ public struct RestoredPrefix: Sendable {
         throw refusal("the server has accepted \(lost.part.objectKey), but does not return it")
     }
 
+    /// The parts whose objects are missing, or have other bytes.
     private func absent(
         among parts: [(part: AttachmentPart, bytes: Bytes)], _ perform: Perform
     ) throws -> [(part: AttachmentPart, bytes: Bytes)] {
@@ -68,7 +71,7 @@ public struct RestoredPrefix: Sendable {
             .map(\.0)
     }
 
-    /// Fails if a cluster has claimed the prefix.
+    /// Reads the objects. Throws if a cluster owns the prefix, which the object `owner` shows.
     private func read(_ keys: [String], _ perform: Perform) throws -> [ObjectResult] {
         let reads = (keys + [ObjectRequest.ownerKey]).map { ObjectRequest.Action.read(key: $0) }
         let found = try results(of: reads, perform)

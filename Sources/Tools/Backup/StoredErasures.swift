@@ -3,11 +3,13 @@ import Membership
 import Messages
 import Placement
 
-/// All that was ever deleted or erased in one group of a backup.
+/// All that was ever deleted or erased in one replica group of a backup. After an older backup was
+/// restored, an operator can repeat these deletions.
 public struct StoredErasures: Sendable {
     public private(set) var deletedAccounts: [UserID] = []
     public private(set) var erasedUsers: [UserID] = []
-    /// The deleted messages. `DeletedMessage` explains the fields.
+    /// The deleted messages, with `seq` 0 for a whole chat. Each was written no later than
+    /// `notAfter`, which tells it from a newer message that has its `seq` after a restore.
     public private(set) var messages: [(chat: ChatID, seq: SequenceNumber, notAfter: WallTime)] = []
 
     /// - Parameter state: the bytes of the group's `stateFile`.

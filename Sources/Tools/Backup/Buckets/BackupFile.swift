@@ -17,8 +17,8 @@ public struct BackupFile: Hashable, Sendable {
 
     public init(_ part: AttachmentPart) { self.init(part.file, bytes: part.range.count) }
 
-    /// Whether this is the name of a history file or an attachment part. Later backups may need the
-    /// same file.
+    /// Whether this is the name of a history file or an attachment part. Unlike a state, such a
+    /// file never changes, so later backups may need it too.
     public static func isHistory(_ name: String) -> Bool {
         FileName(name).map { RunName($0) != nil || AttachmentPart($0) != nil } == true
     }
@@ -34,7 +34,7 @@ extension BackupManifest.Group {
 }
 
 extension BackupManifest {
-    /// Each file once.
+    /// All files of the backup except the manifest, each once.
     public var contents: [BackupFile] { statesAndRuns + parts.map(BackupFile.init) }
 
     var statesAndRuns: [BackupFile] { groups.map(\.state) + runs.map(BackupFile.init) }

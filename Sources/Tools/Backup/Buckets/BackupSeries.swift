@@ -3,15 +3,18 @@ import HistoryStorage
 import LogStorage
 import Replication
 
-/// The backups of one history of a cluster. They share their files, in one folder of a bucket.
+/// A *series*: the successive backups of one cluster in an S3 bucket. They share their files in one
+/// folder, and each has its own manifest, which lists its files. A cluster begins a new series if
+/// it does not continue the history of the last backup, as after a restore.
 public struct BackupSeries: Hashable, Sendable {
-    /// The largest state that `restoreTime` reads into memory, since it only serves to describe the
-    /// series.
+    /// The largest state that `restoreTime` reads into memory. It skips larger ones, because its
+    /// result is only shown to the operator.
     private static let stateBytesMaximum = 256 << 20
 
     /// A cluster reserves a new series with an object whose name is this prefix and its cluster id.
     public static let reservationPrefix = "begun-by-"
 
+    /// The name of the series' folder: the time at which the series began.
     public let name: TimeName
     /// The series' backups, the oldest first. Empty if the first backup was interrupted.
     public let backups: [TimeName]
@@ -108,7 +111,9 @@ public struct SeriesListing: Sendable {
     /// The attachment parts whose objects have the right size. There can be many millions, so they
     /// are kept as numbers and not as names.
     fileprivate(set) var parts = Set<AttachmentPart>()
+    /// The parts that were written so recently that an interrupted backup may still need them.
     fileprivate(set) var recentParts = Set<AttachmentPart>()
+    /// The parts in an archive storage class, from which a restore cannot read.
     fileprivate var archivedParts = Set<AttachmentPart>()
     /// All other objects, by their names within the series.
     fileprivate(set) var objects: SortedMap<String, StoredObject> = SortedMap()
@@ -118,10 +123,12 @@ public struct SeriesListing: Sendable {
     /// The backups that have a manifest, the oldest first.
     var backups: [TimeName] { objects.keys.compactMap { TimeName(manifest: $0) } }
 
+    /// The names of the objects with which clusters have reserved the series.
     var reservations: [String] {
         objects.keys.filter { $0.hasPrefix(BackupSeries.reservationPrefix) }
     }
 
+    /// Whether the series has the file with the right size.
     public func has(_ file: BackupFile) -> Bool {
         AttachmentPart(file.name).map(parts.contains)
             ?? (objects[file.name.text]?.bytes == file.bytes)

@@ -31,8 +31,10 @@ public protocol ObjectStore {
     /// Whether the object has the same bytes in this range as the local file.
     func matches(_ key: String, fileAt path: String, in range: Range<Int>) throws -> Bool
     func write(_ bytes: Bytes, to key: String) throws
-    /// The upload may still run when this returns, and any later call may throw its failure.
+    /// Begins to upload a local file. The upload may still run when this returns, and any later
+    /// call may throw its failure.
     func startUpload(fileAt path: String, to key: String) throws
+    /// Waits for all uploads that were begun.
     func finishUploads() throws
     /// Deletes these objects at the same time. A missing object is no failure.
     func delete(_ keys: [String]) throws

@@ -1,16 +1,19 @@
 public import LogStorage
 
-/// Why a backup cannot be added to a bucket, or not be read from it.
+/// Why a backup cannot be added to an S3 bucket, or not be read from it. In a bucket, the
+/// successive backups of a cluster share one folder, and form a *series*.
 public enum SeriesFailure: Error, Hashable, Sendable, CustomStringConvertible {
     /// The bucket has a series or a backup with this time, which is not in the past.
     case later(TimeName)
+    /// Another backup of the cluster has begun.
     case superseded
     /// No node confirms that this is the cluster's only backup.
     case unconfirmed
-    /// Another process has written a backup or a reservation into the series that this backup
-    /// began.
+    /// Another process has written a backup into the series that this backup began, or has reserved
+    /// that series for its own cluster.
     case taken(TimeName)
     case missing(FileName)
+    /// The file is in a storage class from which a restore cannot read.
     case archived(FileName)
     /// A manifest that a listing has just shown does not exist.
     case vanished(key: String)

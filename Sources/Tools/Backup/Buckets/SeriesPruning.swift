@@ -2,20 +2,24 @@ public import Base
 import HistoryStorage
 import LogStorage
 
-/// Deletes the older backups of a series, and the files that no backup needs.
+/// Deletes the older backups of a series, and the files that no backup needs. A *series* is the
+/// successive backups of one cluster in an S3 bucket. They share their files, and each has a
+/// manifest that lists those it needs.
 ///
 /// - Manifests are deleted before files, so each backup that is listed stays complete.
-/// - A backup stays unless the newest backup `mayReplace` it.
+/// - An old backup stays if the newest backup lacks files and so may not replace it
+///   (`BackupManifest.mayReplace`).
 /// - Before each batch of deletions, the nodes confirm that no other backup has begun, since that
 ///   backup could reuse the files.
-/// - Objects whose names are not those of a backup's files stay. A reservation is deleted with the
-///   files of a series that never got a backup.
+/// - Objects whose names are not those of a backup's files stay. The exception is the object with
+///   which a cluster has reserved a series that never got a backup.
 public struct SeriesPruning<Store: ObjectStore> {
     /// How long files that no manifest names are kept, so that an interrupted backup can be retried
     /// without uploading them again.
     private static var graceMilliseconds: Int64 { 7 * 86_400_000 }
 
     private let store: Store
+    /// Files written since this time, in ISO 8601, are kept even if no manifest names them.
     private let graceStart: String
 
     public private(set) var deletedBackupsCount = 0
@@ -32,6 +36,9 @@ public struct SeriesPruning<Store: ObjectStore> {
 
     /// Prunes the series that got a new backup. Other series are only cleaned up if they have no
     /// backup, so a cluster that began empty by mistake deletes no good backup.
+    ///
+    /// - Parameter standing: asks the nodes whether this is still the cluster's only running
+    ///   backup.
     public mutating func prune(
         _ writer: SeriesWriter<Store>, keeping count: Int, standing: () throws -> BackupStanding
     ) throws {
@@ -49,6 +56,7 @@ public struct SeriesPruning<Store: ObjectStore> {
     ) throws {
         var old = listing.backups.dropLast(count)
         var newest: BackupManifest?
+        // `needed` has the files of the backups that stay, and `released` those of deleted backups.
         var (needed, released) = (NamedFiles(), NamedFiles())
         for backup in listing.backups.suffix(count) {
             guard let manifest = try series.manifest(of: backup, in: store) else {

@@ -12,10 +12,12 @@ public enum BackupStanding: Hashable, Sendable {
     case unknown
 }
 
-/// Adds one backup to a bucket.
+/// Adds one backup to an S3 bucket. The successive backups of a cluster form a *series*: they share
+/// their files in one folder, and each has a manifest that lists the files it needs.
 ///
 /// - The manifest is written last, and only if a listing shows all its files.
-/// - Files are reused only within a series, and a series has one history of one cluster.
+/// - Files are reused only within a series. A cluster that does not continue the history of a
+///   series' last backup, as after a restore, begins a new series.
 public struct SeriesWriter<Store: ObjectStore> {
     /// The limit of S3 for one PUT.
     public static var fileBytesMaximum: Int { 5 << 30 }
@@ -24,14 +26,17 @@ public struct SeriesWriter<Store: ObjectStore> {
     private static var comparedBytes: Int { 1 << 10 }
 
     private let store: Store
+    /// All series in the bucket, the oldest first.
     private let all: [BackupSeries]
     private let now: TimeName
+    /// Pruning keeps files written since this time, even if no manifest names them.
     private let graceStart: String
     private let cluster: String
-    /// The name of this cluster's reservation; nil in a format without cluster ids.
+    /// The name of the object with which this cluster reserves a new series; nil in a cluster
+    /// format without cluster ids.
     private let reservation: String?
     private var isReserved = false
-    /// The series with backups that were not tried yet, the oldest first.
+    /// The series that have backups and that this backup may still continue, the oldest first.
     private var candidates: [BackupSeries]
     /// Why the new backup cannot continue the newest backup in the bucket.
     private var firstObjection: String?
@@ -44,6 +49,7 @@ public struct SeriesWriter<Store: ObjectStore> {
     public private(set) var series: BackupSeries
     /// The series' last backup, which the new backup must continue; nil in a new series.
     public private(set) var previous: BackupManifest?
+    /// The files whose uploads this backup has begun.
     public private(set) var sent: [BackupFile] = []
 
     /// Nil if a series is continued, or if the bucket has no backup.
@@ -125,7 +131,7 @@ public struct SeriesWriter<Store: ObjectStore> {
         isReserved = true
     }
 
-    /// Whether the backup can name the file without a `send`.
+    /// Whether the series is known to have the file, so that it need not be passed to `send`.
     public func has(_ file: BackupFile) -> Bool {
         // The names of states and attachment parts contain a hash of their bytes, so the listing is
         // enough for them. The name of a history file does not.
@@ -154,9 +160,10 @@ public struct SeriesWriter<Store: ObjectStore> {
         return isNeeded
     }
 
-    /// The keys of the oldest state or history file, and of the oldest attachment part, that this
-    /// backup reuses from earlier backups. A lifecycle rule archives these first, and a listing
-    /// does not always show that.
+    /// The keys of two objects that this backup reuses from earlier backups: the oldest state or
+    /// history file, and the oldest attachment part. The caller can try to read them. If a
+    /// lifecycle rule of the bucket archives objects, it takes these first, and a listing does not
+    /// always show that.
     public func oldestReusedKeys(of manifest: BackupManifest) -> [String] {
         let written = { (file: BackupFile) in listing.objects[file.name.text]?.modified }
         let run = manifest.statesAndRuns.compactMap { file in written(file).map { ($0, file) } }
@@ -169,9 +176,11 @@ public struct SeriesWriter<Store: ObjectStore> {
 
     /// Writes the manifest, which completes the backup, and returns the backup's name.
     ///
-    /// A backup that began later does not know this backup, and may prune its files. So the check
-    /// is repeated after the manifest is written. Each backup that begins after that check finds
-    /// the manifest.
+    /// It first checks that all files are there and that no other backup has begun. A backup that
+    /// begins just after that does not know this backup, and may prune its files. So the check is
+    /// repeated after the manifest is written. Each backup that begins later finds the manifest.
+    ///
+    /// - Parameter standing: asks the nodes whether another backup has begun.
     public mutating func publish(
         _ manifest: BackupManifest, standing: () throws -> BackupStanding
     ) throws -> TimeName {

@@ -1,9 +1,11 @@
 public import Base
 
-/// A time as the name of a series or of a backup, such as `20260302T090000.000Z`.
+/// A time such as `20260302T090000.000Z`, as the name of a backup in a bucket, or of the folder
+/// that a series of backups shares.
 ///
 /// It has no colons, so that a copy of a bucket fits all file systems.
 public struct TimeName: Hashable, Comparable, Sendable, CustomStringConvertible {
+    /// The form of such a name, with 0 for any digit.
     private static let shape = "00000000T000000.000Z"
     static let manifestPrefix = "manifest-"
 
