@@ -1,6 +1,7 @@
 import ChatClient
 
-/// Answers each message in a direct chat, and in a group those that mention it.
+/// The demo's bot. It answers each message in a direct chat, and in a group chat the messages that
+/// mention it.
 struct DemoBot {
     static let greeting = "Hello! I am a bot. Write to me, or mention me in a group, and I answer."
 
@@ -32,14 +33,17 @@ struct DemoBot {
         // Two bots would answer each other for ever.
         guard try await !client.profile(of: message.from).isBot else { return }
         let number = message.seq.rawValue
+        // In a direct chat, the bot's greeting is entry 2, and each question with its answer takes
+        // two more. So each answer has the next tip.
         let tip = Self.tips[Int((number - 2) / 2) % Self.tips.count]
         let text = "That is entry \(number) of this chat, on every device. \(tip)"
         try await stream(text, answering: message)
         try await client.answerOnce(message, with: OutgoingMessage(text, replyTo: message.seq))
     }
 
-    /// Shows the text a few words at a time, as a language model would. The text is short, so each
-    /// signal has all of it so far, as piece 0.
+    /// Shows the text a few words at a time, as a language model would. It sends signals, which
+    /// reach the connected devices and are not stored. A long text could be sent in numbered
+    /// pieces. This one is short, so each signal has all of it so far, as piece 0.
     private func stream(_ text: String, answering message: ChatMessage) async throws {
         let id = try client.answerID(for: message)
         let words = text.split(separator: " ")

@@ -13,10 +13,12 @@ enum Lighthouse {
     }
 
     static let (width, height) = (720, 450)
+    /// Rows of the horizon and of the island's shore, and the column of the tower's middle.
     private static let (horizon, shore, towerColumn) = (300, 370, 470)
 
     static func png() -> [UInt8] {
         var picture = PalettePicture(width: width, height: height)
+        // Paints each row `reach(row)` pixels to the left and to the right of `column`.
         func fill(_ paint: Paint, _ rows: Range<Int>, around column: Int, reach: (Int) -> Int) {
             for row in rows {
                 let columns = column - reach(row)..<column + reach(row)

@@ -1,7 +1,7 @@
 /// A picture of up to 256 colours, which it writes as a PNG without compression.
 struct PalettePicture {
     private static let signature: [UInt8] = [0x89, 0x50, 0x4E, 0x47, 0x0D, 0x0A, 0x1A, 0x0A]
-    /// For CRC-32.
+    /// The lookup table of CRC-32, with which each chunk of a PNG ends.
     private static let remainders: [UInt32] = (UInt32(0)..<256).map { byte in
         (0..<8).reduce(byte) { (rest: UInt32, _: Int) in (rest >> 1) ^ ((rest & 1) * 0xEDB8_8320) }
     }
@@ -34,7 +34,8 @@ struct PalettePicture {
         return file + Self.chunk("IEND", [])
     }
 
-    /// One stored block for each row, and the Adler-32 checksum of all rows.
+    /// The pixels as a zlib stream (RFC 1950): a header, one uncompressed block for each row, and
+    /// the Adler-32 checksum of all rows.
     private var zlibStream: [UInt8] {
         var stream: [UInt8] = [0x78, 0x01]
         var (low, high): (UInt32, UInt32) = (1, 0)
@@ -42,6 +43,8 @@ struct PalettePicture {
             // The first byte says that the row has no filter.
             let line = [0] + row
             let length = [UInt8(line.count & 255), UInt8(line.count >> 8)]
+            // A block has a flag for the last block, its length, the complement of that, and its
+            // bytes.
             stream.append(number == rows.count - 1 ? 1 : 0)
             stream += length + length.map { ~$0 }
             stream += line

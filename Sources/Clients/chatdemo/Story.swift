@@ -7,6 +7,7 @@ enum Story {
         case yuki = "Yuki Brandt"
         case idris = "Idris Vale"
 
+        /// The name for the log-in, such as `mara.lind`.
         var name: String { rawValue.lowercased().split(separator: " ").joined(separator: ".") }
     }
 
@@ -24,8 +25,9 @@ enum Story {
     struct Chat {
         /// Nil for a direct chat.
         var title: String?
-        /// The first one creates the chat.
+        /// The first member creates the chat.
         var members: [Person]
+        /// How long before the demo's first start the chat began.
         var ageHours: Int64
         /// Nil if messages do not expire.
         var expirySeconds: Int64?

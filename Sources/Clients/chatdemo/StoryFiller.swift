@@ -1,8 +1,8 @@
 import ChatClient
 import Glibc
 
-/// Stores the demo's people and chats with a server key. They have external ids, so running the
-/// demo again finds them and adds nothing.
+/// Stores the demo's people and chats with a server key. Each gets an `external` id, which the
+/// caller chooses. So running the demo again finds them, and adds nothing.
 struct StoryFiller {
     private static let minuteMilliseconds: Int64 = 60_000
 
@@ -43,6 +43,7 @@ struct StoryFiller {
             "POST", "/v1/chats", json: String(decoding: request.encoded().array, as: UTF8.self),
             onBehalfOf: users[chat.members[0]])
         let created = try ConversationAnswer(decoding: Bytes(answer))
+        // A chat that has more than its first entry was filled by an earlier run.
         guard created.seq.rawValue == 1 else { return }
         if let seconds = chat.expirySeconds {
             do throws(ChatClientFailure) {
@@ -61,8 +62,8 @@ struct StoryFiller {
         for item in result.items { _ = try item.seq.get() }
     }
 
-    /// Sends each person a greeting. Imported messages count as read, so it is their one unread
-    /// message.
+    /// Sends each person a greeting from the bot. Imported messages count as read, so the greeting
+    /// is that person's only unread message.
     func greetEverybody() async throws(ChatClientFailure) {
         for user in users.values {
             let chat = try await client.openChat(with: user)

@@ -1,6 +1,7 @@
 import Glibc
 
-/// Control characters in other people's texts must not reach the terminal.
+/// Prints a line. It replaces control characters with spaces, because other people's texts must not
+/// control the terminal.
 func show(_ text: String, on file: Int32 = STDOUT_FILENO) {
     let scalars = text.unicodeScalars.map { $0.properties.generalCategory == .control ? " " : $0 }
     let line = String(String.UnicodeScalarView(scalars)) + "\n"
