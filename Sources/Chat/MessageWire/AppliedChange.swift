@@ -7,15 +7,17 @@ public enum AppliedChange: Hashable, Sendable {
     /// The entry at `seq` was added to a chat. `readers` are the members as of that entry, in
     /// order. `removed` can read nothing from this entry on.
     case appended(chat: ChatID, seq: SequenceNumber, readers: [UserID], removed: UserID?)
-    /// A user's positions moved forward to these values, and `left` is what remains unread. If
-    /// `hasReceipt` is false, the other members learn of the move from the `receipts` of the same
-    /// command.
+    /// A user's delivered or read position moved forward to these values, and `left` is what
+    /// remains unread. If `hasReceipt` is false, the other members learn of the move from the
+    /// effect `receipts` of the same command.
     case marked(Mark, left: UnreadCounts, hasReceipt: Bool)
     /// All positions that one command has moved in a large chat.
     case receipts(chat: ChatID, [Mark])
+    /// Some members' unread counts or read positions in a thread have changed.
     case threadChanged(ThreadUpdate)
     /// A deletion, an erasure or an edit of mentions may have lowered the unread counts of these
-    /// members. Their positions have not moved, and nothing is streamed. `author` is nil for an
+    /// members. The marks name the members and their read positions, which have not moved. Nothing
+    /// is sent to devices. `author` has written the deleted or edited message, and is nil for an
     /// erasure.
     case retracted([Mark], author: UserID?)
     /// A member has written in a chat or read a group chat for the first time. If the chat was a

@@ -1,13 +1,13 @@
 public import Base
 
-/// The chats of one message group that its leader has counted in the unread total on a user's app
-/// icon.
+/// One message group's share in a user's badge, the unread total on the app's icon: the chats that
+/// the group's leader has counted. The badge may need a correction when one of these chats changes.
 public struct BadgeShare: Hashable, Sendable {
     public let user: UserID
     public let chats: [ChatID]
-    /// The chats, and the senders in `blocked`, that the total has left out. Both lists are
-    /// ascending.
+    /// The chats that the total has left out, ascending.
     public let uncounted: [ChatID]
+    /// The blocked senders whose messages the total has left out, ascending.
     public let blocked: [UserID]
 
     public init(of shown: ShownChats, chats: [ChatID]) {

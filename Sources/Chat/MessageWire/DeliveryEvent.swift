@@ -1,18 +1,20 @@
 public import Base
 
-/// An `AppliedChange` with everything that its readers see. The group's leader streams it to the
-/// subscribers.
+/// Something that has happened in a chat, with everything that the members' devices are told of it.
+/// The message group's leader makes it from an `AppliedChange`, and streams it to the nodes on
+/// which these members are connected.
 public enum DeliveryEvent: Hashable, Sendable {
     /// `entry` was added to a chat. `readers` are the members as of that entry, in order. `removed`
     /// can read nothing from this entry on.
     case appended(chat: ChatID, entry: ChatEntry, readers: [UserID], removed: UserID?)
     /// A user's positions moved forward to these values, and `left` is what remains unread.
-    /// `others` are the other members who get a receipt, of `membersCount` in all.
+    /// `others` are the other members who get a receipt. `membersCount` is the size of the chat, or
+    /// 0 without such members.
     case marked(
         Mark, left: UnreadCounts = UnreadCounts(), others: [UserID] = [], membersCount: UInt16 = 0)
     case threadChanged(ThreadUpdate)
-    /// Positions in one large chat moved forward. `readers` are the members who get receipts, of
-    /// `membersCount` in all.
+    /// Positions in one large chat moved forward. `readers` are the members who get receipts, and
+    /// `membersCount` is the size of the chat.
     case receipts([Mark], readers: [UserID], membersCount: UInt16)
     /// The chat was deleted, and these users were its members.
     case deleted(chat: ChatID, members: [UserID])
@@ -33,6 +35,8 @@ extension DeliveryEvent {
 }
 
 extension ByteReader {
+    /// Reads a list of users. If it equals `known`, it returns that array, which saves an
+    /// allocation.
     fileprivate mutating func readUsers(probably known: [UserID]) throws(DecodeFailure) -> [UserID]
     {
         var ahead = self

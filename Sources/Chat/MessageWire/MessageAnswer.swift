@@ -3,14 +3,19 @@ public import ChatTypes
 
 /// The answer to a `MessageQuery`.
 public enum MessageAnswer: Hashable, Sendable {
+    /// `head` is the `seq` of the chat's newest entry.
     case page(entries: [EncodedEntry], head: SequenceNumber)
-    /// Answers `heads`, as of log index `index`.
+    /// Answers the query `heads` with the rows of the named chats, as of log index `index`.
     case heads(index: LogIndex, [ChatHead])
+    /// `version` counts the changes of the chat's members and settings.
     case members(version: UInt64, [ChatMember])
-    /// Takes the place of `members` if some members are silenced.
+    /// Takes the place of `members` if a moderator has silenced some members, so that they may not
+    /// write.
     case silencedMembers(SilencedMembers)
     case positions([MemberPositions])
     case description(ChatDescription)
+    /// The group's totals. `remembered` counts the messages since the last flush, whose client ids
+    /// are in memory.
     case counts(chats: UInt64, entries: UInt64, remembered: UInt64)
     case refused(MessageRefusal)
     /// Rows of a chat list as of log index `index`, the newest first. If `isDone` is false, there
@@ -18,29 +23,39 @@ public enum MessageAnswer: Hashable, Sendable {
     case list(index: LogIndex, [ChatHead], isDone: Bool, totals: UnreadTotals = UnreadTotals())
     /// In order of their chats. If `isDone` is false, chats with higher ids have updates too.
     case updates([ChatUpdate], isDone: Bool)
-    /// Ascending.
+    /// The members who get a transient notice, such as typing. Ascending.
     case recipients([UserID])
+    /// The first entry that the user may read, and the chat's digest before it.
     case start(SequenceNumber, digestBefore: UInt64)
+    /// Answers `search`.
     case found(SearchPage)
-    /// In the order of the query.
+    /// The unread totals of each user, in the order of the query.
     case totals([UnreadTotals])
+    /// The entries that a hook has not processed yet.
     case backlog([ChatSpan])
-    /// In the order of the query. The answer may stop before the end of the query.
+    /// The entries of the spans, in the order of the query. The answer may stop before the end of
+    /// the query.
     case entries([FoundEntry])
+    /// The members who may need a notification, each with an unread message.
     case unread([UnreadMessage])
     case attachment(AttachmentAnswer)
+    /// Answers `survey` with hashes of the chats' members and settings.
     case surveyed(SurveyedChats)
     /// Like `list`, with the timeline to which `index` belongs. It is used if the query asks for
-    /// whole rows, or if clients' cursors must name the timeline.
+    /// rows with all their `RowDetails`, or if clients' cursors must name the timeline.
     case listIn(TimelineID, index: LogIndex, [ChatHead], isDone: Bool, totals: UnreadTotals)
-    /// In the order of the query, with nil where no notification is due. The answer may stop before
-    /// the end of the query.
+    /// The message that each notification shows, in the order of the query, with nil where no
+    /// notification is due. The answer may stop before the end of the query.
     case notices([NoticeMessage?])
+    /// The copy of a message for an abuse report.
     case reported(ReportedEntry)
+    /// A page of one user's entries, for an export.
     case authored(AuthoredPage)
-    /// The newest first.
+    /// The MLS welcomes or GroupInfos with which a device joins an encrypted chat, the newest
+    /// first.
     case welcomes([ReceivedWelcome])
     case threads(FoundThreads)
+    /// The messages and reactions of one user that a moderator can remove.
     case removals(FoundRemovals)
     /// Nil if the chat would add the post. Otherwise a refusal or, for a retry, the reply to the
     /// first attempt.
@@ -52,13 +67,19 @@ public struct ChatHead: Hashable, Sendable {
     public var chat: ChatID
     public var kind: ChatKind
     public var title: String
+    /// The `seq` of the chat's newest entry.
     public var head: SequenceNumber
+    /// The number of messages in the chat.
     public var ord: UInt64
+    /// The user's read position.
     public var read: SequenceNumber
+    /// The number of unread messages after `read`.
     public var unread: UInt64
+    /// The chat's newest entry.
     public var encodedLast: EncodedEntry?
+    /// The number of changes of the chat's members and settings.
     public var membersVersion: UInt64
-    /// Only in the answer `list`.
+    /// Only the answers `list` and `listIn` have the details.
     public var details: RowDetails?
 
     public var last: ChatEntry? {
@@ -223,6 +244,9 @@ extension MessageAnswer: ByteCodable {
 }
 
 extension ByteWriter {
+    /// Writes the rows of a chat list.
+    ///
+    /// - Parameter areWhole: whether to include the two details that nodes of format 2 cannot read.
     fileprivate mutating func writeRows(_ heads: [ChatHead], areWhole: Bool = false) {
         expect(heads.count * 384)
         writeList(heads) { writer, head in

@@ -12,7 +12,8 @@ extension MessageCommand {
         case .post(let post): post.isRepeatable
         case .attachment(let command): command.isRepeatable
         case .expiry(let command): command.isRepeatable
-        // Versions and source ids identify a retry.
+        // A retry is recognised by the change's version, or by the entries' ids in the system from
+        // which they are imported.
         case .change, .importEntries: true
         // No command undoes these.
         case .mark, .moveHook, .erase, .purge: true
@@ -38,8 +39,9 @@ extension AttachmentCommand {
         switch self {
         // Ids are random, so a late retry brings back at most an empty upload.
         case .create, .append, .delete: true
-        // At worst, a late retry keeps an attachment until the leader next checks its claims. It
-        // ends no later claim, and no hold of another call.
+        // Claims and holds are references that keep an attachment alive. At worst, a late retry
+        // keeps an attachment until the leader next checks for unused claims. It ends no later
+        // claim, and no hold of another call.
         case .claim, .release, .hold, .withdraw: true
         // `turnOn` and `turnOff` undo each other, and so do the steps `copied` and `recopy`.
         case .bucket: false
@@ -51,8 +53,9 @@ extension ExpiryCommand {
     fileprivate var isRepeatable: Bool {
         switch self {
         case .tick, .purge, .purgeExpired, .date, .releaseFiles, .forgetDeletedChats: true
-        // A late retry would accept a later jump of the clocks, or forget attachments that a later
-        // purge has listed again.
+        // With `acceptTime`, an operator confirms one jump of the clocks, and a late retry would
+        // confirm a later jump too. `forgetFiles` takes attachments off the list of those to
+        // release, and a late retry would take them off after a later purge has listed them again.
         case .acceptTime, .forgetFiles: false
         }
     }

@@ -2,16 +2,18 @@ public import Base
 public import ChatTypes
 
 /// A command for a message group. The tags 5, 6 and 97 are reserved for what the leader itself adds
-/// to the log: flushes and `Findings`.
+/// to the log: flushes, and the `Findings` that it has read in history files for a command.
 public enum MessageCommand: Hashable, Sendable {
     /// A member sends a message, an edit, a deletion, a reaction or a pin.
     case post(Post)
     /// A change from the outbox of `Membership`. A retry changes nothing.
     case change(MembershipChange)
-    /// Moves positions of several users forward.
+    /// Moves the delivered and read positions of several users forward.
     case mark([Mark])
-    /// Records that a hook's reader, which consumes the entries of all chats, is done with these
-    /// entries. The first such command registers the reader.
+    /// Records that a reader is done with the entries `past`. A reader is a named consumer of the
+    /// entries of all chats, such as a hook or the sender of push notifications. The first such
+    /// command registers the reader. `postponed` names the members whose notifications it has put
+    /// off.
     case moveHook(reader: Bytes, past: [ChatSpan], postponed: [Postponement] = [])
     case importEntries(EntryImport)
     indirect case attachment(AttachmentCommand)
@@ -20,6 +22,7 @@ public enum MessageCommand: Hashable, Sendable {
     /// Removes deleted and erased texts from the history files.
     case purge
     indirect case expiry(ExpiryCommand)
+    /// A member follows or unfollows a thread.
     case follow(Following)
 }
 
@@ -41,11 +44,14 @@ extension MessageCommand {
 
 extension MessageCommand: ByteCodable {
     public static let postTag: UInt8 = 0
+    /// The tag of a post that names its sender's previous message in `Post.follows`.
     public static let followingPostTag: UInt8 = 3
     private static let attachmentTag: UInt8 = 9
-    /// This tag stands before the tag of a post with `limitsSeenToColumn`.
+    /// This tag stands before the tag of a post whose `seen` moves the read position only in the
+    /// post's own thread, or only in the main conversation.
     private static let seenInReadScopeTag: UInt8 = 128
-    /// This tag stands before all other tags of a post with `hasDerivedID`.
+    /// This tag stands before all other tags of a post whose client id a gateway has derived from
+    /// an `Idempotency-Key`.
     private static let derivedIDTag: UInt8 = 251
 
     /// Whether an encoded command adds bytes to an attachment.
@@ -130,6 +136,8 @@ extension MessageCommand: ByteCodable {
         return post
     }
 
+    /// Reads a post with `MessageExtras`. The tag is 96 if it has the fields that format 3 has
+    /// added, and 7 otherwise.
     private static func readPost(
         withExtras tag: UInt8, from reader: inout ByteReader
     ) throws(DecodeFailure) -> Post {

@@ -1,7 +1,9 @@
 public import Base
 public import ChatTypes
 
-/// A question to a message group. Queries with a `user` return only what this user may read.
+/// A question to a message group. Queries with a `user` return only what this user may read. A
+/// "row" is what a chat list shows of one chat. A "reader" is a named consumer of the entries of
+/// all chats, such as a hook or the sender of push notifications.
 public enum MessageQuery: Hashable, Sendable {
     case page(chat: ChatID, user: UserID, anchor: PageAnchor, limit: UInt16)
     /// The newest entry of each listed chat of the user that changed after log index `since`.
@@ -21,9 +23,9 @@ public enum MessageQuery: Hashable, Sendable {
     /// What a device of `user` has missed in this group after log index `since`: the chats above
     /// `after` that have changed.
     case updates(user: UserID, since: LogIndex, after: ChatID)
-    /// The members who get a signal, such as typing, from `user`; with `among`, only those in that
-    /// list. `at` is the caller's time. It can end a silence while log time stands still for lack
-    /// of commands.
+    /// The members who get a transient notice, such as typing, from `user`; with `among`, only
+    /// those in that list. `at` is the caller's time. A user who was silenced for a while may send
+    /// again by that time, even if log time stands still for lack of commands.
     case recipients(
         chat: ChatID, user: UserID, among: [UserID]?, at: WallTime = WallTime(milliseconds: 0))
     /// The row of one chat. The answer is `list`.
@@ -31,45 +33,51 @@ public enum MessageQuery: Hashable, Sendable {
     /// Where the part of the chat begins that `user` may read.
     case start(chat: ChatID, user: UserID)
     case search(Search)
+    /// The unread totals of each of these users.
     case totals([CountedChats])
-    /// The entries that a hook's reader has not processed yet, beginning with the chats above
-    /// `after`.
+    /// The entries that a reader has not processed yet, beginning with the chat ids above `after`.
     case backlog(reader: Bytes, after: ChatID, except: [ChatID])
+    /// The entries in these spans, with edits and deletions applied, for a reader.
     case entries([ChatSpan])
     /// Asks which members have not read these entries. With a reader, it leaves out the members
-    /// whom that reader is done with (see `Postponement`).
+    /// whose notifications that reader has dealt with already (see `Postponement`).
     case unread([ChatSpan], reader: Bytes? = nil)
     case attachment(AttachmentQuery)
+    /// Hashes of the chats' members and settings, to compare after a recovery or a restore.
     case survey(ChatSurvey)
 
-    /// Like `list`, but with all details of each row. What the user has cleared does not count as
-    /// unread.
+    /// Like `list`, but with all details of each row. Messages that the user has cleared from their
+    /// own view of a chat, or whose senders they have blocked, do not count as unread.
     case shownList(ShownChats, since: LogIndex, before: ListPlace?, limit: UInt16)
     /// Like `row`, with the differences of `shownList`.
     case shownRow(chat: ChatID, user: UserID, cleared: SequenceNumber, blocked: [UserID] = [])
     /// Like `totals`, but what the user has cleared does not count as unread.
     case shownTotals([ShownChats])
+    /// The message that each of these push notifications should show.
     case notices([WantedNotice])
-    /// For operators.
+    /// A page of one user's entries, for an operator's export.
     case authored(AuthoredEntries)
     /// A `page` that leaves some entries out.
     indirect case filtered(
         chat: ChatID, user: UserID, anchor: PageAnchor, limit: UInt16, PageFilter)
+    /// The MLS welcomes with which this device can join an end-to-end encrypted chat.
     case welcomes(chat: ChatID, for: CommitWelcome.Recipient)
 
     indirect case threads(ThreadQuery)
     /// Like `positions`, with `read` in the thread of this first message.
     case threadPositions(chat: ChatID, user: UserID, thread: SequenceNumber)
-    /// For operators.
+    /// The copy of a message for an abuse report, which only operators may see.
     case reported(WantedReport)
     /// Asks for the MLS GroupInfos that the chat keeps. They come in the answer `welcomes`.
     case groupInfos(chat: ChatID, user: UserID)
-    /// Only for admins and server keys.
+    /// The messages and reactions of one user that a moderator can remove. Only admins and server
+    /// keys may ask.
     indirect case removals(WantedRemovals)
     /// Wraps a query about one chat whose user is the bot of a server key. The bot need not be a
     /// member, and can read the whole chat. Queries about a member's own state still need a member.
     indirect case byKey(MessageQuery)
-    /// Asks whether the chat would add this post now. The post's `follows` is not checked.
+    /// Asks whether the chat would add this post now. It does not check whether the sender's
+    /// previous message (`Post.follows`) has arrived.
     indirect case dryRun(Post)
 }
 

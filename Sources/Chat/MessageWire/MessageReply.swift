@@ -5,6 +5,8 @@ public enum MessageReply: Hashable, Sendable {
     case posted(Posted)
     /// The change is in the chat's log at `seq`. A retry gets the same reply.
     case changed(seq: SequenceNumber, membersVersion: UInt64)
+    /// The command has succeeded, and has no result. Marks get this reply, and so do most other
+    /// commands without a result.
     case marked
     case refused(MessageRefusal)
     /// In the order of the import. The results may stop before its last entry.
@@ -13,8 +15,10 @@ public enum MessageReply: Hashable, Sendable {
     case stored(bytesCount: UInt64)
 }
 
+/// The acknowledgement of a message, an edit, a deletion, a reaction or a pin.
 public struct Posted: Hashable, Sendable {
     public var seq: SequenceNumber
+    /// The number of messages in the chat up to and including this entry.
     public var ord: UInt64
     public var time: WallTime
     /// True if the client id was used before; the other fields are then those of the first answer.
@@ -47,10 +51,12 @@ public enum MessageRefusal: Hashable, Error {
     /// the past. `time` is the group's log time.
     case clientIDEarly(time: WallTime)
     case clientIDExpired(time: WallTime)
+    /// The sender has used the client id before, with other content.
     case clientIDConflict
     case tooLong
     case invalidField(String)
-    /// An earlier change of the members has not arrived yet. The outbox dispatcher tries again.
+    /// An earlier change of the members has not arrived yet. `expected` is the version that the
+    /// chat needs next. The membership group's leader sends the change again.
     case outOfOrder(expected: UInt64)
     /// The bytes are not a command or query that this version knows.
     case undecodable
@@ -65,17 +71,21 @@ public enum MessageRefusal: Hashable, Error {
     case targetMissing
     case tooManyReactions
     case tooManyPins
+    /// A moderator has forbidden the sender to write until this time.
     case silenced(until: WallTime)
     /// Only admins and the owner may add messages.
     case adminsOnly
-    /// The group chat is in slow mode.
+    /// The group chat is in slow mode, which limits how often a member may send.
+    /// `ExpiryCommand.releaseFiles` also gets this refusal while it must be retried.
     case tooSoon(afterMilliseconds: UInt32)
     /// The attachment does not exist, or this user may not see it.
     case attachmentMissing
     case quotaExceeded
+    /// The attachment is used in too many places, or by too many calls at once.
     case tooManyClaims
     /// The uploaded chunk goes beyond the attachment's declared size.
     case chunkTooLong
+    /// The upload has many parts already, and this chunk is small although it is not the last.
     case chunkTooShort
     case tooManyReplies
     /// An MLS commit names the wrong epoch. The chat's epoch is its number of commits.

@@ -2,7 +2,8 @@ public import Base
 
 /// Records that the sender of notifications (a hook's reader) is done with a chat up to `through`,
 /// except for some members. Their notification is postponed, because they seem to be using the app.
-/// What the record says stays true, so it does no harm if it arrives late or twice.
+/// The other members stay dealt with up to `through`, so it does no harm if the record arrives late
+/// or twice.
 public struct Postponement: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var through: SequenceNumber

@@ -1,8 +1,8 @@
 /// The numbers of members at which a chat's delivery receipts and read receipts become less
 /// detailed.
 public enum ReceiptLimits {
-    /// Larger chats get summaries of receipts, and their streams list the readers once for many
-    /// moved positions.
+    /// In a larger chat, clients can get summaries instead of single receipts. The leader also
+    /// sends the receipts of many members in one event, which lists its recipients only once.
     public static let smallChatMaximum = 32
     /// Larger chats get only summaries, and these go only to the members who have written in the
     /// chat.

@@ -1,8 +1,10 @@
 public import Base
 public import ChatTypes
 
-/// The members of a group chat in which some are silenced.
+/// The members of a group chat in which some are silenced: a moderator has forbidden them to write
+/// for a while.
 public struct SilencedMembers: Hashable, Sendable {
+    /// The number of changes of the chat's members and settings.
     public var version: UInt64
     public var members: [ChatMember]
     /// When each silence ends. Some of these times may have passed.

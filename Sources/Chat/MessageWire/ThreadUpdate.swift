@@ -10,7 +10,7 @@ public struct ThreadUpdate: Hashable, Sendable, ByteCodable {
         /// What the member has unread in the whole chat.
         public var left: UnreadCounts
         /// The member's state in the thread. If the update is about all threads, only `state.read`
-        /// counts.
+        /// has a meaning.
         public var state: ThreadState
 
         public init(user: UserID, read: SequenceNumber, left: UnreadCounts, state: ThreadState) {

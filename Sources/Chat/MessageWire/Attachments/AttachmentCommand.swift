@@ -68,6 +68,7 @@ public struct AttachmentHold: Hashable, Sendable {
 public struct Upload: Hashable, Sendable {
     public let owner: UserID
     public let name: Bytes
+    /// The media type, such as `image/png`.
     public let type: Bytes
     public let bytesCount: UInt32
 
@@ -81,6 +82,7 @@ public struct Upload: Hashable, Sendable {
 
 /// Changes the attachments of a message group. Each command is idempotent.
 public enum AttachmentCommand: Hashable, Sendable {
+    /// Begins an upload, unless the owner's attachments would then exceed `quotaBytes`.
     case create(AttachmentID, Upload, quotaBytes: UInt64)
     /// Adds bytes to an upload. It is ignored unless exactly `offset` bytes are stored. One chunk
     /// from the client can take several commands, and `chunkEnd` is the offset at which that chunk
@@ -94,6 +96,7 @@ public enum AttachmentCommand: Hashable, Sendable {
     case withdraw(AttachmentHold)
     /// Deletes the user's attachment, even if messages or pictures use it.
     case delete(AttachmentID, by: UserID)
+    /// A command about the S3 bucket to which old attachments move.
     case bucket(BucketCommand)
 
     public var attachment: AttachmentID? {

@@ -1,7 +1,10 @@
 public import Base
 
+/// A question to a message group about attachments. An attachment is kept alive by claims, one for
+/// each place that uses it, such as a chat's messages or a user's picture.
 public enum AttachmentQuery: Hashable, Sendable {
-    /// The group checks no permission for this query or for `bytes`. The caller must do that.
+    /// Asks for the attachment's owner, name, size and places. The group checks no permission for
+    /// this query or for `bytes`. The caller must do that.
     case describe(AttachmentID)
     /// Reads up to `count` bytes, but not beyond the end of one attachment part.
     case bytes(AttachmentID, offset: UInt32, count: UInt32)
@@ -12,12 +15,17 @@ public enum AttachmentQuery: Hashable, Sendable {
     /// Asks whether the user can see the attachment in one of these places. The query goes to the
     /// message group of the first place, which answers for all the places that it stores.
     case isShown(AttachmentID, in: [AttachmentPlace], to: UserID)
+    /// Asks for a page of the user's attachments, the newest first. `before` is nil for the first
+    /// page.
     case uploads(of: UserID, before: UploadPlace?)
     /// Like `isShown`, but for the attachment's owner, who need not be a member. A place counts
     /// unless the attachment has expired there.
     case isUnexpired(AttachmentID, in: [AttachmentPlace])
+    /// A query about the S3 bucket to which old attachments move.
     indirect case bucket(BucketQuery)
 
+    /// The chat id by which the query is routed to a message group; nil if the caller chooses the
+    /// group.
     var chat: ChatID? {
         switch self {
         case .describe(let id), .bytes(let id, _, _): id.route
@@ -37,6 +45,7 @@ extension UserID {
 public enum AttachmentAnswer: Hashable, Sendable {
     case description(Upload, isComplete: Bool, places: [AttachmentPlace])
     case bytes(Bytes)
+    /// The answer "yes" to `isReadable`, `isShown` or `isUnexpired`.
     case readable
     case unused([AttachmentClaim])
     /// No place in this group shows the attachment. The caller can go on with `elsewhere`, the

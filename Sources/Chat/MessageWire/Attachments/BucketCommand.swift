@@ -6,7 +6,7 @@ public import Base
 /// Each attachment part is one object. A part is first local, then copied, and then cold, which
 /// means that the nodes evict their local files.
 public enum BucketCommand: Hashable, Sendable {
-    /// A step ignores the parts to which it does not apply.
+    /// One step in the bucket's maintenance. It ignores the parts to which it does not apply.
     public enum Step: Hashable, Sendable {
         /// After a restore, the new cluster has taken ownership of the bucket's prefix.
         case claimed
@@ -19,8 +19,8 @@ public enum BucketCommand: Hashable, Sendable {
         case cool
         /// The leader has deleted these objects for the first time.
         case deleted([AttachmentPart])
-        /// The leader has deleted these objects for the second time, a day later, so the group
-        /// forgets them.
+        /// The leader has deleted these objects for the second time, a day later, in case a late
+        /// upload has recreated them. So the group forgets them.
         case forget([AttachmentPart])
         /// After `turnOff`, this replica has all cold parts on its disk again.
         case returned(ReplicaID)
@@ -35,11 +35,13 @@ public enum BucketCommand: Hashable, Sendable {
     /// The most parts that a sender puts into one command, query or answer.
     public static let partsMaximum = 1_024
 
-    /// Refused while the group uses a bucket with another address, or is still turning this one
-    /// off.
+    /// Begins to use the bucket at this address. It is refused while the group uses a bucket with
+    /// another address, or is still turning this one off.
     case turnOn(address: String)
+    /// Begins to stop using the bucket: the replicas fetch all cold parts back.
     case turnOff
-    /// Refused unless the group has this `BucketSummary.epoch`.
+    /// The step is refused unless the group's `BucketSummary.epoch` is `epoch`. That number changes
+    /// each time that a bucket is turned on.
     case step(Step, epoch: UInt64)
 }
 

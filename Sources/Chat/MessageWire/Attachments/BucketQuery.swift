@@ -1,11 +1,14 @@
 public import Base
 
-/// What operators ask a message group about the bucket.
+/// What operators ask a message group about the S3 bucket to which old attachments move. Each
+/// attachment part is one object there.
 public enum BucketQuery: Hashable, Sendable {
     /// `waitingBytes` in the answer counts the attachments that were created by `dueBy` and are not
     /// cold yet.
     case summary(dueBy: WallTime)
+    /// Asks for a page of the parts that need no file on the nodes.
     case coldParts(from: PartCursor)
+    /// Asks for each part whether its object is needed, is to be deleted, or belongs to nothing.
     case standings([AttachmentPart])
 }
 
@@ -56,6 +59,7 @@ public struct BucketSummary: Hashable, Sendable {
     /// False from a restore until the new cluster has taken ownership of the bucket's prefix.
     public var isClaimed = true
     public var coldBytes = 0
+    /// The size of the parts that are not cold yet.
     public var localBytes = 0
     /// The objects that wait for their first deletion.
     public var pendingDeletionCount = 0

@@ -21,6 +21,7 @@ public struct UploadList: Hashable, Sendable {
     public struct Row: Hashable, Sendable {
         public let attachment: AttachmentID
         public let upload: Upload
+        /// How much of the attachment has been uploaded so far.
         public let storedBytes: UInt32
         public let time: WallTime
 

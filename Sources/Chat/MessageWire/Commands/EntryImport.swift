@@ -29,6 +29,7 @@ public struct ImportedEntry: Hashable, Sendable {
     public var time: WallTime
     public var from: UserID
     public var body: MessageBody
+    /// What makes the entry a reaction, a pin or a reply in a thread, and other rare fields.
     public var extras: MessageExtras
 
     public init(

@@ -2,9 +2,10 @@ public import Base
 
 /// What leaders and operators tell a group about expired messages.
 public enum ExpiryCommand: Hashable, Sendable {
-    /// Moves log time forward, so that a day without commands does not look like a jump of the
-    /// clocks. If a retention is set and the state lacks the times of some messages with
-    /// attachments, the leader looks them up and proposes `date` instead.
+    /// Moves log time forward. If log time jumps ahead by more than a day, the clocks may be wrong,
+    /// and the group stops purging expired messages. So a quiet group needs these ticks. If a
+    /// retention is set and the state lacks the times of some messages with attachments, the leader
+    /// looks them up and proposes `date` instead.
     case tick
     /// Like `MessageCommand.purge`, and also destroys expired messages.
     case purge(ExpiryOrder)
@@ -15,13 +16,14 @@ public enum ExpiryCommand: Hashable, Sendable {
     /// Gives all replicas the times of messages with attachments from before format 3. The state
     /// lacks these times, and the retention needs them.
     case date([EntryPlace])
-    /// Tells the group that stores the attachments to release these claims. It answers `tooSoon`
-    /// while one of the claims remains.
+    /// Tells the group that stores the attachments to release these claims. A claim keeps an
+    /// attachment alive for one chat. The group answers `tooSoon` while one of the claims remains.
     case releaseFiles(ExpiredFiles)
     /// Tells the group of the claims' chats that `releaseFiles` has succeeded for these claims.
     case forgetFiles([AttachmentClaim])
-    /// The purge with this generation has covered deleted chats, and the membership groups have
-    /// been told of it. So the group need not tell them again.
+    /// A purge has covered deleted chats, and the membership groups have been told to erase them
+    /// too. So the group need not tell them again. `generation` identifies the purge: it is the
+    /// number of the flush that began it.
     case forgetDeletedChats(generation: UInt64)
 }
 
@@ -41,8 +43,8 @@ public struct ExpiryOrder: Hashable, Sendable, ByteCodable {
     }
 
     public var isByOperator: Bool { graceSeconds == nil }
-    /// Whether the order releases the attachments of deleted chats. A grace time of 0 marks that,
-    /// since a leader's other orders have at least a second.
+    /// Whether the order releases the attachments of deleted chats. Such an order is recognised by
+    /// a `graceSeconds` of 0, since a leader's other orders have at least a second.
     public var isForDeletion: Bool { graceSeconds == 0 }
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {

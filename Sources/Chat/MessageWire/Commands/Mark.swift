@@ -1,13 +1,16 @@
 public import Base
 public import ChatTypes
 
-/// How far a user has received and read a chat. Positions above the chat's head count as the head.
+/// How far a user has received and read a chat. A position beyond the chat's newest entry counts as
+/// that entry.
 public struct Mark: Hashable, Sendable {
     /// How far the user has read in threads. Before format 4 it is always `likeRead`.
     public enum Threads: Hashable, Sendable {
         /// All threads are read as far as `read`.
         case likeRead
+        /// The mark moves no position in a thread.
         case unchanged
+        /// All threads are read up to this entry.
         case all(through: SequenceNumber)
         /// Only the thread with this first message is read.
         case one(SequenceNumber, through: SequenceNumber)
@@ -43,6 +46,7 @@ public struct Mark: Hashable, Sendable {
         if case .one(let first, _) = threads { first } else { nil }
     }
 
+    /// The read position that the mark sets in `thread`, or in all threads; nil if it sets none.
     public var threadRead: SequenceNumber? {
         switch threads {
         case .likeRead: read
@@ -69,12 +73,14 @@ public struct Mark: Hashable, Sendable {
     }
 }
 
-/// A member begins or ends following a thread.
+/// A member follows or unfollows a thread. All new replies in a followed thread count as unread for
+/// the member.
 public struct Following: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var user: UserID
     /// The thread's first message.
     public var thread: SequenceNumber
+    /// True to follow, false to unfollow.
     public var isOn: Bool
 
     public init(chat: ChatID, user: UserID, thread: SequenceNumber, isOn: Bool) {

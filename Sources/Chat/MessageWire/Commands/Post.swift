@@ -7,7 +7,8 @@ public struct Post: Hashable, Sendable {
     public var sender: UserID
     public var clientID: ClientMessageID
     public var body: MessageBody
-    /// The highest `seq` that the sending device has displayed. It moves `read` like a `Mark`.
+    /// The highest `seq` that the sending device has displayed. It moves the sender's read
+    /// position, as a `Mark` does.
     public var seen: SequenceNumber?
     /// The sender's previous message, which must be in the chat before this one. This field and the
     /// next two are encoded by `MessageCommand`, not by this type.
@@ -44,6 +45,7 @@ public struct Post: Hashable, Sendable {
     /// Whether the sender is the bot of a server key that may post without being a member.
     public var isByKey: Bool { extras?.key != nil }
 
+    /// Whether the post is an MLS commit or proposal, which RFC 9420 calls handshake messages.
     public var isHandshake: Bool { extras?.ciphertext?.isHandshake == true }
 
     /// Whether the app's server, which can check each message before it is added, has replaced the
@@ -57,7 +59,8 @@ public struct Post: Hashable, Sendable {
         return extras.thread.map(ThreadFilter.replies) ?? .withoutReplies
     }
 
-    /// The entry for this post. Its `seq`, `ord` and `digest` are 0 until the chat sets them.
+    /// The entry for this post. Its `seq`, its count of messages (`ord`) and its `digest` are 0
+    /// until the chat sets them.
     public func entry(at time: WallTime) -> ChatEntry {
         var entry = ChatEntry(
             seq: .zero, ord: 0, time: time, from: sender, kind: .message, clientID: clientID,
@@ -106,7 +109,9 @@ public struct MessageBody: Hashable, Sendable {
     public var text: Bytes
     public var replyTo: SequenceNumber?
     public var mentions: [UserID]
+    /// The ids of the attachments, as clients write them.
     public var attachments: [String]
+    /// Whether the message mentions all members of the chat.
     public var mentionsAll = false
 
     public init(

@@ -1,6 +1,9 @@
 public import Base
 internal import ChatTypes
 
+// How later edits affect what an entry shows. A chat's stored entries do not change: an edit is an
+// entry of its own, and is applied to a copy when the message is read.
+
 extension ChatEntry {
     /// For an edit, a deletion, a reaction or a pin, the message to which it refers. For any other
     /// entry, its own position.

@@ -28,7 +28,9 @@ public struct ChatEntry: Hashable, Sendable {
     public var body: MessageBody?
     /// The users who joined, left, or got a role.
     public var users: [UserID]
+    /// The new role of `users`, if the kind is `role`.
     public var role: ChatRole?
+    /// The fields that few entries have, such as the target of an edit or a new title.
     public var details: [EntryDetail] = []
     /// The running hash of the chat's log, see `EntryDigest`.
     public var digest: UInt64
@@ -121,9 +123,10 @@ extension ChatEntry: ByteCodable {
         try reader.expect(!details.isEmpty, "an empty list of details")
     }
 
-    // The following functions read single fields of an encoded entry without decoding it.
-    // `encodeContent` writes the time, the sender and the kind. In a message, a flag and the client
-    // id follow, and then a flag and the text with its length.
+    // The following functions read single fields of an entry's content, the bytes of
+    // `encodeContent`, without decoding it. `encodeContent` writes the time, the sender and the
+    // kind. In a message, a flag and the client id follow, and then a flag and the text with its
+    // length.
 
     public static let kindOffset = 16
     public static let textOffset = 39
@@ -172,8 +175,8 @@ extension ChatEntry: ByteCodable {
     /// The number of zero bytes that follow the text of a message without any other fields.
     public static let emptyFieldsBytes = 14
 
-    /// Nil unless `bytes` begin like the content of a message with an id and a text. They may end
-    /// before the text does.
+    /// The range of the message's text in `bytes`. Nil unless `bytes` begin like the content of a
+    /// message with an id and a text. They may end before the text does.
     @inline(__always)
     static func messageText(in bytes: UnsafeRawBufferPointer) -> Range<Int>? {
         guard bytes.count >= textOffset, isMessage(bytes), bytes[kindOffset + 1] == 1,
@@ -183,8 +186,10 @@ extension ChatEntry: ByteCodable {
         return textOffset..<textOffset + Int(UInt32(littleEndian: count))
     }
 
-    /// Nil unless `bytes`, which may be anything, begin with the content of a message that has only
-    /// a text. It may also have the source of an import, which neither readers nor digests see.
+    /// Finds the text of a message that has only a text, and the offset at which its content ends.
+    /// Nil unless `bytes`, which may be anything, begin with such a message. An imported message
+    /// may also have its id in the other system (`EntryDetail.source`), which neither readers nor
+    /// digests see.
     public static func plainMessage(in bytes: UnsafeRawBufferPointer) -> (
         text: Range<Int>, end: Int
     )? {

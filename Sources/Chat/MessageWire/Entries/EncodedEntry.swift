@@ -4,7 +4,9 @@ public import Base
 /// it on without decoding it.
 public struct EncodedEntry: Hashable, Sendable {
     public let seq: SequenceNumber
+    /// The number of messages in the chat up to and including this entry.
     public let ord: UInt64
+    /// The running hash of the chat's log, see `EntryDigest`.
     public let digest: UInt64
     /// The bytes that `ChatEntry.encodeContent` writes. They are always valid.
     public private(set) var content: Bytes
@@ -23,7 +25,7 @@ public struct EncodedEntry: Hashable, Sendable {
     /// The number of bytes that `encode(into:)` writes.
     public var bytesCount: Int { 24 + content.count }
 
-    /// Nil unless readers see nothing of the entry but an id and a text.
+    /// The client id and the text of a message that shows nothing else; nil for all other entries.
     @inlinable @inline(__always)
     public var plainMessage: (id: ClientMessageID, text: Bytes)? {
         guard let text = plainText else { return nil }
@@ -56,6 +58,8 @@ extension EncodedEntry: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         (seq, ord, digest) = try reader.readFields()
+        // The content has no length, so its end must be found. For a message or a reply with only a
+        // text, that needs no decoding.
         if let end = reader.withRest(ChatEntry.plainMessage)?.end {
             content = try reader.readRaw(end)
         } else {

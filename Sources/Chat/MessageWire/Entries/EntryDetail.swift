@@ -3,15 +3,19 @@ public import ChatTypes
 
 /// A field that few entries have. An entry lists its details in the order of these cases.
 public enum EntryDetail: Hashable, Sendable {
+    /// Makes the entry an edit, a deletion, a reaction or a pin, and names its target.
     case amendment(Amendment)
+    /// The type that the app has given to a message.
     case type(Bytes)
+    /// The app's own JSON in a message.
     case data(Bytes)
     case title(String)
     /// The settings that changed.
     indirect case settings(GroupSettings)
     /// The member who leaves was banned.
     case banned
-    /// When the member's silence ends; only on a change of role. Time 0 ends a silence.
+    /// A moderator has silenced the member, who may not write until this time. Time 0 ends a
+    /// silence. Only an entry of the kind `role` has this detail.
     case silencedUntil(WallTime)
     /// The id of an imported entry in the system that it came from.
     case source(Bytes)
@@ -21,13 +25,16 @@ public enum EntryDetail: Hashable, Sendable {
     case by(UserID)
     /// The first message of a reply's thread.
     case thread(SequenceNumber)
+    /// The content of a message in an end-to-end encrypted chat.
     indirect case ciphertext(Ciphertext)
     /// The app's check has replaced the text or `data` before the entry was added. No digest covers
     /// this detail, and a purge keeps it.
     case changed
-    /// Only replies in threads have a streak. The chat adds it, like `lifetime`, and no digest
-    /// covers it.
+    /// For a reply in a thread: where the unbroken sequence of replies begins that ends with it, so
+    /// that pages can skip them. The chat adds this detail, like `lifetime`, and no digest covers
+    /// it.
     case streak(ReplyStreak)
+    /// When the message expires.
     case lifetime(Lifetime)
     /// The devices of the entry's author have changed.
     case devices(DeviceChange)
@@ -42,9 +49,11 @@ public enum EntryDetail: Hashable, Sendable {
     case deleted
     /// The message has expired. It appears only together with `deleted`.
     case expired
+    /// For the first message of a thread: a summary of its replies.
     case replies(Replies)
     case reactions([Reaction])
-    /// The hash of the content as it was added.
+    /// The hash of the content as it was added. The chat's digest can be calculated from it when
+    /// the content is edited or gone.
     case bodyHash(UInt64)
 }
 
@@ -176,8 +185,10 @@ extension ChatEntry {
         return nil
     }
 
+    /// Whether the entry is an MLS commit or proposal, which RFC 9420 calls handshake messages.
     public var isHandshake: Bool { ciphertext?.isHandshake == true }
 
+    /// Whether the app's check has replaced the text or `data`.
     public var isChanged: Bool {
         details.contains { if case .changed = $0 { true } else { false } }
     }

@@ -2,7 +2,8 @@ public import Base
 internal import ChatTypes
 
 /// The running hash of a chat's log. Clients calculate the same, so `Manual/digests.md` specifies
-/// the bytes and has test vectors.
+/// the bytes and has test vectors. An entry's `ord` is the number of messages up to and including
+/// it.
 public enum EntryDigest {
     /// The size of the hashed header.
     static let headerBytes = 65
@@ -47,7 +48,10 @@ public enum EntryDigest {
         public let from: UserID
         public let kind: ChatEntry.Kind
         public let id: ClientMessageID?
+        /// The `seq` of the message that an edit, a deletion, a reaction or a pin refers to;
+        /// otherwise 0.
         public let target: UInt64
+        /// The hash of the entry's content, as `bodyHash` calculates it.
         public let body: UInt64
 
         public init(
@@ -91,9 +95,11 @@ public enum EntryDigest {
         return entry.details.isEmpty ? base : hash(of: entry.details, after: base)
     }
 
-    /// The same hash for a plain reply, without decoding its entry.
+    /// The same hash for a reply in a thread that has only a text, without decoding its entry.
     public static func bodyHash(of reply: PlainReply) -> UInt64 {
         let first = reply.thread.rawValue
+        // This hashes what the general code would: `replyTo` and the two zero counts of mentions
+        // and attachments, and then the detail `thread`.
         let body = withUnsafeBytes(of: (first.bigEndian, UInt64(0))) {
             XXH64.hash($0, seed: XXH64.hash(reply.text))
         }

@@ -50,8 +50,8 @@ extension Lifetime: ByteCodable {
 }
 
 extension ChatEntry {
-    /// Nil for an edit from before format 3. Also nil for most messages, whose lifetime follows
-    /// from their time alone.
+    /// The lifetime among the entry's details. It is nil for most messages, whose lifetime follows
+    /// from their time alone, and for an edit from before format 3.
     public var storedLifetime: Lifetime? {
         for case .lifetime(let lifetime) in details { return lifetime }
         return nil

@@ -11,7 +11,8 @@ public struct PlainReply: Sendable {
     struct Layout {
         let text: Range<Int>
         let thread: SequenceNumber
-        /// The offset of the `ReplyStreak`, with which the content ends.
+        /// The offset of the last field, the `ReplyStreak`, which lets pages skip consecutive
+        /// replies.
         let streakOffset: Int
 
         /// Nil unless `bytes`, which may be anything, begin with a plain reply.
@@ -20,9 +21,10 @@ public struct PlainReply: Sendable {
                 Value(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: Value.self))
             }
             guard let text = ChatEntry.messageText(in: bytes) else { return nil }
-            // After the text: `replyTo` with its flag, counts of mentions, attachments and users,
-            // a flag for `role`, and the count of details. These are the thread, perhaps the source
-            // of an import, and the streak.
+            // After the text: `replyTo` with its flag, counts of mentions, attachments and users, a
+            // flag for `role`, and the count of details. These are the thread, perhaps the id of an
+            // imported reply in the other system, and the streak. Counts have 4 bytes, positions 8,
+            // and flags and tags 1, so the details begin 26 bytes after the text.
             let (fields, details) = (text.upperBound, text.upperBound + 26)
             var (next, detailsCount): (Int, UInt32) = (details + 9, 2)
             guard next < bytes.count, bytes[fields] == 1, number(UInt64.self, at: fields + 9) == 0,

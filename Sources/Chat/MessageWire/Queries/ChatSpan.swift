@@ -2,7 +2,9 @@ public import Base
 
 /// Consecutive entries of one chat.
 public struct ChatSpan: Hashable, Sendable, ByteCodable {
-    /// The most spans in one answer to `backlog`, and in one `moveHook`.
+    /// The most spans in one answer to `MessageQuery.backlog`, and in one
+    /// `MessageCommand.moveHook`. With these two, a hook asks for new entries and reports them as
+    /// processed.
     public static let countMaximum = 2_048
 
     public var chat: ChatID
@@ -24,8 +26,8 @@ public struct ChatSpan: Hashable, Sendable, ByteCodable {
     public func encode(into writer: inout ByteWriter) { writer.write(chat, after, through) }
 }
 
-/// For a member who has not read a span: the newest message from another user. That message may lie
-/// after the span.
+/// A member who has not read a `ChatSpan`, and so may need a notification. `seq` is the newest
+/// message from another user, which may lie after the span.
 public struct UnreadMessage: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var user: UserID
@@ -52,6 +54,7 @@ public struct UnreadMessage: Hashable, Sendable, ByteCodable {
 
     public func encode(into writer: inout ByteWriter) {
         writer.write(chat, user, seq)
+        // The tag stands for true. False writes nothing, and so keeps the bytes of earlier formats.
         if isOnlyJoin { writer.write(ByteWriter.additionTag) }
         writer.write(optional: mention)
     }

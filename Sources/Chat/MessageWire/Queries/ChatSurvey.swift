@@ -2,7 +2,7 @@ public import Base
 public import ChatTypes
 
 /// Asks a message group for a digest of each chat's members and settings, to compare them with the
-/// membership group's.
+/// membership group's after a recovery or a restore.
 public enum ChatSurvey: Hashable, Sendable {
     /// A page of all chats, by partition and id. Nil asks for the first page.
     case all(after: ChatID?)

@@ -1,6 +1,7 @@
 public import Base
 
-/// The place of a chat in a chat list, which is ordered by `RowNews.active`.
+/// The place of a chat in a user's chat list. The list is ordered by the time of each chat's last
+/// activity that is relevant to the user (`RowNews.active`), and then by the chat's id.
 public struct ListPlace: Hashable, Comparable, Sendable {
     public var time: WallTime
     public var chat: ChatID

@@ -27,14 +27,14 @@ public struct WantedReport: Hashable, Sendable, ByteCodable {
 
 /// The answer to a `WantedReport`.
 public struct ReportedEntry: Hashable, Sendable, ByteCodable {
-    /// These two limits keep a report within its size, even if JSON takes 6 bytes for each
-    /// character.
+    /// The most `earlierTexts`, and the most Unicode scalars in each. These two limits keep a
+    /// report within its size, even if JSON takes 6 bytes for each character.
     public static let earlierTextsMaximum = 6
     public static let earlierScalarsMaximum = 1_024
 
     /// The message with its newest text.
     public var entry: ChatEntry
-    /// Whether `entry` has a content that was deleted or has expired.
+    /// Whether `entry` shows a text that was deleted or has expired, but is still on the disks.
     public var isRecovered = false
     /// The starts of texts that edits have replaced, the oldest first.
     public var earlierTexts: [Bytes] = []

@@ -3,17 +3,18 @@ public import ChatTypes
 
 /// What a row of a chat list has besides the fields of `ChatHead`.
 public struct RowDetails: Hashable, Sendable, ByteCodable {
-    /// The number of unread mentions, as in `UnreadCounts`.
+    /// The number of unread messages that mention the user; 64 means 64 or more.
     public var mentions: UInt8
     public var role: ChatRole
     public var membersCount: UInt32
     /// Up to four other members, if the chat has no title.
     public var others: [UserID]
-    /// Only in the answer about one chat.
+    /// The pinned messages. Only the answer about one chat has them.
     public var pins: [SequenceNumber] = []
     /// In a list of chats, the settings have only the avatar, the expiry, `data`, and whether the
     /// chat is end-to-end encrypted.
     @OnHeap public var settings: GroupSettings?
+    /// The row's place in the list, its preview, and further unread counts.
     public var news: RowNews?
 
     // Only the answer `listIn` carries the following fields, since nodes of format 2 cannot read
@@ -54,9 +55,12 @@ public struct RowNews: Hashable, Sendable, ByteCodable {
     /// When the first of the unread messages expires, so that the client should fetch the counts
     /// again.
     public var recount: WallTime?
-    /// `UnreadCounts` explains the next three fields.
+    /// The unread replies in threads that lie at or before the user's read position in the main
+    /// conversation. `ChatHead.unread` counts only later ones.
     public var replies: UInt32 = 0
+    /// How many of `replies` mention the user.
     public var repliesMentions: UInt8 = 0
+    /// Whether more may be unread than the counts say.
     public var hasMore = false
     /// Whether the row's newest message serves as its preview. Otherwise `preview` does, and nil
     /// means that the row has none.

@@ -7,7 +7,7 @@ public struct Search: Hashable, Sendable, ByteCodable {
     public var words: Bytes
     /// Nil for all chats.
     public var chat: ChatID?
-    /// Nil for the first page.
+    /// Nil for the first page, and then `reached` of the previous page.
     public var before: EntryPlace?
     public var limit: UInt16
 
@@ -27,6 +27,7 @@ public struct Search: Hashable, Sendable, ByteCodable {
         writer.write(user, words, chat, before, limit)
     }
 
+    /// The limits of `words`.
     public static let bytesMaximum = 256
     public static let wordsMaximum = 8
 }

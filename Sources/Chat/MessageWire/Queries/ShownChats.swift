@@ -1,14 +1,16 @@
 public import Base
 public import ChatTypes
 
-/// The chats of a user as the chat list and the unread totals show them.
+/// What a message group must know of a user's account to show that user's chat list and unread
+/// totals: which chats count, and which messages the user has hidden.
 public struct ShownChats: Hashable, Sendable, ByteCodable {
     /// This bit in the encoded count of cleared chats says that `blocked` follows. A user without
     /// blocks thus keeps the bytes of format 3.
     private static let blockedBit: UInt32 = 1 << 31
 
+    /// The user, and the chats that the totals leave out.
     public var counted: CountedChats
-    /// Ascending.
+    /// The chats whose older messages the user has cleared from their own view, ascending.
     public var cleared: [ClearedChat]
     /// The users whom this user has blocked, ascending.
     public var blocked: [UserID]
@@ -40,6 +42,7 @@ public struct ShownChats: Hashable, Sendable, ByteCodable {
 /// The messages of one chat that a member has cleared, or whose senders the member has blocked.
 /// Only the member's membership group knows this, so it comes with each query.
 public struct HiddenMessages: Hashable, Sendable, ByteCodable {
+    /// The member has hidden all entries up to this one from their own view.
     public var cleared: SequenceNumber
     /// Ascending.
     public var blocked: [UserID]

@@ -4,6 +4,7 @@ public import ChatTypes
 /// Asks for the threads that have replies relevant to a user, the thread with the newest such reply
 /// first.
 public struct ThreadQuery: Hashable, Sendable, ByteCodable {
+    /// The user, with the chats and messages that the user hides.
     public var shown: ShownChats
     /// Nil for all chats except those that `shown` leaves out.
     public var chat: ChatID?
@@ -36,9 +37,11 @@ public struct FoundThread: Hashable, Sendable, ByteCodable {
     /// The time of the newest reply that is relevant to the user, and the position of the thread's
     /// first message.
     public var place: EntryPlace
-    /// The first message; nil if the user may not read it or has cleared it.
+    /// The first message; nil if the user may not read it or has cleared it from their own view of
+    /// the chat.
     public var first: ChatEntry?
     public var replies: Replies
+    /// How far the user has read the thread, and whether the user follows it.
     public var state: ThreadState
 
     public init(at place: EntryPlace, first: ChatEntry?, replies: Replies, state: ThreadState) {

@@ -12,8 +12,9 @@ public struct UnreadCounts: Hashable, Sendable, ByteCodable {
     public var messages: UInt32
     /// How many of `messages` mention the member; 64 means 64 or more.
     public var mentions: UInt8
-    /// The unread replies in threads at or before that position. `repliesMentions` counts those
-    /// that mention the member.
+    /// The unread replies in threads at or before that position. Threads have their own read
+    /// positions, so a reply stays unread when the member reads past it in the main conversation.
+    /// `repliesMentions` counts those that mention the member.
     public var replies: UInt32 = 0
     public var repliesMentions: UInt8 = 0
     /// Whether more may be unread than these counts say.

@@ -5,9 +5,10 @@ public import Base
 public struct WantedNotice: Hashable, Sendable, ByteCodable {
     /// How a chat notifies while it is a chat request to the member.
     public enum Request: UInt8, Hashable, Sendable, ByteCodable {
-        /// The chat notifies only once. It stays silent if a message between the member's join and
-        /// `after` may have caused a notification already.
+        /// The chat causes only one notification. It stays silent if a message between the member's
+        /// join and `after` may have caused a notification already.
         case ringsOnce = 0
+        /// The chat causes no notification.
         case silent = 1
     }
 
@@ -17,13 +18,15 @@ public struct WantedNotice: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var user: UserID
     public var after: SequenceNumber
+    /// Whether only messages that mention the member cause a notification.
     public var isMentionsOnly: Bool
     /// The users whom the member has blocked, ascending.
     public var blocked: [UserID]
     /// Nil unless the chat is a chat request to the member.
     public var request: Request?
-    /// Whether the member's join of a group chat causes a notification, if the join lies after
-    /// `after` and no message does. A chat request then notifies only with its join.
+    /// Whether to notify the member of having been added to a group chat. That happens if the join
+    /// lies after `after`, and no unread message does. For a chat request, the join is then the
+    /// only notification.
     public var wantsJoin = false
 
     public init(
@@ -44,6 +47,8 @@ public struct WantedNotice: Hashable, Sendable, ByteCodable {
 
     public func encode(into writer: inout ByteWriter) {
         writer.write(chat, user, after)
+        // The tag says that these two newer fields follow. A query without them keeps the bytes of
+        // earlier formats.
         if request != nil || wantsJoin {
             writer.write(tag: ByteWriter.additionTag, request, wantsJoin)
         }

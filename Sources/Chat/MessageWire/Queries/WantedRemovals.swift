@@ -5,8 +5,10 @@ public import ChatTypes
 public struct WantedRemovals: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     public var moderator: UserID
+    /// The user whose messages and reactions are to be removed.
     public var author: UserID
-    /// Only earlier entries are read. Nil to begin with the newest.
+    /// Only entries before this one are read. It is nil to begin with the newest, and then
+    /// `reached` of the previous answer.
     public var before: SequenceNumber?
 
     public init(chat: ChatID, moderator: UserID, author: UserID, before: SequenceNumber?) {
