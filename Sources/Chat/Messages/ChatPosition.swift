@@ -3,8 +3,12 @@ internal import Base
 /// The counters of a chat at some position in its log. They are enough to add the next entry
 /// without reading earlier ones.
 struct ChatPosition: Hashable, Sendable {
+    /// The `seq` of the newest entry.
     var head = SequenceNumber.zero
+    /// The number of messages up to `head`. Other entries, such as joins and reactions, do not
+    /// count.
     var ord: UInt64 = 0
+    /// The running hash of the chat's log at `head`.
     var digest: UInt64 = 0
     /// The time of the entry at `head`.
     var time = WallTime(milliseconds: .min)
@@ -12,6 +16,7 @@ struct ChatPosition: Hashable, Sendable {
     var lastOther = SequenceNumber.zero
     /// The last flush with entries of the chat; 0 before the first.
     var flush: UInt64 = 0
+    /// How far the chat's index of edits, deletions, reactions and pins has come.
     var amendments = AmendmentPosition()
 
     /// The `ord` at an earlier position, if only messages lie in between.

@@ -17,6 +17,7 @@ extension ChatState {
     /// minute on.
     private var firstMinuteOfIDs: Int64 {
         guard entries.ord > 0 else { return 0 }
+        // `ord` counts the messages, so the first entry with the final `ord` is the last message.
         let last = (1..<entries.count + 1).lowerBound {
             entries.ord(at: SequenceNumber(UInt64($0))) < entries.ord
         }
@@ -25,7 +26,8 @@ extension ChatState {
             0, time.advanced(byMilliseconds: -MessageKey.behindMilliseconds).milliseconds / 60_000)
     }
 
-    /// Roughly what `encode` writes. Members seldom have many own messages after `read`.
+    /// Roughly what `encode` writes. It assumes 128 bytes for a member, which is too little only if
+    /// the member has written many messages after their read position.
     var encodedBytesEstimate: Int {
         128 + title.utf8.count + entries.bytesCount + changes.count * 8 + members.count * 128
     }
@@ -40,7 +42,8 @@ extension ChatState {
         _ = try reader.read(Int64.self)
         let entriesCount = try reader.read(UInt32.self)
         var mentioning: [SequenceNumber] = []
-        // Used only for lookups, so its order does not matter.
+        // The newest time in each user's client ids. Used only for lookups, so its order does not
+        // matter.
         var newestIDs: [UserID: WallTime] = [:]
         var present: Set<UserID> = []
         for _ in 0..<entriesCount {
@@ -54,8 +57,8 @@ extension ChatState {
             } else if let time = entry.clientID?.time, time > newestIDs[entry.from] ?? .zero {
                 newestIDs[entry.from] = time
             }
-            recordComingsAndGoings(in: entry)
-            followGroupRules(in: entry)
+            updateFormerMembers(in: entry)
+            updateGroupRules(in: entry)
             for user in entry.users where entry.kind == .leave {
                 newestFormerID = max(newestFormerID, newestIDs.removeValue(forKey: user) ?? .zero)
             }
@@ -84,6 +87,7 @@ extension ChatState {
         }
     }
 
+    /// Adds an entry that was read from a snapshot, after checking that its fields fit its kind.
     mutating func appendStored(_ entry: ChatEntry, _ reader: ByteReader) throws(DecodeFailure) {
         let amendment = entry.amendment
         let kind = entry.kind.hasClientID || amendment != nil ? .init(amendment) : entry.kind
@@ -95,6 +99,7 @@ extension ChatState {
         append(entry)
     }
 
+    /// Checks `changes`, which has the `seq` of each change of the members or settings.
     private func checkChanges(_ reader: ByteReader) throws(DecodeFailure) {
         var previous = SequenceNumber.zero
         for seq in changes {

@@ -2,6 +2,10 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
+// Applies what the membership group has decided about a chat: who joins or leaves, roles, the
+// title, the settings, silences, which forbid a member to write until some time, and the deletion.
+// The changes of a chat have the versions 1, 2, 3, ..., and most of them add one entry to its log.
+
 extension ChatState {
     /// Applies a change from the membership group's outbox once, in order of versions. A retry
     /// returns the `seq` of the first attempt. If the chat no longer remembers that, it returns the
@@ -77,6 +81,8 @@ extension ChatState {
         }
     }
 
+    /// Lets a join move the chat to the top of its members' chat lists. Newer rules except
+    /// channels, in which only admins may post.
     private mutating func recordJoinAsActivity(
         by actor: UserID, at now: WallTime, under rules: MessageRules
     ) {
@@ -149,13 +155,14 @@ extension ChatState {
         into effects: inout [AppliedChange]
     ) -> MessageReply {
         append(entry)
-        recordComingsAndGoings(in: entry)
-        followGroupRules(in: entry)
+        updateFormerMembers(in: entry)
+        updateGroupRules(in: entry)
         changedAt = position.index
         effects.append(.appended(chat: chat, seq: head, readers: readers, removed: removed))
         return recordChange()
     }
 
+    /// Counts the change as applied, and remembers its `seq` for a retry.
     private mutating func recordChange() -> MessageReply {
         changes.append(head)
         membersVersion += 1

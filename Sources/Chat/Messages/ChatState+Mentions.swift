@@ -2,18 +2,23 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
+// Keeps each member's list of unread mentions up to date when messages are added, edited or
+// deleted. A `member` of type `Int` is an index into `members`.
+
 extension ChatState {
+    /// Records the message as an unread mention for each member whom `body` mentions.
+    ///
     /// - Parameter blockers: the users who have blocked the sender. Mentions of them do not count.
     mutating func recordMentions(
         in body: MessageBody, of message: RecentMessage, except blockers: [UserID],
         under rules: MessageRules
     ) {
         // Used only for lookups, so its order does not matter.
-        let spared = Set(blockers + [message.author])
+        let excluded = Set(blockers + [message.author])
         let mentioned =
             body.mentionsAll
             ? Array(members.indices) : body.mentions.compactMap { memberIndex(of: $0) }
-        for member in mentioned where !spared.contains(members[member].user) {
+        for member in mentioned where !excluded.contains(members[member].user) {
             if message.thread == nil {
                 members[member].main.recordMention(
                     in: message, among: recent == nil ? nil : authors)
@@ -24,7 +29,10 @@ extension ChatState {
         }
     }
 
-    /// Ends the mentions that the message no longer has, and counts those that the edit gives.
+    /// Applies an edit of a message's mentions: it removes the mentions that the message no longer
+    /// has, and records the new ones. An edit can replace the list of users or `mentionsAll` alone.
+    /// The other field then comes from memory, or from what the leader has read in history files
+    /// (`flushed`).
     ///
     /// - Parameter state: the state of the message after the edit.
     mutating func followMentions(
@@ -48,7 +56,7 @@ extension ChatState {
         authors.record(target, by: edit.from)
     }
 
-    /// Nil if the entry is flushed.
+    /// The body of an entry since the last flush; nil if the entry is flushed.
     func openBody(at seq: SequenceNumber) -> MessageBody? {
         entries.contains(seq) ? entries.entry(at: seq).body : nil
     }

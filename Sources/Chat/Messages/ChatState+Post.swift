@@ -3,6 +3,10 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
+// Checks messages and adds them to a chat. A `member` of type `Int` is an index into `members`.
+// `findings` are what the leader has read in history files for the command, because applying a
+// command reads no file.
+
 extension ChatState {
     /// The acknowledgement of a message lists its recipients only in chats with up to this many
     /// members.
@@ -48,6 +52,7 @@ extension ChatState {
         let seen = recordSender(member, of: post, at: position, rules, findings, into: &effects)
         let entry = post.entry(at: entryTime(at: position.time))
         let lifetime = append(message: entry, to: thread, rules.expiry)
+        // This is an MLS commit or proposal.
         if post.isHandshake {
             recordCommit(in: post, under: rules)
         } else {
@@ -125,7 +130,9 @@ extension ChatState {
     }
 
     /// The fast path for a message with only a text. It adds the message if that is new, breaks no
-    /// rule and needs no further fields. Otherwise it returns nil and changes nothing.
+    /// rule and needs no further fields. Otherwise it returns nil and changes nothing. It also
+    /// returns nil for a message that completes a batch of `recent`, the list behind the unread
+    /// counts, because all members must then be updated.
     mutating func post(
         _ post: PlainPost, at position: AppliedPosition, under rules: MessageRules,
         into effects: inout [AppliedChange]
@@ -178,7 +185,8 @@ extension ChatState {
     }
 
     /// Checks the post's client id. Returns the first answer for a retry, a refusal, or nil if the
-    /// post may go on. A post with an `unseenAttachment` succeeds only as a retry.
+    /// post may go on. A post with an `unseenAttachment`, which its sender may not see, succeeds
+    /// only as a retry.
     @inline(__always)
     func outcome(ofIDIn post: Post, at now: WallTime, knowing findings: Findings) -> MessageOutcome?
     {
@@ -206,8 +214,9 @@ extension ChatState {
         return index.position(of: MessageKey(sender: post.sender, id: id), in: entries) == nil
     }
 
-    /// Records the sender's client id, and applies the post's `seen`. Call it before adding the
-    /// entry, so that `seen` cannot cover the new entry.
+    /// Records the sender's client id, and moves the read position to the post's `seen`, the last
+    /// entry that the sender's device has displayed. Call this before adding the entry, so that
+    /// `seen` cannot cover the new entry.
     ///
     /// - Parameter member: nil for a server key whose bot is not a member.
     /// - Returns: how `seen` has moved the member's positions.
@@ -227,6 +236,8 @@ extension ChatState {
         return raise(member, to: mark, at: position.index, under: rules, knowing: findings)
     }
 
+    /// Records the time of the member's newest client id. The member's first post also accepts a
+    /// chat request, which the effect `answered` reports.
     @inline(__always)
     private mutating func recordClientID(
         _ key: MessageKey, of member: Int, _ rules: MessageRules,
@@ -254,7 +265,7 @@ extension ChatState {
         return Findings.Original(entries.entry(at: seq), repeatedBy: post)
     }
 
-    /// The answer to the first attempt, or a conflict if the content differs.
+    /// The answer that the first attempt got, or a conflict if the content differs.
     private func answer(_ original: Findings.Original) -> MessageOutcome {
         guard original.match != .different else { return .refused(.clientIDConflict) }
         var posted = Posted(
@@ -264,6 +275,8 @@ extension ChatState {
         return MessageOutcome(.posted(posted))
     }
 
+    /// Why the chat refuses this body; nil if it does not.
+    ///
     /// - Parameter member: nil for a server key.
     func refusal(
         of body: MessageBody, by member: Int?, under rules: MessageRules

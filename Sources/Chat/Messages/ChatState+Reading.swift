@@ -3,9 +3,12 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
+// What queries read of one chat's state: its row in a user's chat list, its members, and how far
+// they have read. A `member` of type `Int` is an index into `members`.
+
 extension ChatState {
-    /// The users who get each member's receipts, typing, and signals without `to`: all members, or
-    /// nobody if the chat is too large.
+    /// The users who get each member's receipts, typing notices and other transient signals, unless
+    /// a signal names its recipients: all members, or nobody if the chat is too large.
     var audience: [UserID] { readers.count <= ReceiptLimits.audienceMaximum ? readers : [] }
 
     /// The first entry that a member may read, or a server key if `member` is nil.
@@ -14,8 +17,8 @@ extension ChatState {
         return history.lowestReadable(joined: members[member].joined)
     }
 
-    /// The member's row in the chat list, without unread counts. It lacks `last` if that entry is
-    /// not in `entries`.
+    /// The basic fields of the member's row in the chat list, without unread counts. It lacks
+    /// `last`, the newest entry, if that entry is flushed.
     func head(for member: Int) -> ChatHead {
         var row = ChatHead(
             chat: chat, kind: kind, title: title, head: head, ord: entries.ord,
@@ -25,6 +28,8 @@ extension ChatState {
         return row
     }
 
+    /// The row with its details, such as up to four other members by whom a chat without a title is
+    /// named.
     func row(for member: Int) -> ChatHead {
         var row = head(for: member)
         let user = members[member].user
@@ -98,8 +103,8 @@ extension ChatState {
 
 extension MemberState {
     /// The position as other members see it. A position starts at the member's join, which would
-    /// look like a receipt for all earlier messages, so it is shown as 0 until it moves. That is
-    /// needless for the chat's first members, whose join has no messages before it.
+    /// look like a receipt for all earlier messages. So it is shown as 0 until it moves. The chat's
+    /// first members are an exception, because no message lies before their join.
     fileprivate func receipt(for position: SequenceNumber) -> SequenceNumber {
         if isPlanted(.joinCountsAsReceipt) { return position }
         return position > joined || joined == SequenceNumber(1) ? position : .zero

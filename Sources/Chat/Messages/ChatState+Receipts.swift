@@ -1,14 +1,20 @@
 internal import Base
 internal import MessageWire
 
+// Who gets delivery receipts and read receipts. The group's leader streams them, as events, to the
+// nodes on which these members are connected.
+
 extension ChatState {
-    /// Whether each moved position is streamed with its own list of readers. Large chats batch
-    /// their receipts, because these lists would together grow with the square of the members.
+    /// Whether each receipt is an event of its own, which lists the members who get it. Large chats
+    /// put many receipts into one event, because these lists would together grow with the square of
+    /// the members.
     func streamsReceiptsSingly(under rules: MessageRules) -> Bool {
         members.count <= ReceiptLimits.smallChatMaximum || !rules.has(.batchedReceipts)
     }
 
-    /// The members who may get receipts, among those for whom `isHere` holds.
+    /// The members who may get receipts, among those on one node, for whom `isHere` holds. In a
+    /// very large chat, these are only the members who have written in it, and so have a
+    /// `newestID`.
     func receiptReaders(where isHere: (UserID) -> Bool) -> [UserID] {
         guard members.count > ReceiptLimits.audienceMaximum else { return readers.filter(isHere) }
         return members.indices.compactMap {

@@ -12,11 +12,13 @@ struct ChatState: Sendable {
 
     let chat: ChatID
     var kind: ChatKind
+    /// Whether new members may read the entries from before their join.
     var history: HistoryAccess
     /// A deleted chat has no members, title or settings, and gets no further entry.
     var isDeleted = false
     var title: String
-    /// Nil while a chat has never had settings or silences.
+    /// The settings, and the members who are silenced, so that they may not write. Nil while the
+    /// chat has never had either.
     var groupRules: Boxed<GroupRules>?
     var entries = EntryLog()
     /// Finds the messages in `entries` by their client ids.
@@ -27,14 +29,19 @@ struct ChatState: Sendable {
     private(set) var readers: [UserID] = []
     /// Users who have left and not rejoined, the most recent last.
     var formerMembers: [UserID] = []
+    /// When former members were in the chat, so that they can still report what they received then.
     var endedMemberships = EndedMemberships()
     /// The pinned messages, ascending.
     var pins: [SequenceNumber] = []
+    /// The authors of the messages that are pinned or are unread mentions.
     var authors = MessageAuthors()
-    /// Nil until `rare` is changed.
+    /// The storage of `rare`, the fields that only chats with threads, MLS commits or expiry have.
+    /// Nil until one of them is set.
     var storedRare: Boxed<RareFields>?
-    /// Nil until the chat's first command in format 4.
+    /// The newest messages, from which unread counts are calculated. Nil until the chat's first
+    /// command in format 4.
     var recent: RecentMessages?
+    /// How many changes of its members and settings the chat has got from the membership group.
     var membersVersion: UInt64 = 0
     /// The `seq` of each of the last changes up to `membersVersion`. Until the first flush it has
     /// all changes.
@@ -55,6 +62,7 @@ struct ChatState: Sendable {
         self.title = title
     }
 
+    /// The `seq` of the newest entry.
     var head: SequenceNumber { entries.head }
 
     /// Whether a snapshot must store the chat's row, because it cannot be derived from the entries.
@@ -99,7 +107,7 @@ struct ChatState: Sendable {
         index.recordLast(of: entries, key: key)
     }
 
-    mutating func recordComingsAndGoings(in entry: ChatEntry) {
+    mutating func updateFormerMembers(in entry: ChatEntry) {
         guard entry.kind == .join || entry.kind == .leave else { return }
         if !formerMembers.isEmpty {
             let users = Set(entry.users)
@@ -116,7 +124,11 @@ struct ChatState: Sendable {
         for member in members.indices { members[member].newestFlushedID = members[member].newestID }
     }
 
-    /// No flushed message of the user has a client id with a later time than this.
+    /// No flushed message of the user has a client id with a later time than this. A client id
+    /// contains the time at which it was made, so a later id cannot be a retry of a flushed
+    /// message.
+    ///
+    /// - Parameter isOpen: whether a command has touched the chat since the last flush.
     func newestFlushedID(of user: UserID, isOpen: Bool) -> WallTime {
         guard let member = memberIndex(of: user) else { return newestFormerID }
         return max(

@@ -2,9 +2,9 @@ internal import Base
 
 /// Which chats of this group users have left, so that devices that were offline can be told.
 ///
-/// Snapshots do not contain it. A restore rebuilds it from each chat's former members, and dates
-/// each departure to the chat's newest entry. A restore can therefore tell a device twice, but
-/// never makes it miss a departure.
+/// Snapshots do not contain it. Loading a snapshot rebuilds it from each chat's former members, and
+/// gives each departure the log index of the chat's newest entry. So a device may be told of a
+/// departure twice, but never misses one.
 struct Departures: Sendable {
     private struct Departure: Sendable {
         let chat: ChatID

@@ -11,8 +11,12 @@ struct DryRun: EntryReading {
     fileprivate let rules: MessageRules
     /// The log time that the post would get.
     fileprivate let time: WallTime
+    /// What must be read in history files to judge the post, for example whether it is a retry. The
+    /// result is called its findings.
     fileprivate let lookup: Lookup
 
+    /// Whether the event loop may answer this itself, if no history file is needed. A search for a
+    /// client id goes to a worker thread.
     var isQuick: Bool { lookup.searches.isEmpty }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
@@ -36,7 +40,8 @@ struct DryRun: EntryReading {
         }
     }
 
-    /// The checks of `ChatState.amend`, in their order. Nil if the amendment passes.
+    /// The checks of `ChatState.amend`, in their order. Nil if the edit, deletion, reaction or pin
+    /// passes.
     private func replyToAmendment(knowing findings: Findings) -> MessageReply? {
         guard let member = chat.memberIndex(of: post.sender),
             var amending = chat.amending(post, by: member, under: rules, knowing: findings)
@@ -56,8 +61,8 @@ extension MessageMachine {
     func dryRun(of post: Post) -> DryRun? {
         guard let chat = chats.asOpened(post.chat) else { return nil }
         var (post, rules, lookup) = (post, rules, Lookup(command: Bytes()))
-        // `seen` never causes a refusal. `follows` is dropped, because the app may still be
-        // checking the previous message.
+        // `seen` only moves the read position, and never causes a refusal. `follows` demands that
+        // the sender's previous message is in the chat, but the app may still be checking that one.
         (post.follows, post.seen) = (nil, nil)
         // Likewise, the MLS commit that begins the post's epoch may still be on its way.
         if let epoch = post.extras?.ciphertext?.inEpoch {

@@ -8,6 +8,11 @@ internal import MessageWire
 /// snapshot has shared the log, the next change copies one piece and the list of pieces, and not
 /// all entries. `seq`, `ord` and `digest` are not in the encoded bytes, because they follow from
 /// the earlier entries. An entry's `Place` provides them in memory.
+///
+/// An entry's `ord` is the number of messages up to and including it. Its `digest` is the running
+/// hash of the chat's log. An amendment is an edit, a deletion, a reaction or a pin. The chat's
+/// index of amendments is a tree that leads from each amended message to a summary of them
+/// (`AmendmentTree`).
 struct EntryLog: Sendable {
     private struct Place: Sendable {
         let digest: UInt64
@@ -55,6 +60,7 @@ struct EntryLog: Sendable {
         end = base
     }
 
+    /// The `seq` of the newest entry.
     var head: SequenceNumber { end.head }
     var ord: UInt64 { end.ord }
     var digest: UInt64 { end.digest }
@@ -132,7 +138,8 @@ struct EntryLog: Sendable {
         tree ?? (base.amendments.hasTree ? AmendmentTree(number: base.amendments.count) : nil)
     }
 
-    /// Call it before adding an amendment that will go into the tree.
+    /// Call it before adding an amendment that will go into the tree. Those from before format 3 do
+    /// not.
     mutating func beginTree() { end.amendments.beginTree() }
 
     /// Stores the summary of a message in the tree, under the number of the last amendment.
@@ -146,7 +153,8 @@ struct EntryLog: Sendable {
     }
 
     /// Stores the summary of a thread's first message after the last entry has changed the thread.
-    /// The change gets a number like an amendment, since each number names one path of the tree.
+    /// Amendments are numbered, and each number names the new versions of the nodes on one path of
+    /// the tree. So this change gets a number too.
     mutating func indexThread(
         _ summary: AmendmentSummary, of first: SequenceNumber, knowing flushed: FlushedAmendments?
     ) {
@@ -159,7 +167,7 @@ struct EntryLog: Sendable {
     /// Whether these entries add to the chat's index of amendments.
     var hasIndex: Bool { end.amendments.count > base.amendments.count }
 
-    /// Writes nothing without a tree.
+    /// Writes the nodes of the tree that these entries have changed; nothing if there are none.
     func encodeTree(into writer: inout ByteWriter) {
         guard let tree else { return }
         writer.writeVarint(count: treeBytes)
@@ -209,14 +217,14 @@ struct EntryLog: Sendable {
 
     var last: EncodedEntry? { count == 0 ? nil : encoded(at: head) }
 
-    /// `seq` may also be `base.head`, as for `ord(at:)`.
+    /// The digest at an entry of this log, or at the position just before it (`base.head`).
     func digest(at seq: SequenceNumber) -> UInt64 {
         if seq == base.head { return base.digest }
         let (piece, offset) = find(seq)
         return pieces[piece].places[offset].digest
     }
 
-    /// Lends the bytes of an entry, as `ChatEntry.encodeContent` writes them.
+    /// Calls `body` with the bytes of an entry, as `ChatEntry.encodeContent` writes them.
     func withContent<Result>(at seq: SequenceNumber, _ body: (UnsafeRawBufferPointer) -> Result)
         -> Result
     {

@@ -6,17 +6,22 @@ internal import MessageWire
 /// from the entries, so a snapshot with all entries does not contain it.
 struct GroupRules: Sendable {
     private(set) var settings = GroupSettings()
-    /// Until when members are silenced. Times that have passed stay until the member leaves.
+    /// Until when members are silenced, so that they may not write. Times that have passed stay
+    /// until the member leaves.
     private(set) var silences = UserTimes()
-    /// When users added their last message in slow mode. Leaving does not end the wait.
+    /// When users added their last message in slow mode, which makes each member wait between two
+    /// messages. Leaving does not end the wait.
     private var lastMessages = UserTimes()
 
     var isSlow: Bool { settings.slowSeconds != nil }
 
+    /// Whether a message may be stored as a text alone. That is not so if it needs a time of
+    /// expiry, or must be encrypted.
     var takesPlainMessages: Bool { settings.expireSeconds == nil && !settings.isSealed }
 
     private var slowMilliseconds: Int64 { Int64(settings.slowSeconds ?? 0) * 1_000 }
 
+    /// Updates the rules for an entry that changes members or settings.
     mutating func follow(_ entry: ChatEntry) {
         if entry.kind == .leave || entry.kind == .role && entry.role != .member {
             for user in entry.users { silences[user] = nil }
@@ -55,10 +60,11 @@ extension GroupRules: ByteCodable {
 }
 
 extension ChatState {
-    /// Why a member cannot write at log time `time`; nil if they can.
+    /// Why the member with this index in `members` cannot write at log time `time`; nil if they
+    /// can.
     ///
-    /// - Parameter isMessage: false for edits, reactions, pins and signals, which only a block or a
-    ///   silence stops.
+    /// - Parameter isMessage: false for edits, reactions, pins and transient signals such as
+    ///   typing. Only a block or a silence stops these.
     @inline(__always)
     func refusalToWrite(by member: Int, at time: WallTime, isMessage: Bool) -> MessageRefusal? {
         guard members[member].mayWrite else { return .notAllowed }
@@ -79,7 +85,7 @@ extension ChatState {
     }
 
     /// Changes the title and the rules as the newest entry says.
-    mutating func followGroupRules(in entry: ChatEntry) {
+    mutating func updateGroupRules(in entry: ChatEntry) {
         guard entry.kind != .message else { return recordMessage(by: entry.from) }
         for case .title(let new) in entry.details { title = new }
         let isRule = [.settings, .role, .join].contains(entry.kind) && !entry.details.isEmpty

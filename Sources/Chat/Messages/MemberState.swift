@@ -2,7 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// One member of a chat, with how far the member has received and read it.
+/// One member of a chat, with how far the member has received and read it. Positions are `seq`
+/// numbers. An entry's `ord` is the number of messages up to and including it.
 struct MemberState: Sendable {
     struct OwnMessage: Sendable {
         let seq: SequenceNumber
@@ -23,6 +24,7 @@ struct MemberState: Sendable {
     var main: ReadPosition
     /// The `ord` at `read`.
     private(set) var readOrd: UInt64
+    /// The member's devices have received the chat up to this entry.
     private(set) var delivered: SequenceNumber
     /// The member's own messages after `read`, ascending. Only the rules before format 4 add to it.
     var own: [OwnMessage] = []
@@ -35,7 +37,8 @@ struct MemberState: Sendable {
     /// The index in the group's log at which the member last read something, or followed or
     /// unfollowed a thread.
     var changedAt: LogIndex
-    /// The newest time in the client ids of the member's messages since the join.
+    /// A client id contains the time at which it was made. This is the newest such time among the
+    /// member's messages since the join; zero if the member has not written.
     var newestID = WallTime.zero
     /// No flushed message of the member has a client id with a later time. It only saves lookups,
     /// so it is not replicated state.
@@ -70,8 +73,9 @@ struct MemberState: Sendable {
         raiseDelivered(to: seq)
     }
 
-    /// Lowers the count of older unread messages in the main conversation to the number of messages
-    /// that can lie between `seq` and the start of `recent`.
+    /// The chat lists its newest messages in `recent`, and `main.older` only counts the member's
+    /// unread messages before those. This lowers that count to the number of messages that can lie
+    /// between `seq` and the start of `recent`.
     ///
     /// - Parameter ord: that of the entry at `seq`.
     mutating func limitOlder(after seq: SequenceNumber, ord: UInt64, in recent: RecentMessages) {
@@ -130,8 +134,8 @@ extension MemberState {
     }
 }
 
-/// The encoding in a packed chat, where it follows the user's id. Each position is written as its
-/// distance from the previous one.
+/// The encoding in a packed chat, the compact form that a chat's state takes at a flush. These
+/// bytes follow the user's id. Each position is written as its distance from the previous one.
 extension MemberState {
     /// The number of varints between the role and the two lists, of own messages and of mentions.
     private static let packedNumbersCount = 6

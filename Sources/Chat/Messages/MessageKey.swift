@@ -2,7 +2,7 @@ internal import Base
 internal import MessageWire
 
 /// Identifies a message within its chat by its sender and client id, so that a retry can be
-/// recognised.
+/// recognised. A client id is a UUID of version 7, which contains the time at which it was made.
 struct MessageKey: Sendable {
     /// How far the time in an id may be ahead of log time.
     static let aheadMilliseconds: Int64 = 60_000
@@ -26,6 +26,7 @@ struct MessageKey: Sendable {
 extension ClientMessageID {
     /// Why the id is not accepted at log time `now`; nil if it is.
     func refusal(at now: WallTime) -> MessageRefusal? {
+        // These are the version and variant bits of a UUID of version 7 (RFC 9562).
         guard (high >> 12) & 0xF == 7, low >> 62 == 2 else { return .invalidField("client_id") }
         if time > now.advanced(byMilliseconds: MessageKey.aheadMilliseconds) {
             return .clientIDEarly(time: now)
@@ -38,12 +39,12 @@ extension ClientMessageID {
     }
 }
 
-/// Finds the messages of an `EntryLog` by their client ids. A short log has no hash index, and is
-/// scanned instead.
+/// Finds the messages of an `EntryLog`, a chat's entries since a flush, by their client ids. A
+/// short log has no hash index, and is scanned instead.
 struct MessageIndex: Sendable {
     private static let searchedEntriesMaximum = 16
 
-    /// The entries, as offsets from the log's base.
+    /// The entries, each as its index in the log.
     private var offsets = HashIndex()
 
     /// The key's hash; nil if a log with `count` entries is scanned, and so needs none.

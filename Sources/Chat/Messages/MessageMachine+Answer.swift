@@ -10,9 +10,13 @@ extension MessageMachine {
         case reading(any EntryReading)
     }
 
-    /// Bounds `badges` on a node without hooks or push services, where nothing calls `takeBadges`.
+    /// A badge is the unread total on the app's icon. `badges` records which chats were counted for
+    /// it, until the node takes them for its notifications. This limit bounds the list on a node
+    /// without hooks or push services, where nothing takes them.
     private static let badgesMaximum = 16_384
 
+    /// Like `respond`, but it also updates what is not replicated: the cache of chat lists,
+    /// `badges`, and the count of unflushed bytes that searches have scanned.
     public mutating func serve(_ query: Bytes) -> MachineResponse {
         let decoded = Self.decode(query)
         if case .success(.search) = decoded { return serve(search: decoded) }
@@ -52,6 +56,8 @@ extension MessageMachine {
 
     public mutating func takeBadges() -> [BadgeShare] { exchange(&badges, with: []) }
 
+    /// Answers at once if that is quick and needs no history file. Otherwise it returns the reading
+    /// for a worker.
     public func respond(to query: Bytes) -> MachineResponse { respond(to: Self.decode(query)) }
 
     private func respond(to query: Result<MessageQuery, DecodeFailure>) -> MachineResponse {
@@ -139,7 +145,10 @@ extension MessageMachine {
         }
     }
 
-    /// Answers the queries that members and server keys share. Nil for all others.
+    /// Answers the queries that members and server keys share. Nil for all other queries.
+    ///
+    /// - Parameter isByKey: whether the user is the bot of a server key, which need not be a
+    ///   member.
     private func response(to query: MessageQuery, isByKey: Bool) -> Response? {
         switch query {
         case .page(let chat, let user, let anchor, let limit):
@@ -174,6 +183,7 @@ extension MessageMachine {
         }
     }
 
+    /// Whether the query's chats belong to this group's partitions.
     private func isHere(_ query: MessageQuery) -> Bool {
         if case .heads(_, let chats, _) = query { return chats.allSatisfy(isHere) }
         return query.chat.map(isHere) ?? true
@@ -187,7 +197,8 @@ extension MessageMachine {
         var reading = PageReading(
             history: source.history, first: source.first, user: user, anchor: anchor, limit: limit)
         (reading.isOnlyMessages, reading.threads) = (filter.isOnlyMessages, filter.threads)
-        // Threads are stored in the tree of amendments, so a chat without that tree has none.
+        // Threads are stored in the chat's tree of edits and reactions, so a chat without that tree
+        // has none.
         if source.history.end.amendments.hasTree,
             let concerns = chats.concerns(of: user, in: chat, without: filter.uncounted)
         {
@@ -197,6 +208,7 @@ extension MessageMachine {
         return .reading(reading)
     }
 
+    /// Reads the MLS welcomes for one device or, without a recipient, the chat's MLS GroupInfos.
     private func welcomes(
         in chat: ChatID, of user: UserID, for recipient: CommitWelcome.Recipient?
     ) -> Response? {

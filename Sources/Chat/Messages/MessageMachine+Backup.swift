@@ -1,14 +1,17 @@
 public import Base
 public import MessageWire
 
+// What a backup and its checks read of a message group's state.
+
 extension MessageMachine {
     /// The version of the last membership change that the chat has here; 0 if it does not exist.
     public func membersVersion(of chat: ChatID) -> UInt64 {
         chats.withChat(chat) { state, _ in state.membersVersion } ?? 0
     }
 
-    /// The flushes whose history file is not written yet, the oldest first. Only the first of them
-    /// can pack its chats, because each flush builds on the packed chats of the previous one.
+    /// The flushes whose history file is not written yet, the oldest first. A flush also packs the
+    /// state of its chats into bytes. Only the first of these flushes can do that, because each
+    /// builds on the result of the previous one.
     public var unwrittenFlushes: [any PendingFlush] {
         chats.unwritten.map { PendingMessageFlush($0, over: chats.packedPartitions) }
     }
@@ -16,8 +19,9 @@ extension MessageMachine {
     /// The bytes of an attachment part whose file is not written yet; nil for any other part.
     public func unwrittenBytes(of part: AttachmentPart) -> Bytes? { attachments.unwritten[part] }
 
-    /// Visits the claims on this group's attachments. That covers holds too, since each hold has a
-    /// claim.
+    /// Visits the claims on this group's attachments. A claim is a reference that keeps an
+    /// attachment alive for a chat or a picture. The temporary holds of calls in progress are
+    /// covered too, since each has a claim.
     public func forEachClaim(_ body: (AttachmentClaim) -> Void) {
         attachments.records.visitAll { id, record in
             for claim in record.claims { body(AttachmentClaim(id, for: claim.place)) }

@@ -3,7 +3,8 @@ internal import ChatTypes
 public import MessageWire
 
 // The events that a leader streams to the readers' nodes. The leader makes each event when it sends
-// it, so an entry includes the edits and deletions up to that moment.
+// it, so an entry includes the edits and deletions up to that moment. An event's `readers` are the
+// members who get it, and `removed` is a user whom its entry removes from the chat.
 extension MessageMachine {
     /// Changes up to this log index have no events any more: their entries have left memory.
     public var forgottenThrough: LogIndex { chats.forgottenThrough }
@@ -20,9 +21,9 @@ extension MessageMachine {
             let removedHere = removed.flatMap { isHere($0) ? $0 : nil }
             guard !here.isEmpty || removedHere != nil else { return }
             // A closure that uses `self` would copy the whole machine for each entry.
-            let (erased, isRetained) = (chats.erasures.users, chats.retentionSeconds > 0)
+            let (erased, hasRetention) = (chats.erasures.users, chats.retentionSeconds > 0)
             let stored: EncodedEntry? = chats.withChat(chat) { state, _ in
-                !isRetained && !state.isDeleted
+                !hasRetention && !state.isDeleted
                     && Self.isPushedAsStored(seq, of: state.entries, erased)
                     ? state.entries.encoded(at: seq) : nil
             }
@@ -123,8 +124,9 @@ extension MessageMachine {
         return .marked(mark, left: left, others: others, membersCount: UInt16(audience.count))
     }
 
-    /// Whether the stored entry can be pushed unchanged to every reader, because no amendment or
-    /// erasure so far can have changed it. Gateways check its lifetime when they send it.
+    /// Whether the stored entry can be pushed unchanged to every reader, because no edit, deletion
+    /// or erasure so far can have changed it. Gateways check whether it has expired when they send
+    /// it.
     private static func isPushedAsStored(
         _ seq: SequenceNumber, of log: borrowing EntryLog, _ erased: SortedMap<UserID, UInt64>
     ) -> Bool {

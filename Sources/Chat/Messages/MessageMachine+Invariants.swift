@@ -2,17 +2,19 @@ internal import Base
 
 // Rules that hold between two commands:
 //
-// - For each member, joined <= read <= delivered <= head. Own messages and mentions lie after
-//   `read`, and the number of unread messages is not negative.
+// - For each member, joined <= read <= delivered <= head, which is the chat's newest entry. The
+//   member's listed own messages and unread mentions lie after `read`, and the number of unread
+//   messages is not negative.
 // - No position in a thread is behind the member's position in all threads, and that is not ahead
-//   of `read`. `OlderMessages` lie between their read position and `RecentMessages`.
-// - The readers of a chat are its members, and no former member is among them.
+//   of `read`. The unread messages that are only counted (`OlderMessages`) lie between their read
+//   position and the chat's list of `RecentMessages`.
+// - A chat's list `readers` has exactly its members, and no former member is among them.
 // - A deleted chat has no members, title or settings.
 // - The chat lists of users have exactly the chats in which they are members.
 // - The totals of the group equal what its chats add up to.
 // - The sizes and indexes of attachments agree with their records.
-// - No part of an existing attachment is pending deletion, and only flushed parts are copied or
-//   cold.
+// - No part of an existing attachment is pending deletion, and only flushed parts are copied to the
+//   S3 bucket or cold.
 extension MessageMachine {
     /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
     public func checkInvariants() {

@@ -29,7 +29,7 @@ extension ChatTable {
 
 extension MessageMachine {
     /// The row of one chat as a server key sees it. If the key's bot is not a member, nothing is
-    /// unread and `read` is 0.
+    /// unread and `read` is 0. A row is what a chat list shows of a chat.
     func row(of chat: ChatID, forKeyOf bot: UserID, without hidden: HiddenMessages) -> HeadsReading?
     {
         chats.withChat(chat, for: bot, isByKey: true) { stored in
@@ -61,6 +61,7 @@ extension ChatState {
     /// key cannot encrypt for them.
     func admitsKey(with post: Post) -> Bool {
         guard post.isByKey else { return false }
+        // A chat has `recent` once it follows the rules of format 4.
         return post.isRemoval || recent != nil && kind == .group && !takesOnlyCiphertext
     }
 
@@ -70,7 +71,8 @@ extension ChatState {
         post.isByKey && recent != nil ? .notAllowed : .notFound
     }
 
-    /// Records that a server key adds an entry although its bot is not a member.
+    /// Records that a server key adds an entry although its bot is not a member. The bot is treated
+    /// like a former member, so that retries of the post are recognised and an export finds it.
     mutating func recordOutsider(with post: Post) {
         newestFormerID = max(newestFormerID, post.clientID.time)
         if !post.isRemoval { recordFormerAuthor(post.sender) }

@@ -1,5 +1,7 @@
 public import Base
 
+// Measures parts of a message group, so that a split can be planned.
+
 extension MessageMachine {
     /// How large a group with only some of the partitions would be.
     public struct Weight: Sendable {
@@ -11,7 +13,8 @@ extension MessageMachine {
         public let attachmentBytes: Int
     }
 
-    /// It encodes the state of these partitions, so call it on a worker.
+    /// Measures these partitions as if they had just been flushed and given to a successor. It
+    /// encodes their state, so call it on a worker.
     public func weight(of partitions: PartitionRange) -> Weight {
         let flush = lastFlush.next(stamp: 0)
         var (packedPartitions, entriesCount) = (chats.packedPartitions, 0)

@@ -22,7 +22,8 @@ internal import Settings
 /// the history file. Every replica applies the reaction as entry 122 without reading a file.
 ///
 /// An "open" chat is one that commands have touched since the last flush, and open entries are
-/// those that are not flushed yet.
+/// those that are not flushed yet. A chat's `slot` is its index among the open chats of its
+/// partition. A command without a result gets the reply `marked`.
 public struct MessageMachine: ReplicatedMachine {
     public typealias Effect = AppliedChange
 
@@ -43,7 +44,8 @@ public struct MessageMachine: ReplicatedMachine {
     }
 
     /// A command that begins with this tag is a flush. The rest of it is the flush's stamp, a
-    /// number that the leader has chosen.
+    /// number that the leader has chosen. It tells the group's own history files from those of a
+    /// history that a restore has abandoned.
     static let flushTag: UInt8 = 5
 
     public let group: ReplicaGroupID
@@ -51,28 +53,35 @@ public struct MessageMachine: ReplicatedMachine {
     /// The partitions of this group. It has all of them until the rules in its log say how the
     /// partitions are divided.
     private var ownPartitions = 0..<Limits.partitionsCount
+    /// Whether the group's log has rules that name its partitions. A log of format 1 has none.
     private(set) var hasLoggedRules = false
     /// The timeline that the log's rules name; nil before their second version.
     private(set) var timeline: Timeline?
+    /// For a successor in a split, the groups from which it comes.
     private var descent: Descent?
     var chats = ChatTable()
     var attachments = AttachmentTable()
+    /// Which of this group's messages have attachments.
     var uses = AttachmentUses()
+    /// The stamps of the flushes so far.
     public private(set) var stamps = FlushStamps()
     private(set) var userChats = UserChats()
+    /// The chats that each user has left.
     private(set) var departures = Departures()
+    /// How far each hook has processed each chat.
     private(set) var hooks = HookPositions()
     /// The log index and the log time of the last command. The index never decreases.
     private(set) var applied: AppliedPosition
     private(set) var totals = Totals()
+    /// Bloom filters of recent client ids, which save most searches of history files for a retry.
     private(set) var recentIDs: RecentClientIDs = RecentClientIDs()
     /// No flushed message has a client id with a later time. It only saves lookups, so it is not
     /// replicated state.
     private(set) var newestFlushedID = WallTime.zero
     /// The time of the newest entry in any chat.
     private(set) var newestEntryTime = WallTime.distantPast
-    /// How much searches have scanned since the last flush. Only leaders count this, so it is not
-    /// replicated state.
+    /// How many bytes of unflushed entries searches have scanned, for lack of an index. Only
+    /// leaders count this, so it is not replicated state.
     var openScans = OpenScans()
     /// The chats that this leader has counted in unread totals for notifications since the last
     /// `takeBadges`. They are not replicated state.
@@ -176,6 +185,7 @@ public struct MessageMachine: ReplicatedMachine {
             packedPartitions: chats.packedPartitions, unwritten: chats.unwritten, open: chats.open)
     }
 
+    /// The parts of a snapshot that are not chats or positions of hooks.
     var appendix: Appendix {
         Appendix(attachments: attachments, uses: uses, erasures: chats.erasures, stamps: stamps)
     }
@@ -193,7 +203,8 @@ public struct MessageMachine: ReplicatedMachine {
     }
 
     public var wantsFlush: Bool {
-        // `needsDates` calls for a lookup, and a leader makes none before the first flush.
+        // With `needsDates`, the leader must look up the times of old messages for the retention.
+        // It makes no lookups before the first flush, so that flush is due.
         chats.erasures.wantsFlush || isRemovalDue(at: applied.time)
             || lastFlush.number == 0 && needsDates || openScans.justifyFlush
             || attachments.bucket?.isFlushOrdered == true
@@ -226,6 +237,8 @@ public struct MessageMachine: ReplicatedMachine {
         chats.unwritten.first.map { PendingMessageFlush($0, over: chats.packedPartitions) }
     }
 
+    /// Completes `pendingFlush` when its history file is durable, and switches to the packed `rows`
+    /// that a worker has made.
     public mutating func adopt(rows: any Sendable) -> AdoptedFlush {
         guard let rows = rows as? PendingMessageFlush.Rows else {
             unreachable("\(group) got the rows of another machine")
@@ -276,7 +289,8 @@ public struct MessageMachine: ReplicatedMachine {
     }
 
     /// The fast path for a message with only a text. Nil unless the message is added: retries and
-    /// refusals take the general path.
+    /// refusals take the general path. So does a message whose time an earlier purge of expired
+    /// messages covers, as after the clocks were set back.
     private mutating func carryOut(
         _ post: PlainPost, into effects: inout [AppliedChange]
     ) -> MessageOutcome? {
@@ -287,7 +301,7 @@ public struct MessageMachine: ReplicatedMachine {
             chats.erasures.schedule.horizons.allSatisfy({ $0.sentThrough < now }),
             let slot = chats.openSlot(of: post.chat, in: partition)
         else { return nil }
-        if post.seen != nil || !rules.has(.threadReadPositions) { followExpiry() }
+        if post.seen != nil || !rules.has(.threadReadPositions) { updateExpiry() }
         let before = chats.open[partition].chats[slot].entries.memoryBytes
         let outcome = chats.open[partition].chats[slot].post(
             post, at: applied, under: rules, into: &effects)
@@ -325,11 +339,12 @@ public struct MessageMachine: ReplicatedMachine {
         } catch {
             return .refused(.undecodable)
         }
-        followExpiry()
+        updateExpiry()
         return carryOut(decoded, knowing: findings, into: &effects)
     }
 
-    private mutating func followExpiry() {
+    /// Lets the present command judge expiry by its log time.
+    private mutating func updateExpiry() {
         rules.expiry = chats.expiry
         rules.expiry.now = applied.time
     }
@@ -383,7 +398,7 @@ public struct MessageMachine: ReplicatedMachine {
         _ post: Post, knowing findings: Findings, into effects: inout [AppliedChange]
     ) -> MessageOutcome {
         let partition = ChatTable.partition(of: post.chat)
-        guard let slot = openLivingSlot(of: post.chat, in: partition) else {
+        guard let slot = openUndeletedSlot(of: post.chat, in: partition) else {
             return .refused(.notFound)
         }
         let before = chats.open[partition].chats[slot].entries.memoryBytes
@@ -402,7 +417,7 @@ public struct MessageMachine: ReplicatedMachine {
     private mutating func carryOut(_ batch: EntryImport, knowing findings: Findings) -> MessageReply
     {
         let partition = ChatTable.partition(of: batch.chat)
-        guard let slot = openLivingSlot(of: batch.chat, in: partition) else {
+        guard let slot = openUndeletedSlot(of: batch.chat, in: partition) else {
             return .refused(.notFound)
         }
         guard !batch.isDryRun else {
@@ -459,14 +474,14 @@ public struct MessageMachine: ReplicatedMachine {
             // After a recovery, the members here may differ from those that the change names.
             change.action = .delete(members: members)
         }
-        list(change, in: partition, slot)
+        updateLists(change, in: partition, slot)
         releaseFilesOfCommits(partition, slot)
         return reply
     }
 
     /// Updates `userChats` and `departures` for the users whom a change adds or removes. The change
     /// may be a retry that was applied earlier.
-    private mutating func list(_ change: MembershipChange, in partition: Int, _ slot: Int) {
+    private mutating func updateLists(_ change: MembershipChange, in partition: Int, _ slot: Int) {
         if isPlanted(.joinNotListed), change.version > 1 { return }
         for user in change.action.users {
             let isMember = chats.open[partition].chats[slot].memberIndex(of: user) != nil
@@ -494,7 +509,7 @@ public struct MessageMachine: ReplicatedMachine {
         let reply = chat.change(change, at: applied, under: rules, into: &effects)
         if rules.has(.threadReadPositions) { chat.beginRecentMessages() }
         let slot = chats.insert(chat, in: partition)
-        list(change, in: partition, slot)
+        updateLists(change, in: partition, slot)
         totals.chats += 1
         recordGrowth(from: 0, partition, slot)
         return reply

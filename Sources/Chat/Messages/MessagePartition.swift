@@ -1,6 +1,7 @@
 internal import Base
 
-/// The unpacked chats of one partition.
+/// The chats of one partition that commands have touched between two flushes. All other chats are
+/// kept packed into bytes, in a `PackedPartition`.
 struct MessagePartition: Sendable {
     /// The index of each chat in `chats`. Used only for lookups, so its order does not matter.
     private var slots = HashTable<ChatID, Int>()
@@ -9,6 +10,7 @@ struct MessagePartition: Sendable {
 
     init() {}
 
+    /// The chat's index in `chats`.
     func slot(of chat: ChatID) -> Int? { slots[chat] }
 
     /// - Precondition: the partition does not contain the chat.

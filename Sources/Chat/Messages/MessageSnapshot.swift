@@ -3,8 +3,11 @@ internal import Base
 /// What a group knows of attachments, deleted texts and its earlier flushes.
 struct Appendix: Sendable {
     var attachments = AttachmentTable()
+    /// Which of the group's messages have attachments.
     var uses = AttachmentUses()
     var erasures = Erasures()
+    /// A number for each flush, which its leader has chosen. The stamps tell the group's own
+    /// history files from those of a history that a restore has abandoned.
     var stamps = FlushStamps()
 
     /// The stamps do not count, because a snapshot stores them separately.
@@ -26,6 +29,9 @@ struct Appendix: Sendable {
 /// | 3 | the last flush; positions of hooks, if any | packed chats; open chats with their entries |
 /// | 4 | the same as 3, before the first flush | the same |
 ///
+/// A packed chat, or "row", is a chat's state without its entries. Open chats are those that
+/// commands have touched since the last flush.
+///
 /// A group writes the oldest version that can express its state. If the top bit of the version is
 /// set, an `Appendix` stands before the partitions. If the next bit is set, the stamps of the
 /// flushes follow it.
@@ -40,13 +46,15 @@ struct MessageSnapshot: MachineSnapshot {
     private static let stampsBit: UInt8 = 0x40
 
     let applied: AppliedPosition
+    /// How far each hook has processed each chat.
     let hooks: HookPositions
     let appendix: Appendix
     let lastFlush: HistoryFlush
     let packedPartitions: [PackedPartition]
-    /// Flushed tables that `packedPartitions` does not contain yet. The snapshot's bytes are the
-    /// same as if it did.
+    /// The chats of flushes whose history file is not written yet, and which `packedPartitions`
+    /// therefore lacks. The snapshot's bytes are the same as if it had them.
     var unwritten: ArraySlice<HeldTable> = []
+    /// The open chats of each partition; nil for a snapshot as of a flush, which has none.
     var open: [MessagePartition]?
 
     /// The oldest version that can express the state. Before the first flush, this must look at all
@@ -134,7 +142,7 @@ extension MessageSnapshot {
         applied = AppliedPosition(index: try reader.read(), time: try reader.read())
         lastFlush = version.hasRows ? try reader.read() : .none
         try reader.expect(
-            (lastFlush.number > 0) == (version == .flushed), "a snapshot without a seal")
+            (lastFlush.number > 0) == (version == .flushed), "a snapshot without a flush")
         switch version {
         case .whole: hooks = HookPositions()
         case .hooks: hooks = try reader.read()
@@ -152,7 +160,7 @@ extension MessageSnapshot {
             }
             try reader.expect(
                 values.last == lastFlush.stamp && values.count <= lastFlush.number,
-                "the stamps of \(lastFlush.number) seals")
+                "the stamps of \(lastFlush.number) flushes")
             appendix.stamps = FlushStamps(values, through: lastFlush.number)
         }
         self.appendix = appendix

@@ -7,10 +7,13 @@ internal import MessageWire
 /// It points into the command's bytes, so it must not outlive the call that lends them.
 struct PlainPost {
     let chat: ChatID
+    /// The sender and the client id.
     let key: MessageKey
     /// What `MessageBody.encode(into:)` writes. An entry has the same bytes.
     private let body: UnsafeRawBufferPointer
+    /// The last entry that the sender's device has displayed.
     let seen: SequenceNumber?
+    /// The sender's previous message, which must be in the chat before this one.
     let follows: ClientMessageID?
 
     /// The body comes after the tag, the chat, the sender and the client id.
@@ -28,6 +31,8 @@ struct PlainPost {
                 high: word(at: offset).byteSwapped, low: word(at: offset + 8).byteSwapped)
         }
         guard command.count >= Self.bodyOffset + 8 else { return nil }
+        // The command is: tag (1 byte), chat (8), sender (8), client id (16), length of the text
+        // (4), text, zeros, a flag and perhaps `seen` (8), and perhaps `follows` (16).
         let hasFollows = command[0] == MessageCommand.followingPostTag
         let textEnd = Self.bodyOffset + 4 + Int(word(at: Self.bodyOffset) & 0xFFFF_FFFF)
         let bodyEnd = textEnd + Self.zerosCount

@@ -3,10 +3,11 @@ internal import MessageWire
 
 /// The parts of a chat's state that only chats with threads, MLS commits or expiry have.
 struct RareFields: Sendable {
+    /// The chat's newest reply in any thread.
     var lastReply: LastReply?
     var commits = Commits()
-    /// The lifetimes of the expiring messages that are unread mentions. Messages that were read
-    /// since stay here until the next flush.
+    /// When the messages expire that are unread mentions of some member, by their `seq`. Messages
+    /// that were read since stay here until the next flush.
     var lifetimes = SortedMap<SequenceNumber, Lifetime>()
 
     init() {}
@@ -28,6 +29,7 @@ extension RareFields: ByteCodable {
 }
 
 extension ChatState {
+    /// The rare fields, which take memory (`storedRare`) only from their first change on.
     var rare: RareFields {
         get { storedRare?.read { $0 } ?? RareFields() }
         _modify {

@@ -3,16 +3,17 @@ internal import Base
 /// The state with which a successor in a split begins: that of its parent, cut to its own
 /// partitions.
 ///
-/// It keeps the parent's log index, time and flushes, so the packed chats and the history files
-/// stay as they are. Before format 6 it also keeps all `Erasures`, because nodes of earlier
-/// releases must make the same successor.
+/// It keeps the parent's log index, time and flushes, so the flushed state of its chats and the
+/// history files stay as they are. Before format 6 it also keeps the records of all deleted
+/// messages (`Erasures`), even those of other partitions, because nodes of earlier releases must
+/// make the same successor.
 struct SuccessorSnapshot: MachineSnapshot {
     let parent: MessageSnapshot
     let partitions: PartitionRange
     let rules: MessageRules
 
     func encode(into writer: inout ByteWriter) {
-        invariant(parent.unwritten.isEmpty, "a successor begins before the runs are written")
+        invariant(parent.unwritten.isEmpty, "a successor begins with an unwritten flush")
         var (packedPartitions, open) = (parent.packedPartitions, parent.open)
         for partition in packedPartitions.indices where !partitions.contains(UInt16(partition)) {
             packedPartitions[partition] = PackedPartition()

@@ -6,13 +6,14 @@ struct AmendedState: Hashable, Sendable {
     var isDeleted = false
     /// The newest edit. It has the present text.
     var edit: SequenceNumber?
-    /// For each field, the newest edit that has set it. Nil if the message's own value still holds.
+    /// For each further field of the message, such as the app's `data`, the newest edit that has
+    /// set it. Nil if the message's own value still holds.
     var dataEdit: SequenceNumber?
     var mentionsEdit: SequenceNumber?
     var mentionsAllEdit: SequenceNumber?
     var attachmentsEdit: SequenceNumber?
 
-    /// Applies the next amendment of the message.
+    /// Applies the next amendment of the message: an edit, a deletion, a reaction or a pin.
     mutating func follow(_ record: AmendmentRecord) {
         switch record.amendment.action {
         case .delete: isDeleted = true

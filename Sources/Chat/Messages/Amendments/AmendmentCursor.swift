@@ -5,16 +5,25 @@ internal import MessageWire
 /// Looks up the edits, deletions, reactions and threads of a chat's messages in its
 /// `AmendmentTree`. It caches the nodes that it has read, because neighbouring messages share most
 /// of their path.
+///
+/// An amendment is an edit, a deletion, a reaction or a pin, and a chat numbers them from 1. Each
+/// node of the tree has the number of the last amendment below it. A leaf, at level 0, is the
+/// summary of one message's amendments. The newest nodes are in the chat's `EntryLog`s in memory,
+/// and the others in history files. `load` reads from the history files. For an entry that cannot
+/// be read, its `FlushedPlace` is thrown.
 struct AmendmentCursor {
     let history: ChatHistory
+    /// Finds the amendments from before format 3, which are a list of records and not in the tree.
     private var records: RecordCursor
+    /// The chunks of the index that were last loaded from a history file.
     private var block: [EntryChunk] = []
     /// Used only for lookups, so its order does not matter.
     private var nodes: [NodePlace: AmendmentTree] = [:]
-    /// The node of level 1 that `isUntouched` found last, or an empty node. It is reused for the
-    /// siblings of `parentSearch.target`, unless their search must reach back to earlier
-    /// amendments.
+    /// The node of level 1 that `isUntouched` found last, or an empty node. It is the parent of the
+    /// leaves of 64 consecutive entries, so the next call can often reuse it.
     private var parent = AmendmentTree(number: 0)
+    /// The search that found `parent`: its message, and the number up to which it ignored
+    /// amendments. A search that needs earlier amendments cannot reuse `parent`.
     private var parentSearch = (target: SequenceNumber.zero, earlier: UInt64.max)
 
     init(_ history: ChatHistory) {
@@ -22,6 +31,8 @@ struct AmendmentCursor {
         records = RecordCursor(history, asOf: history.end.amendments)
     }
 
+    /// The effect of the edits and the deletion of the message `target`.
+    ///
     /// - Parameter seq: the caller does not need amendments up to this entry, so the result may
     ///   lack them. If this entry is in memory, no file is read.
     mutating func state(
@@ -45,6 +56,7 @@ struct AmendmentCursor {
         return try records.summary(of: target, load).reactions.shown(to: reader)
     }
 
+    /// The thread whose first message is `first`; nil if it has had no reply.
     mutating func thread(of first: SequenceNumber, _ load: ChunkLoader) throws(FlushedPlace)
         -> MessageThread?
     {
@@ -116,8 +128,9 @@ struct AmendmentCursor {
         return node
     }
 
-    /// The `ReplyCopies` of those replies that are no longer in memory, and of the others in the
-    /// same bundles. `replies` and the result are ascending.
+    /// Reads copies of flushed replies. The index stores a thread's short replies side by side, in
+    /// bundles (`ReplyCopies`), so that a page of the thread needs few reads. The result includes
+    /// the other replies of the same bundles. `replies` and the result are ascending.
     mutating func copies(of replies: [MessageThread.Reply], _ load: ChunkLoader)
         throws(FlushedPlace)
         -> [EncodedEntry]

@@ -8,8 +8,9 @@ struct AmendmentRecord: Sendable {
     let seq: SequenceNumber
     let user: UserID
     let amendment: Amendment
-    /// Whether an edit replaces `data` too.
+    /// Whether an edit also replaces the message's `data`, the app's own JSON.
     let hasData: Bool
+    /// The other fields that an edit replaces besides the text, such as the mentions.
     var fields: EditedFields = []
 }
 
@@ -26,8 +27,9 @@ extension AmendmentRecord {
     }
 }
 
-/// The state of a chat's index of amendments at some position. Amendments are numbered from 1, in
-/// the order of their entries. Each change of a thread gets a number too.
+/// The state of a chat's index of amendments at some position. The index finds the amendments of a
+/// message. Since format 3 it is a tree (`AmendmentTree`). Amendments are numbered from 1, in the
+/// order of their entries. Each change of a thread gets a number too.
 struct AmendmentPosition: Hashable, Sendable {
     var count: UInt64 = 0
     /// The `seq` of the last amendment.
@@ -57,9 +59,9 @@ struct AmendmentPosition: Hashable, Sendable {
     }
 }
 
-/// The bytes within a `ChatPosition`. A chat with a tree adds its head to the stored count. No chat
-/// has more records than entries, so a count above the head says that there is a tree. Chats
-/// without a tree thus keep the bytes of format 2.
+/// The bytes within a `ChatPosition`. A chat with a tree adds its head, the `seq` of its newest
+/// entry, to the stored count. No chat has more records than entries, so a count above the head
+/// says that there is a tree. Chats without a tree thus keep the bytes of format 2.
 extension AmendmentPosition {
     func encode(upTo head: SequenceNumber, into writer: inout ByteWriter) {
         writer.writeVarint(hasTree ? head.rawValue + count : count)
@@ -73,6 +75,8 @@ extension AmendmentPosition {
 
     init(upTo head: SequenceNumber, from reader: inout ByteReader) throws(DecodeFailure) {
         self.init()
+        // An entry takes at most two numbers, as when it deletes a reply and so changes a thread. A
+        // chat with a tree adds its head once more.
         count = try reader.readVarint(upTo: 3 * head.rawValue)
         guard count > 0 else { return }
         last = SequenceNumber(head.rawValue - (try reader.readVarint(upTo: head.rawValue)))

@@ -12,22 +12,26 @@ struct NodePlace: Hashable, Comparable, Error {
     }
 }
 
-/// A node of the tree that leads from a message's `seq` to its `AmendmentSummary`.
+/// A node of the tree that leads from a message's `seq` to its `AmendmentSummary`, the combined
+/// effect of its amendments. An amendment is an edit, a deletion, a reaction or a pin. A chat
+/// numbers its amendments from 1.
 ///
 /// History files never change, so the tree is copy-on-write. Each amendment makes new versions of
 /// the nodes on its path, and gives them its number. So a chat's count of amendments names its
-/// root. An `EntryLog` keeps in memory the nodes that it has changed, and only the numbers of the
-/// others.
+/// root. The nodes that have changed since the last flush are in memory. Of the others, only the
+/// number is known until they are loaded from a history file.
 ///
 /// - Level 4 is the root, with a child for each 262,144 entries.
 /// - A node of level 3, 2 or 1 has up to 64 children.
 /// - Level 0 is the summary of one message.
 struct AmendmentTree: Hashable, Sendable {
     static let rootLevel = 4
+    /// Each level below the root uses this many bits of a message's `seq` as the key of a child.
     private static let keyBits = 6
 
     /// Tells this node from the other children of its parent.
     private var key: UInt64 = 0
+    /// The number of the last amendment below this node.
     private(set) var number: UInt64
     /// Ascending by key.
     private var children: [AmendmentTree] = []
@@ -75,7 +79,8 @@ struct AmendmentTree: Hashable, Sendable {
     }
 
     /// Follows the path from this root. Nil if the tree does not have the message. It throws the
-    /// place of a node that is neither loaded nor in `flushed`.
+    /// place of a node that is neither loaded nor among the nodes that the leader has read for this
+    /// command (`flushed`).
     func summary(
         of target: SequenceNumber, knowing flushed: FlushedAmendments?
     ) throws(NodePlace) -> AmendmentSummary? {

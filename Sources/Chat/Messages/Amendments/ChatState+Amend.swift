@@ -3,6 +3,13 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
+// Checks amendments and adds them to a chat. An amendment is an edit, a deletion, a reaction or a
+// pin. It is an entry of its own, and its target is an earlier message. The chat's index
+// (`AmendmentTree`) keeps a summary of each target's amendments.
+//
+// `findings` are what the leader has read in history files for the command, because applying a
+// command reads no file. A `member` of type `Int` is an index into `members`.
+
 /// An edit, a deletion, a reaction or a pin while it is checked and added to a chat.
 struct Amending {
     /// The check replaces the emoji of a reaction by the spelling that the message has already.
@@ -16,17 +23,20 @@ struct Amending {
     /// Whether the amendment goes into the `AmendmentTree`, and follows the rules of
     /// `Feature.amendmentTrees`.
     let usesTree: Bool
-    /// What the leader has looked up in flushed entries.
+    /// What the leader has looked up in history files: the target message, and the nodes of the
+    /// index that lead to its summary.
     let flushed: (target: TargetState?, index: FlushedAmendments?)
 
     /// The author and the summary of the target message, once the amendment is checked. There is no
     /// summary before format 3.
     fileprivate(set) var checked: (author: UserID, summary: AmendmentSummary?)?
+    /// The target's lifetime and thread, once the amendment is checked.
     fileprivate(set) var facts: TargetState.Facts?
 }
 
 extension ChatState {
-    /// Adds an amendment from a member or a server key.
+    /// Adds an amendment from a member or a server key. It also tells the members whose unread
+    /// counts a deletion or an edit of mentions has lowered.
     mutating func amend(
         _ post: Post, at position: AppliedPosition, under rules: MessageRules,
         knowing findings: Findings, into effects: inout [AppliedChange]
@@ -55,8 +65,8 @@ extension ChatState {
         effects.append(.appended(chat: chat, seq: head, readers: readers, removed: nil))
         if let seen, let member { announce(seen, of: member, under: rules, into: &effects) }
         if let target, let unread {
-            let relieved = unread.filter { entry.kind == .delete || !members[$0].hasUnread(target) }
-            announceRetraction(to: relieved, author: target.author, into: &effects)
+            let lowered = unread.filter { entry.kind == .delete || !members[$0].hasUnread(target) }
+            announceRetraction(to: lowered, author: target.author, into: &effects)
         }
         if let reply = target, let first = reply.thread {
             let told = members(in: first, before: reply.seq)
@@ -65,7 +75,8 @@ extension ChatState {
         return MessageOutcome(.posted(newestEntry(isDuplicate: false)))
     }
 
-    /// Nil if the sender is neither a member nor a server key that the chat admits.
+    /// Prepares the post's amendment for its checks. Nil if the sender is neither a member nor a
+    /// server key that the chat admits.
     func amending(
         _ post: Post, by member: Int?, under rules: MessageRules, knowing findings: Findings
     ) -> Amending? {
@@ -91,6 +102,7 @@ extension ChatState {
         _ rules: MessageRules
     ) -> MessageRefusal? {
         let action = amending.amendment.action
+        // A `reactor` is another user whose reaction the sender removes.
         if post.reactor != nil { return amending.isAdmin ? nil : .notAllowed }
         guard let member, action == .delete || !admitsKey(with: post) else {
             guard action == .edit else { return nil }
@@ -144,7 +156,9 @@ extension ChatState {
         return objection(to: amending, of: target, by: author, under: rules)
     }
 
-    /// The target of a checked amendment. Nil for an imported message, which is unread for nobody.
+    /// The target of a checked amendment, as unread counts need it. Nil for an imported message,
+    /// which is unread for nobody. But a chat without `recent` still counts by the rules of format
+    /// 3, which make no such exception.
     func message(amendedBy amending: Amending) -> RecentMessage? {
         guard let author = amending.checked?.author,
             recent == nil || amending.facts?.isImported != true
@@ -156,11 +170,12 @@ extension ChatState {
         )
     }
 
-    /// Nil if the entry is flushed.
+    /// The entry at `seq` as the target of an amendment; nil if that entry is flushed.
     func openTarget(at seq: SequenceNumber) -> TargetState? {
         entries.contains(seq) ? TargetState(entries.entry(at: seq)) : nil
     }
 
+    /// A refusal, or the reply that the amendment changes nothing; nil if it must be added.
     private func objection(
         to amending: Amending, of target: TargetState, by author: UserID, under rules: MessageRules
     ) -> MessageReply? {

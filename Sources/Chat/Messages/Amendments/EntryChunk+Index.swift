@@ -2,7 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// A node of the tree, or a bundle of `ReplyCopies`, as a history file stores it.
+/// An item of a chat's index of amendments, as a history file stores it: a node of the
+/// `AmendmentTree`, or a bundle of copies of a thread's replies (`ReplyCopies`).
 struct IndexItem {
     let place: NodePlace
     var bytes: Bytes
@@ -18,9 +19,10 @@ struct IndexItem {
 
 /// The bytes of a chat's index of amendments (edits, deletions, reactions and pins) on disk.
 ///
-/// History files store the index like the entries of a further chat, with the numbers of the
-/// amendments as positions. So merges, transfers and repairs need no code for it. A chunk has
-/// either records, from before format 3, or nodes of the `AmendmentTree`:
+/// The index finds the amendments of each message. History files store it in chunks, like the
+/// entries of a further chat. The chat's amendments are numbered from 1, and these numbers serve as
+/// positions. So merges, transfers and repairs need no code for it. A chunk has either records,
+/// from before format 3, or nodes of the `AmendmentTree`:
 ///
 ///     records  the lowest target, then for each record: its distance from the previous one,
 ///              user, amendment, whether it has data

@@ -2,19 +2,22 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// The parts of a chat's flushed index that `apply` needs to add amendments. `apply` reads no
-/// files, so the leader looks them up and sends them with the command.
+/// What a command needs from history files to add amendments, that is, edits, deletions, reactions
+/// and pins. Applying a command reads no files, so the leader looks this up and puts it into the
+/// log with the command. Most of it is nodes of the chat's `AmendmentTree`, the index that leads
+/// from a message to a summary of its amendments.
 struct FlushedAmendments: Hashable, Sendable {
     /// The nodes on the paths to the target messages, unless they have changed since the last flush
     /// and so are in memory. Used only for lookups, so its order does not matter.
     private(set) var nodes: [NodePlace: AmendmentTree] = [:]
     /// The keys of `nodes`, in the order in which they were found.
     private var places: [NodePlace] = []
-    /// For target messages that the tree does not have: their state by the flushed records from
-    /// before format 3.
+    /// The summaries of target messages that the tree does not have, because their amendments are
+    /// from before format 3. The index has those as a list of records.
     var recorded: [Recorded] = []
-    /// The mentions of the target message. Its first reply needs them, and so does an edit that
-    /// replaces only one of these two fields.
+    /// The mentions of the target message. Its first reply needs them, because the mentioned users
+    /// begin to follow the thread. So does an edit that replaces only one of `mentions` and
+    /// `mentionsAll`.
     var mentions: [UserID] = []
     var mentionsAll = false
     /// For a pin in a chat that has no room for it: the pinned messages that have expired.
@@ -65,7 +68,8 @@ extension FlushedAmendments: ByteCodable {
     }
 }
 
-/// Finds the `FlushedAmendments` for the targets of a command.
+/// Finds the `FlushedAmendments` for the targets of a command. `load` reads from the history files.
+/// For an entry that cannot be read, its `FlushedPlace` is thrown.
 struct AmendmentLookup: Sendable {
     /// Once this much is found, the further targets of an import are left out. The import ends
     /// there, and its retry continues.
@@ -74,6 +78,7 @@ struct AmendmentLookup: Sendable {
     private let history: ChatHistory
     /// The root of the tree, including the changes since the last flush.
     private let root: AmendmentTree?
+    /// The chat's position at the last flush.
     private let flushed: ChatPosition
     private let targets: [SequenceNumber]
     /// Whether the command needs the mentions of its targets.
@@ -82,7 +87,7 @@ struct AmendmentLookup: Sendable {
     var mayBeginThread = false
     /// Whether the command also changes the threads in which its targets are replies.
     var needsThreads = false
-    /// The pinned messages of which the command must know whether they have expired.
+    /// The pinned messages whose expiry must be checked.
     var pins: [SequenceNumber] = []
 
     /// - Parameter isOpen: whether the newest log of `history` is not flushed yet.

@@ -5,8 +5,13 @@ internal import MessageWire
 /// Shows the entries of one chat as they are at present, for one reader: with their later edits,
 /// deletions and reactions (amendments) applied. Stored entries are not changed by these, so all
 /// code that shows, counts or passes on a message calls `show`.
+///
+/// `load` reads from the history files. For an entry that cannot be read, its `FlushedPlace` is
+/// thrown.
 struct PresentEntries {
+    /// Finds the amendments of a message.
     var amendments: AmendmentCursor
+    /// Reads the entries of the edits, which have the new texts.
     private var edits: EntryCursor
     /// The position of the chat's newest amendment. No later entry can have been amended.
     private let lastAmendment: SequenceNumber
@@ -20,7 +25,7 @@ struct PresentEntries {
     /// thread.
     @OnHeap var follower: ThreadFollower?
 
-    /// - Parameter reader: nil to leave out the reactions and the replies.
+    /// - Parameter reader: nil to leave out the reactions, and the summary of a thread's replies.
     /// - Parameter first: the first entry that the reader may read.
     init(
         _ history: ChatHistory, to reader: UserID? = nil,
@@ -41,7 +46,7 @@ struct PresentEntries {
     ///   texts.
     mutating func show(_ entry: ChatEntry, _ load: ChunkLoader) throws(FlushedPlace) -> ChatEntry {
         guard entry.seq <= lastAmendment else { return entry }
-        var shown = try content(of: entry.kind == .edit ? try dated(entry, load) : entry, load)
+        var shown = try content(of: entry.kind == .edit ? try withExpiry(entry, load) : entry, load)
         guard entry.kind == .message, reader != nil,
             let thread = try amendments.thread(of: entry.seq, load),
             var replies = thread.shown(in: amendments.history)
@@ -51,20 +56,22 @@ struct PresentEntries {
         return shown
     }
 
-    /// The edit with the time at which its message expires, if it does.
-    private mutating func dated(_ edit: ChatEntry, _ load: ChunkLoader) throws(FlushedPlace)
+    /// Adds to an edit the time at which its message expires, if it does. An edit from before
+    /// format 3 does not store that time, so under a retention its message must be read.
+    private mutating func withExpiry(_ edit: ChatEntry, _ load: ChunkLoader) throws(FlushedPlace)
         -> ChatEntry
     {
-        var (dated, lifetime) = (edit, edit.storedLifetime)
-        if lifetime == nil, !edit.isExpired, edits.history.expiry.reachesAll, !isMemoryOnly {
+        var (result, lifetime) = (edit, edit.storedLifetime)
+        if lifetime == nil, !edit.isExpired, edits.history.expiry.hasOrHadRetention, !isMemoryOnly {
             let message = try edits.entry(at: edit.message, load)
             if message.isExpired { return edit.expired }
             lifetime = message.storedLifetime
         }
-        dated.setLifetime(lifetime?.end == nil ? nil : lifetime)
-        return dated
+        result.setLifetime(lifetime?.end == nil ? nil : lifetime)
+        return result
     }
 
+    /// The entry with its present content and its reactions, as far as the reader may see them.
     private mutating func content(of entry: ChatEntry, _ load: ChunkLoader) throws(FlushedPlace)
         -> ChatEntry
     {

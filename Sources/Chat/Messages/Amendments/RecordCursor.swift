@@ -1,11 +1,14 @@
 internal import Base
 internal import ChatTypes
 
-/// Finds the amendments from before format 3, which the index has as a list of records and not as a
-/// tree.
+/// Finds the amendments (edits, deletions, reactions and pins) of a message that are from before
+/// format 3. The chat's index has these as a numbered list of records, and later ones as a tree.
 ///
 /// An amendment lies after its message. So the cursor reads the chat's records backwards, as far as
 /// the oldest entry that it is asked about.
+///
+/// `load` reads from the history files. For an entry that cannot be read, its `FlushedPlace` is
+/// thrown.
 struct RecordCursor {
     /// The cursor also keeps the records for this many entries after the requested one, enough for
     /// a page on either side.
@@ -16,9 +19,10 @@ struct RecordCursor {
     /// Records for messages after this position are skipped.
     private var highest = SequenceNumber.zero
     /// The records up to this number are not read yet.
-    private var unread: UInt64 = 0
-    /// The unread records lie at or before this entry.
-    private var unreadThrough = SequenceNumber.zero
+    private var pending: UInt64 = 0
+    /// The records that are not read yet lie at or before this entry.
+    private var pendingThrough = SequenceNumber.zero
+    /// The chunks of the index that were last loaded from a history file.
     private var block: [EntryChunk] = []
     /// The records that were read, by target, the newest first. Used only for lookups, so its order
     /// does not matter.
@@ -37,9 +41,9 @@ struct RecordCursor {
         guard end.lastRecorded > seq else { return [] }
         if target > highest {
             highest = SequenceNumber(seq.rawValue + Self.reach)
-            (unread, unreadThrough, found) = (end.recordedCount, end.lastRecorded, [:])
+            (pending, pendingThrough, found) = (end.recordedCount, end.lastRecorded, [:])
         }
-        while unread > 0, unreadThrough > seq { try readNext(load) }
+        while pending > 0, pendingThrough > seq { try readNext(load) }
         return found[target] ?? []
     }
 
@@ -51,13 +55,13 @@ struct RecordCursor {
     }
 
     private mutating func readNext(_ load: ChunkLoader) throws(FlushedPlace) {
-        if let log = history.log(withAmendment: unread) {
-            recordAmendment(log.amendments[Int(unread - log.base.amendments.count) - 1])
-            unread -= 1
-            if unread == log.base.amendments.count { unreadThrough = log.base.amendments.last }
+        if let log = history.log(withAmendment: pending) {
+            recordAmendment(log.amendments[Int(pending - log.base.amendments.count) - 1])
+            pending -= 1
+            if pending == log.base.amendments.count { pendingThrough = log.base.amendments.last }
             return
         }
-        let place = history.place(ofAmendment: unread)
+        let place = history.place(ofAmendment: pending)
         if !block.contains(where: { $0.contains(place.seq) }) { block = try load(place) }
         guard let chunk = block.first(where: { $0.contains(place.seq) }) else { throw place }
         do throws(DecodeFailure) {
@@ -67,11 +71,11 @@ struct RecordCursor {
         } catch {
             throw place
         }
-        unread = chunk.first.rawValue - 1
+        pending = chunk.first.rawValue - 1
     }
 
     private mutating func recordAmendment(_ record: AmendmentRecord) {
-        unreadThrough = record.seq
+        pendingThrough = record.seq
         let target = record.amendment.target
         if target <= highest { found[target, default: []].append(record) }
     }

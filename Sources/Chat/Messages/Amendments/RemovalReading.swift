@@ -3,7 +3,9 @@ internal import ChatTypes
 internal import MessageWire
 
 /// Finds one user's messages and reactions that a moderator can still remove. There is no index by
-/// author, so it reads a part of the chat backwards.
+/// author, so it reads a part of the chat backwards. It returns the amendments that would remove
+/// them: deletions, and removals of reactions. `load` reads from the history files. For an entry
+/// that cannot be read, its `FlushedPlace` is thrown.
 struct RemovalReading: EntryReading {
     private static let entriesMaximum: UInt64 = 2_000
     /// Ends the reading earlier among very large entries, so that it does not hold up its worker.
@@ -14,6 +16,8 @@ struct RemovalReading: EntryReading {
     let first: SequenceNumber
     let wanted: WantedRemovals
 
+    /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
+    /// worker thread does.
     var isQuick: Bool { false }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
@@ -39,7 +43,7 @@ struct RemovalReading: EntryReading {
     }
 }
 
-/// Tells which entries of one user still have an effect.
+/// Tells which messages and reactions of one user have not been removed yet.
 private struct RemainingEntries {
     private let author: UserID
     private var index: AmendmentCursor

@@ -6,8 +6,11 @@ internal import ChatTypes
 struct StandingReactions: Hashable, Sendable {
     /// A reader sees at most this many emojis, plus the reader's own.
     private static let shownEmojisMaximum = 20
+    /// The most users that are named for one emoji.
     private static let shownUsersMaximum = 10
-    /// About 65,000 reactions. They must fit into the `Findings` that the leader adds to a command.
+    /// About 65,000 reactions. The leader reads a flushed message's reactions from a history file
+    /// and puts them into the log with the next reaction (`Findings`), so they must fit into a
+    /// command.
     private static let bytesMaximum = 256 << 10
 
     private struct Emoji: Hashable, Sendable {

@@ -4,6 +4,9 @@ internal import MessageWire
 
 /// What the chat must know of an entry to decide whether a user may edit, delete, pin or react to
 /// it.
+///
+/// For a flushed entry, the leader reads this from a history file, and puts it into the log with
+/// the command, as a part of the `Findings`.
 struct TargetState: Hashable, Sendable {
     /// What expiry, threads and end-to-end encrypted chats need to know of a message.
     struct Facts: Hashable, Sendable {
@@ -14,13 +17,14 @@ struct TargetState: Hashable, Sendable {
         /// Always false in `Findings` from before format 4.
         var isImported = false
 
+        /// Whether the message is an MLS commit or proposal.
         var isHandshake: Bool { lifetime == nil }
     }
 
     /// Nil if the entry is not a message.
     let author: UserID?
     var isDeleted = false
-    /// The emojis with which the user has reacted.
+    /// The emojis with which the acting user has reacted to the message.
     var emojis: [Bytes] = []
     /// Nil in `Findings` from before format 3.
     var facts: Facts?
@@ -37,6 +41,7 @@ struct TargetState: Hashable, Sendable {
 
 extension TargetState: ByteCodable {
     func encode(into writer: inout ByteWriter) {
+        // Each tag marks a newer field, so that a value without that field keeps its old bytes.
         if let facts { writer.write(tag: ByteWriter.additionTag, facts.lifetime, facts.thread) }
         if facts?.isImported == true { writer.write(ByteWriter.additionTag) }
         writer.write(author, isDeleted, emojis)
@@ -52,13 +57,15 @@ extension TargetState: ByteCodable {
     }
 }
 
-/// A flushed entry that a user wants to amend.
+/// A flushed entry that a user wants to edit, delete, pin or react to. The leader reads its
+/// `TargetState` before it proposes the command.
 struct FlushedTarget: Sendable {
     let seq: SequenceNumber
     let user: UserID
     let history: ChatHistory
-    /// The end of the flushed amendments, whose records must be applied. Nil since format 3, which
-    /// reads the tree instead.
+    /// Before format 3, the chat's flushed edits, deletions and reactions are a list of records,
+    /// which ends here and must be applied to the entry. Nil since format 3, which looks them up
+    /// separately in the `AmendmentTree`.
     let end: AmendmentPosition?
     /// Whether the cluster's format allows `isImported` in `Findings`.
     var tellsImports = false

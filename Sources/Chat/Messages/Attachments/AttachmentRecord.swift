@@ -2,7 +2,8 @@ internal import Base
 internal import MessageWire
 
 /// One attachment: its parts, and the claims and holds that keep it alive. A claim says that a
-/// place, such as a chat, uses the attachment. A hold keeps it while a call is undecided.
+/// place, such as a chat, uses the attachment. A hold keeps it while a call that wants to use it,
+/// such as a send, is neither accepted nor refused.
 ///
 /// - The place of each hold has a claim.
 /// - A claim with the time zero is **lapsed**: no accepted call has made it. Unless it has a hold,
@@ -10,6 +11,7 @@ internal import MessageWire
 ///   place does not use the attachment.
 struct AttachmentRecord: Sendable {
     struct Hold: Sendable {
+        /// Identifies the call that has taken the hold.
         let ticket: HoldTicket
         let place: AttachmentPlace
         let time: WallTime
@@ -63,6 +65,8 @@ struct AttachmentRecord: Sendable {
         return true
     }
 
+    /// Makes room for one more claim, if necessary by dropping a lapsed one. Returns false if it
+    /// cannot.
     private mutating func makeRoom() -> Bool {
         guard claims.count >= AttachmentClaim.countMaximum else { return true }
         guard let lapsed = claims.firstIndex(where: { $0.time == .zero && !isHeld($0.place) })
@@ -79,6 +83,8 @@ struct AttachmentRecord: Sendable {
         holds.removeAll { $0.place == place && $0.time < end }
     }
 
+    /// Removes the place's holds and its claim, as far as they were made before `end`. A newer hold
+    /// keeps the claim.
     mutating func release(_ place: AttachmentPlace, madeBefore end: WallTime) {
         dropHolds(of: place, before: end)
         guard !isHeld(place) else { return }

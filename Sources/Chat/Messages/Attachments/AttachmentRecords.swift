@@ -1,6 +1,7 @@
 internal import Base
 
-/// The records of a group's attachments, packed. Each access unpacks one record.
+/// The records of a message group's attachments. Each is kept as a short string of bytes to save
+/// memory, and each access decodes one record.
 struct AttachmentRecords: Sendable {
     private var rows = PackedMap<UInt64>()
 

@@ -1,7 +1,11 @@
 internal import Base
 internal import MessageWire
 
-/// The attachments that a group stores.
+/// The attachments that a message group stores.
+///
+/// An attachment lives as long as it has a claim: a reference from a place that uses it, such as a
+/// chat's messages. A hold is a temporary reference, taken while a call that wants to use the
+/// attachment is undecided. The reply `marked` means plain success.
 struct AttachmentTable: Sendable {
     private struct Owner: Equatable, Sendable {
         var usedBytes: UInt64 = 0
@@ -20,8 +24,8 @@ struct AttachmentTable: Sendable {
     /// How long a hold delays the release of an expired attachment. It is longer than a request may
     /// take by default.
     private static let holdSeconds = 15
-    /// This bit in the count of `removed` says that a `BucketLedger` follows. A group without a
-    /// bucket thus keeps the bytes of format 4.
+    /// This bit in the encoded count of `removed` says that a `BucketLedger` follows. A group
+    /// without a bucket thus keeps the bytes of format 4.
     private static let bucketBit: UInt32 = 1 << 31
 
     private(set) var records = AttachmentRecords()
@@ -29,9 +33,11 @@ struct AttachmentTable: Sendable {
     private(set) var unwritten = SortedMap<AttachmentPart, Bytes>()
     /// The flushed parts of deleted attachments, until a flush removes their files.
     private(set) var removed: [AttachmentPart] = []
-    /// It is derived from the records, so snapshots do not contain it.
+    /// The quota and the uploads of each owner. This is derived from the records, so snapshots do
+    /// not contain it.
     private var owners = BucketedMap<UserID, Owner>()
     private(set) var storedBytes = 0
+    /// What the parts since the last flush count towards the next flush.
     private(set) var openBytes = 0
     /// Boxed, so that a group without a bucket stays small.
     private var boxedBucket: Boxed<BucketLedger?> = Boxed(nil)
@@ -40,6 +46,7 @@ struct AttachmentTable: Sendable {
 
     var isEmpty: Bool { records.isEmpty && removed.isEmpty && bucket == nil }
 
+    /// Which parts are in the S3 bucket for old attachments; nil if the group uses no bucket.
     var bucket: BucketLedger? {
         get { boxedBucket.read { $0 } }
         _modify { yield &boxedBucket.value }
@@ -110,6 +117,8 @@ struct AttachmentTable: Sendable {
         }
     }
 
+    /// Adds a claim or a hold to a completely uploaded attachment. `add` returns false if there are
+    /// too many.
     private mutating func keep(
         _ id: AttachmentID, ifFits add: (inout AttachmentRecord) -> Bool
     ) -> MessageReply {
@@ -178,6 +187,7 @@ struct AttachmentTable: Sendable {
         return isSmall && record.parts.count >= smallPartsMaximum ? .chunkTooShort : nil
     }
 
+    /// What the attachment counts towards its owner's quota.
     private static func charge(for upload: Upload) -> UInt64 {
         UInt64(max(Int(upload.bytesCount), smallBytes))
     }
@@ -200,10 +210,10 @@ struct AttachmentTable: Sendable {
             $0.claim(for: .upload, at: time)
         }
         storedBytes += bytes.count
-        hold(bytes, of: part)
+        addUnwritten(bytes, of: part)
     }
 
-    private mutating func hold(_ bytes: Bytes, of part: AttachmentPart) {
+    private mutating func addUnwritten(_ bytes: Bytes, of part: AttachmentPart) {
         unwritten[part] = bytes
         openBytes += bytes.count + Self.partOverheadBytes
     }
@@ -246,7 +256,9 @@ struct AttachmentTable: Sendable {
             kept.records[id] = record
             kept.count(record, as: id)
         }
-        for (part, bytes) in unwritten where isKept(part.attachment) { kept.hold(bytes, of: part) }
+        for (part, bytes) in unwritten where isKept(part.attachment) {
+            kept.addUnwritten(bytes, of: part)
+        }
         kept.removed = removed.filter { isKept($0.attachment) }
         if let bucket { kept.bucket = bucket.keeping(partitions) }
         return kept
@@ -327,7 +339,7 @@ struct AttachmentTable: Sendable {
                 guard part.flush > flush else { continue }
                 let bytes = try reader.readRaw(part.range.count)
                 try reader.expect(part.matches(bytes), "the bytes of \(id)")
-                hold(bytes, of: part)
+                addUnwritten(bytes, of: part)
             }
             try reader.expect(records[id] == nil, "\(id) twice")
             records[id] = record

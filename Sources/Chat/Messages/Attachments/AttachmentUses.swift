@@ -2,12 +2,15 @@ internal import Base
 internal import MessageWire
 
 /// Records which messages of a message group have attachments, after all edits and deletions.
+///
+/// That decides who may download an attachment, and whether a chat still needs its claim, the
+/// reference that keeps the attachment alive for that chat.
 struct AttachmentUses: Sendable {
     struct Message: Sendable {
         let sender: UserID
         let attachments: [AttachmentID]
-        /// Nil for a message from before format 3, until the leader looks up its time because a
-        /// retention is set.
+        /// When the message was sent, and when it expires. Nil for an "undated" message from before
+        /// format 3, until the leader looks up its time because a retention is set.
         var lifetime: Lifetime?
     }
 
@@ -104,6 +107,7 @@ struct AttachmentUses: Sendable {
         return found
     }
 
+    /// Gives an undated message the time that the leader has looked up.
     mutating func date(_ place: EntryPlace) {
         guard var dated = message(place.seq, in: place.chat), dated.lifetime == nil else { return }
         dated.lifetime = Lifetime(start: place.time)
@@ -125,6 +129,7 @@ struct AttachmentUses: Sendable {
     /// message needs.
     mutating func removeAll(purgedBy expiry: Expiry) -> [AttachmentClaim] {
         var claims: [AttachmentClaim] = []
+        // A retention can end any message. Without one, only those with a timer need a look.
         let hadRetention = expiry.horizons.contains { $0.sentThrough != .distantPast }
         for position in (hadRetention ? messages : expiring).keys {
             let (chat, seq) = (position.chat, position.seq)

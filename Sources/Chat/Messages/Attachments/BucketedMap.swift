@@ -1,7 +1,7 @@
 internal import Base
 
-/// A map from ids to values, divided into 256 buckets. A snapshot shares the buckets, so the next
-/// change copies only one of them.
+/// A map from ids to values, divided into 256 buckets. The buckets are copy-on-write arrays. So
+/// after a snapshot has taken a copy of the map, the next change copies only one bucket.
 ///
 /// Its order is the same on all replicas: by the id's last byte, then by the id.
 struct BucketedMap<Key: Identifier, Value: Sendable>: Sendable where Key.RawValue == UInt64 {

@@ -3,6 +3,13 @@ internal import ChatTypes
 public import MessageWire
 internal import Settings
 
+// The commands and queries about attachments.
+//
+// An attachment lives as long as it has a claim: a reference from a place that uses it, such as a
+// chat's messages or a picture. A hold is a temporary reference, taken while a call that wants to
+// use the attachment is undecided. `attachments` has the attachments that this group stores, and
+// `uses` says which of its own messages have attachments. The reply `marked` means plain success.
+
 /// Reads a range of bytes from one attachment part.
 struct PartReading: EntryReading {
     let part: AttachmentPart
@@ -14,6 +21,8 @@ struct PartReading: EntryReading {
     /// still be on the disk, or be there again.
     let cold: ColdRange?
 
+    /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
+    /// worker thread does.
     var isQuick: Bool { bytes != nil }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
@@ -38,14 +47,15 @@ extension MessageMachine {
 
     /// One page of the claims that were made before `end`, beginning at the attachment `start`.
     ///
-    /// - Parameter oldest: earlier claims are left out, except for lapsed claims and those of
-    ///   uploads.
+    /// - Parameter oldest: earlier claims are left out, except for those of fresh uploads and those
+    ///   with the time zero, which no accepted call has made.
     /// - Returns: the claims, and where the next page begins; nil after the last attachment.
     public func claims(
         madeBefore end: WallTime, since oldest: WallTime? = nil, from start: AttachmentID
     ) -> (claims: [AttachmentClaim], next: AttachmentID?) {
         var (claims, count) = ([AttachmentClaim](), 0)
         let next = attachments.records.visit(from: start) { id, record in
+            // These limits keep one page short, because it is made in the event loop.
             guard count < 4_096, claims.count < 512 else { return false }
             count += 1
             for claim in record.claims where claim.time < end {
@@ -87,6 +97,8 @@ extension MessageMachine {
         return .marked
     }
 
+    /// - Parameter isByKey: whether the user is the bot of a server key, which need not be a
+    ///   member.
     func response(to query: AttachmentQuery, isByKey: Bool) -> Response {
         switch query {
         case .describe(let id):
@@ -122,8 +134,8 @@ extension MessageMachine {
         let range = start..<min(start + wanted.count, part.range.count)
         var cold: ColdRange?
         if let ledger = attachments.bucket, ledger.isCold(part) {
-            // A gateway that wants the following parts read ahead asks for more than one part's
-            // size.
+            // A gateway asks for more than one part's size if it wants to read ahead. It is then
+            // also told the following parts.
             let count = wanted.count > AttachmentPart.bytesMaximum ? ColdRange.followingMaximum : 0
             let following = parts.dropFirst().prefix(count).filter {
                 $0.range.overlaps(wanted) && ledger.isCold($0)
@@ -141,9 +153,9 @@ extension MessageMachine {
         return .now(.attachment(.notShown(elsewhere: others)))
     }
 
-    /// Whether the attachment has not expired in this place. That is also true if no message there
-    /// has the attachment, unless the claim is listed for release. False for the places of other
-    /// groups.
+    /// Whether the attachment has not expired in the claim's place. If no message there has the
+    /// attachment, that is true unless a purge or the chat's deletion has listed the claim for
+    /// release. False for the places of other groups.
     private func isUnexpired(_ claim: AttachmentClaim) -> Bool {
         guard let chat = claim.place.chat, isHere(chat) else { return false }
         guard !claim.place.isPicture, uses.newest(of: claim.attachment, in: chat) != nil else {

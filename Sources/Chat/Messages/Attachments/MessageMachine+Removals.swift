@@ -6,8 +6,9 @@ internal import Base
 /// the group pauses its removals for a time that grows with its state, and for a second at least. A
 /// purge ends the pause, and so does the erasure of a user with attachments. The pause depends only
 /// on the log, so all replicas remove the same files at the same flush. In a quiet group, the
-/// leader sends a tick to move log time past the pause.
+/// leader proposes `ExpiryCommand.tick`, which moves log time past the pause.
 extension MessageMachine {
+    /// The pause lasts one second more for each this many bytes of a snapshot.
     private static let snapshotBytesPerSecond = 64 << 10
     private static let pauseSecondsMaximum = 3_600
     /// The assumed size of a chat in a snapshot. The real size cannot be used, because it differs
@@ -18,10 +19,12 @@ extension MessageMachine {
         !attachments.removed.isEmpty && chats.erasures.removalPause?.contains(time) != true
     }
 
-    /// Call it for each flush.
+    /// Returns the attachment parts whose files this flush removes, and begins the next pause. Call
+    /// it for each flush.
     mutating func takeRemovedPartsIfDue() -> [AttachmentPart] {
         let now = applied.time
         guard isRemovalDue(at: now) else { return [] }
+        // `appendix` is the part of a snapshot that describes the attachments.
         let bytes = appendix.bytesEstimate + Self.rowBytesEstimate * chatsCount
         let seconds = min(1 + bytes / Self.snapshotBytesPerSecond, Self.pauseSecondsMaximum)
         let end = now.advanced(bySeconds: seconds)

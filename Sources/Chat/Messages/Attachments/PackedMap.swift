@@ -2,8 +2,9 @@ internal import Base
 
 /// A sorted map whose values are short byte strings, without an allocation for each of them.
 ///
-/// Neighbouring rows share a page, which has no spare capacity. A change writes one page anew, so
-/// its cost hardly depends on the size of the map, and a snapshot shares all other pages.
+/// A row is a key with its value. Neighbouring rows share a page, a set of three arrays without
+/// spare capacity. A change writes one page anew, so its cost hardly depends on the size of the
+/// map, and a snapshot shares all other pages.
 struct PackedMap<Key: Comparable & Sendable>: Sendable {
     private struct Page: Sendable {
         var keys: [Key] = []
@@ -11,6 +12,7 @@ struct PackedMap<Key: Comparable & Sendable>: Sendable {
         var ends: [UInt32] = []
         var bytes: [UInt8] = []
 
+        /// Whether the page must be split. Each change copies a whole page, so pages stay small.
         var isTooLarge: Bool { keys.count > 96 || keys.count > 1 && bytes.count > 8 << 10 }
 
         func row(from key: Key) -> Int { keys.indices.lowerBound { keys[$0] < key } }

@@ -13,22 +13,28 @@ public import Base
 /// remove an object that is in use.
 public struct BucketLedger: Sendable {
     public let address: String
+    /// Differs each time that a bucket is turned on, so that commands from an earlier use are
+    /// refused.
     public let epoch: UInt64
+    /// False from a restore until the new cluster has taken ownership of the bucket's prefix.
     public internal(set) var isClaimed = true
     /// The parts that are not copied yet. Here and in `copied`, each part has the time at which its
     /// attachment was created.
     public internal(set) var local = TimedParts()
     public internal(set) var copied = TimedParts()
-    /// The objects that wait for their first deletion. Their times are zero.
+    /// The objects that wait for their first deletion. Their times are zero. Each object is deleted
+    /// twice, because an earlier leader's upload may arrive late and recreate it.
     public internal(set) var pendingDeletion = TimedParts()
-    /// Objects with the times of their first deletion.
+    /// The objects that wait for their second deletion, each with the time of the first.
     public internal(set) var deleted = TimedParts()
     /// Whether a command has ordered a flush, at which the copied parts become cold. While the
     /// bucket is being turned off, the first ordered flush makes the replicas fetch the cold parts
     /// instead, and the second ends the ledger.
     public internal(set) var isFlushOrdered = false
+    /// Whether the bucket is being turned off.
     public internal(set) var isLeaving = false
-    /// The flush from which the disks need the cold parts again.
+    /// While the bucket is being turned off: the flush from which the disks need the cold parts
+    /// again.
     public internal(set) var returnFlush: UInt64?
     /// The replicas that have fetched the cold parts.
     public internal(set) var returned: [ReplicaID] = []
@@ -67,12 +73,14 @@ public struct BucketLedger: Sendable {
         if part.flush < nextFlush { pendingDeletion.insert(part, at: .zero) }
     }
 
+    /// Makes the copied parts local again, because the bucket may have lost their objects.
     mutating func distrustCopies() {
         let untrusted = copied
         copied = TimedParts()
         untrusted.visitAll { local.insert($0, at: $1) }
     }
 
+    /// The ledger of a successor in a split, which has only these partitions.
     func keeping(_ partitions: PartitionRange) -> BucketLedger {
         var kept = self
         (kept.local, kept.copied) = (local.keeping(partitions), copied.keeping(partitions))

@@ -1,8 +1,10 @@
 public import Base
 public import MessageWire
 
-/// The commands and queries about the bucket for old attachments. Which attachment parts the disks
-/// must keep changes only at flushes.
+/// The commands and queries about the bucket for old attachments. The group's `BucketLedger`
+/// records the state of each attachment part. A part is first local, then copied to the bucket, and
+/// then cold, so that the nodes may evict their files. Only a flush makes parts cold, or makes the
+/// disks need them again. The reply `marked` means plain success.
 extension MessageMachine {
     /// Do not hold on to this value, or the next change must copy the whole ledger.
     public var bucketLedger: BucketLedger? { attachments.bucket }
@@ -38,6 +40,7 @@ extension MessageMachine {
     /// Whether the part is in the bucket and needs no local file. Its attachment must exist.
     public func isCold(_ part: AttachmentPart) -> Bool { attachments.isCold(part) }
 
+    /// Whether the part's object in the bucket is needed, is to be deleted, or belongs to nothing.
     public func standing(of part: AttachmentPart) -> PartStanding {
         guard let ledger = attachments.bucket, isHere(part.attachment.route) else {
             return .unknown
@@ -153,6 +156,11 @@ extension MessageMachine {
         return ledger
     }
 
+    /// Detaches the state of a backup from its cluster's bucket, and returns whether that changed
+    /// it.
+    ///
+    /// - Parameter address: a prefix that no cluster owns yet, which gets the cold parts. With nil,
+    ///   all parts belong on the nodes' disks.
     @discardableResult
     public mutating func replaceBucket(with address: String?) -> Bool {
         guard address != nil || attachments.bucket != nil else { return false }
@@ -164,7 +172,9 @@ extension MessageMachine {
 
     // MARK: Flushes
 
-    /// Call it for each flush.
+    /// Call it for each flush. If a command has ordered the flush, the copied parts become cold.
+    /// While the bucket is being turned off, the first such flush instead makes the replicas fetch
+    /// the cold parts, and the second drops the ledger.
     mutating func flushBucketLedger(_ flush: UInt64, into changes: inout FlushChanges) {
         guard var ledger = attachments.bucket else { return }
         if ledger.isFlushOrdered {
@@ -203,6 +213,6 @@ extension MessageMachine {
             ledger.pendingDeletion.contains(part) || ledger.deleted.contains(part)
                 || part.flush > lastFlush.number && !ledger.local.contains(part)
         }
-        invariant(wrong.isEmpty, "\(wrong) are doomed while they live, or copied before their seal")
+        invariant(wrong.isEmpty, "\(wrong) are in use but pending deletion, or copied unflushed")
     }
 }

@@ -1,7 +1,7 @@
 public import Base
 
-/// A sorted set of attachment parts, each with a time. It has one array for each flush, so no
-/// change moves many parts.
+/// A sorted set of attachment parts, each with a time. The parts of each flush have their own
+/// array, so an insertion or a removal moves few elements.
 public struct TimedParts: Equatable, Sendable {
     private var flushes = SortedMap<UInt64, SortedMap<AttachmentPart, WallTime>>()
     public private(set) var count = 0
@@ -38,7 +38,8 @@ public struct TimedParts: Equatable, Sendable {
     }
 
     /// The order of parts ignores their group and size, so two different parts can sort as equal.
-    /// That happens only with stray objects, and the part that was inserted first stays.
+    /// That happens only with objects in the S3 bucket that belong to no attachment, and the part
+    /// that was inserted first stays.
     mutating func insert(_ part: AttachmentPart, at time: WallTime) {
         let next = flushes[part.flush].flatMap { $0.keys.dropFirst($0.lowerBound(of: part)).first }
         if let next, next <= part { return }

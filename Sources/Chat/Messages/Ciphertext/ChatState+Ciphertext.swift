@@ -3,7 +3,10 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-// The rules of sealed chats, which are end-to-end encrypted with MLS.
+// The rules of sealed chats, which are end-to-end encrypted with MLS (RFC 9420). The chat cannot
+// read MLS messages, but it puts the MLS commits in one order. Its epoch is its number of commits.
+// A commit names that number in `epoch`, and another message may name it in `inEpoch`. Only a
+// commit can carry welcomes and a GroupInfo, with which devices join.
 extension ChatState {
     var takesOnlyCiphertext: Bool { groupRules?.read { $0.settings.isSealed } ?? false }
 
@@ -18,6 +21,7 @@ extension ChatState {
         else { return .invalidField("text") }
         let admitsDevices = !ciphertext.welcomes.isEmpty || ciphertext.groupInfo != nil
         let count = rare.commits.count
+        // Only an MLS commit has an `epoch`. The block handles messages, edits and proposals.
         guard let epoch = ciphertext.epoch else {
             guard !admitsDevices else { return .invalidField("welcomes") }
             let fitsProposal =
@@ -28,6 +32,7 @@ extension ChatState {
             return isInEpoch ? nil : .notInEpoch(commitsCount: count)
         }
         var body = post.body
+        // A commit that admits devices may have attachments, such as the ratchet tree.
         if rules.has(.commitAttachments), admitsDevices { body.attachments = [] }
         guard body.isPlain, extras.target == nil, ciphertext.inEpoch == nil, !ciphertext.isProposal
         else { return .invalidField("epoch") }
@@ -53,6 +58,9 @@ extension ChatState {
 extension MessageMachine {
     /// Releases the attachments, such as ratchet trees, of the MLS commits whose welcomes and
     /// GroupInfo the chat no longer keeps.
+    ///
+    /// `partition` and `slot` locate the chat among those that commands have touched since the last
+    /// flush.
     mutating func releaseFilesOfCommits(_ partition: Int, _ slot: Int) {
         let (chat, released) = chats.open[partition].chats.read(at: slot) {
             ($0.chat, $0.storedRare?.read { $0.commits.released } ?? [])

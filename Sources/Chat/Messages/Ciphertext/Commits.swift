@@ -10,6 +10,7 @@ internal import Settings
 /// room for twice as many as one sender may fill. One member then never displaces the newest ones
 /// of the others.
 struct Commits: Sendable {
+    /// Where one welcome or GroupInfo is: in the entry of the commit at `seq`.
     private struct Place: Sendable {
         /// The device that the welcome is for; 0 for a GroupInfo.
         let device: DeviceID
@@ -180,13 +181,16 @@ extension Commits: ByteCodable {
     }
 }
 
-/// Reads the welcomes for one device, or the GroupInfos, from the entries of their commits.
+/// Reads the welcomes for one device, or the GroupInfos, from the entries of their commits. `load`
+/// reads from the history files. For an entry that cannot be read, its `FlushedPlace` is thrown.
 struct WelcomesReading: EntryReading {
     let history: ChatHistory
     /// Nil for the GroupInfos.
     let recipient: CommitWelcome.Recipient?
     let commits: [SequenceNumber]
 
+    /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
+    /// worker thread does.
     var isQuick: Bool { true }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {

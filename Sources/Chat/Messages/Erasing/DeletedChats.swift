@@ -4,12 +4,14 @@ internal import MessageWire
 internal import Settings
 
 // A deleted chat keeps its record and the positions of its entries. Hooks may still have to process
-// its entries, its former members may report it, and a repair must find that it is deleted.
+// its entries, its former members may report it, and the comparison with its membership group after
+// a recovery must find that it is deleted.
 
 extension ChatState {
     /// Ends all memberships, and drops the title, the settings and the pins. Call it before adding
     /// the entry of the deletion.
     mutating func markAsDeleted() {
+        // Former members may still report what they have received.
         endedMemberships.add(atDeletion: members.indices.map { endingMembership(of: $0) })
         newestFormerID = members.reduce(newestFormerID) { max($0, $1.newestID) }
         members = []
@@ -46,8 +48,8 @@ extension ChatEntry {
         return rest
     }
 
-    /// The entry of a deleted chat as hooks, delayed events and reports get it. It is the same
-    /// before and after the purge.
+    /// An entry of a deleted chat as it is shown to hooks, in abuse reports, and in deliveries that
+    /// were still under way. It is the same before and after the purge.
     var shownWithoutChat: ChatEntry {
         guard var shown = purgedWithChat else { return self }
         shown.details.removeAll { $0 == .expired }
@@ -56,23 +58,24 @@ extension ChatEntry {
 }
 
 extension MessageMachine {
-    /// The generation of the last purge, if a purge has covered deleted chats and the membership
-    /// groups do not know yet. Their logs may still have the titles and `data` of these chats.
+    /// Set if a purge has covered deleted chats, and the membership groups have not been told yet.
+    /// Their logs may still have the titles and `data` of these chats. The value is the last
+    /// purge's generation: the number of the flush that began it.
     public var purgeOfDeletedChats: UInt64? {
         chats.erasures.hasPurgedChats ? chats.erasures.generation : nil
     }
 
     /// The chat's index among the open chats, those that commands have touched since the last
     /// flush. The chat is added to them if necessary. Nil if it does not exist or is deleted.
-    mutating func openLivingSlot(of chat: ChatID, in partition: Int) -> Int? {
+    mutating func openUndeletedSlot(of chat: ChatID, in partition: Int) -> Int? {
         guard let slot = chats.openSlot(of: chat, in: partition),
             !chats.open[partition].chats[slot].isDeleted
         else { return nil }
         return slot
     }
 
-    /// Lists a chat that was just deleted for the next purge, and lists its attachments to be
-    /// released.
+    /// Lists a chat that was just deleted for the next purge, and lists its claims for release. A
+    /// claim is the reference that keeps an attachment alive for a chat.
     ///
     /// - Parameter avatar: the chat's picture before the deletion.
     mutating func recordDeletion(of chat: ChatID, avatar: String?) {

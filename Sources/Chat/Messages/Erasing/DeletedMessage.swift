@@ -5,8 +5,9 @@ public struct DeletedMessage: Hashable, Sendable {
     public let chat: ChatID
     /// 0 for the whole chat.
     public let seq: SequenceNumber
-    /// The time of the chat's newest entry. After a restore, a new message can get the same `seq`,
-    /// and its later time tells it from the deleted one.
+    /// The deleted message is not newer than this time, which is that of the chat's newest entry.
+    /// After a restore, a new message can get the same `seq`, and its later time tells it from the
+    /// deleted one.
     public let notAfter: WallTime
 }
 
@@ -15,9 +16,10 @@ extension MessageMachine {
     /// Ascending.
     public var erasedUsers: [UserID] { chats.erasures.users.keys }
 
-    /// In the order of their deletion.
+    /// A page of the deleted messages and chats, in the order of their deletion.
     ///
-    /// - Parameter position: 0, or the `next` of an earlier page.
+    /// - Parameter position: 0, or the `next` of an earlier page. It is an offset in the bytes of
+    ///   all records.
     public func deletedMessages(
         from position: Int, limit: Int
     ) throws(DecodeFailure) -> (found: [DeletedMessage], next: Int?) {

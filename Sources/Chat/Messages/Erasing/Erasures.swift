@@ -16,6 +16,7 @@ struct Erasures: Sendable {
     /// those since the last flush.
     private var flushed = SortedMap<UInt64, Bytes>()
     private var open: [UInt8] = []
+    /// The edited messages, whose earlier texts a purge removes too.
     private var replaced = ReplacedTexts()
     /// When the oldest text was deleted or replaced that may still be on the disks.
     private(set) var pendingSince: WallTime?
@@ -24,17 +25,21 @@ struct Erasures: Sendable {
     private var isOnlyLogPending = false
     /// Whether the next flush begins a purge of all that is pending.
     private(set) var isPurgeOrdered = false
+    /// How far back in the history files each purge reaches.
     private var extents = PurgeExtents()
     /// The span of log time in which flushes leave the files of deleted attachments on the disks.
+    /// Each removal costs a snapshot, so removals are spaced out.
     var removalPause: Range<WallTime>?
+    /// When expired messages must be purged.
     var schedule = ExpirySchedule()
-    /// The claims on attachments that expired messages and deleted chats no longer need. The leader
-    /// has the groups that store these attachments release them. It is nil rather than empty.
+    /// The claims that expired messages and deleted chats no longer need. A claim is the reference
+    /// that keeps an attachment alive for a chat. The leader has the groups that store these
+    /// attachments release them. It is nil rather than empty.
     private(set) var expiredFiles: ExpiredFiles?
     /// Whether a chat was deleted since the last full purge.
     private var hasDeletedChats = false
     /// Whether a purge has covered deleted chats, and the leader still has to tell the membership
-    /// groups.
+    /// groups, whose logs may have the titles of these chats.
     private(set) var hasPurgedChats = false
 
     init() {}
@@ -44,8 +49,9 @@ struct Erasures: Sendable {
             && generation == 0 && schedule.isEmpty && removalPause == nil
     }
 
-    /// The number of the flush that began the last purge. A partial purge counts too, because it
-    /// removes deleted texts from the history files that it rewrites.
+    /// The number of the flush that began the last purge, which identifies that purge. A full purge
+    /// rewrites all history files. A partial one skips the oldest, but counts here too, because it
+    /// removes deleted texts from the files that it does rewrite.
     var generation: UInt64 { extents.generation }
 
     /// Whether a purge of deleted or expired messages waits for the next flush.
@@ -146,15 +152,18 @@ struct Erasures: Sendable {
         if expiredFiles?.claims.isEmpty == true { expiredFiles = nil }
     }
 
-    /// The attachments of deleted chats are listed for release without waiting for a purge. This
-    /// attaches an operator's order to that list, so that the groups which store them purge at
-    /// once.
+    /// Passes an operator's purge on to the groups that store the attachments of deleted chats.
+    /// These attachments are in `expiredFiles` already. With the operator's order in that list,
+    /// those groups purge at once when they release them.
     mutating func passOn(_ order: ExpiryOrder) {
         if hasDeletedChats, order.isByOperator { expiredFiles?.order = order }
     }
 
     mutating func orderPurge() { (isPurgeOrdered, removalPause) = (pendingSince != nil, nil) }
 
+    /// Files the deletions and edits since the last flush under this flush's number, and begins a
+    /// purge if one was ordered.
+    ///
     /// - Parameter expired: if this flush begins a purge of expired messages, the lowest flush that
     ///   has such messages.
     mutating func flush(_ number: UInt64, expiringFrom expired: UInt64?) {
@@ -186,7 +195,7 @@ extension Erasures {
             kept.open = try Self.deletions(among: Bytes(open), in: partitions).array
             kept.replaced = try replaced.keeping(partitions)
         } catch {
-            unreachable("the notes of deleted or edited messages do not decode: \(error)")
+            unreachable("the records of deleted or edited messages do not decode: \(error)")
         }
         return kept
     }

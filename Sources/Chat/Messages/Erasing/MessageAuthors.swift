@@ -24,13 +24,14 @@ struct MessageAuthors: Sendable {
         messages.first { $0.value.contains(seq) }?.key
     }
 
+    /// Whether the table has a message of one of the erased users, who are the keys of `erased`.
     func hasMessages(of erased: SortedMap<UserID, UInt64>) -> Bool {
         !erased.isEmpty && messages.contains { !$0.value.isEmpty && erased[$0.key] != nil }
     }
 
-    /// Removes and returns the messages of these users. The authors stay as keys, so the table is
-    /// not empty, and snapshots go on storing the chat's pins and mentions instead of deriving them
-    /// from its entries.
+    /// Removes and returns the messages of these users. The authors stay as keys, so the table does
+    /// not become empty. If it did, a snapshot might leave out the chat's pins and mentions and
+    /// derive them from its entries, which would bring the removed ones back.
     mutating func takeMessages(of erased: SortedMap<UserID, UInt64>) -> [SequenceNumber] {
         var taken: [SequenceNumber] = []
         for author in messages.keys where erased[author] != nil {

@@ -2,6 +2,9 @@ public import Base
 internal import ChatTypes
 internal import MessageWire
 
+// Records what deletions, edits and the erasure of a user leave for a purge to remove, and keeps
+// `uses` up to date, the table of the messages that have attachments.
+
 extension MessageMachine {
     /// When the oldest text was deleted or replaced that no ordered purge covers.
     public var unpurgedSince: WallTime? {
@@ -10,6 +13,9 @@ extension MessageMachine {
 
     /// After an entry was added to a chat, updates which attachments are in use and what a purge
     /// must remove.
+    ///
+    /// `partition` and `slot` locate the chat among those that commands have touched since the last
+    /// flush.
     mutating func recordContent(of seq: SequenceNumber, _ partition: Int, _ slot: Int) {
         let (chat, stored) = chats.open[partition].chats.read(at: slot) {
             ($0.chat, $0.entries.encoded(at: seq))
@@ -22,8 +28,9 @@ extension MessageMachine {
             if let lifetime = entry.storedLifetime { recordEnd(of: lifetime) }
             recordUses(of: entry, in: chat, lasting: entry.isHandshake ? .endless : entry.lifetime)
         case .delete?:
-            // The use of an expired attachment stays until a purge. Otherwise it would become an
-            // ordinary upload again, which its owner can download.
+            // If the deleted message has expired already, it stays in `uses` until a purge.
+            // Otherwise its attachment would count as an unused upload, which its owner can
+            // download.
             if uses.confirmExpiry(of: target, in: chat, rules.expiry) {
                 planPurge(at: applied.time)
             } else {
@@ -35,8 +42,8 @@ extension MessageMachine {
                 uses.remove(target, in: chat)
                 recordUses(of: entry, in: chat, lasting: entry.storedLifetime)
             }
-            // Edits from before format 3 are not in a tree of amendments, and their replaced texts
-            // are not purged.
+            // The chat's tree of amendments says which edits have the message's present fields.
+            // Edits from before format 3 are not in it, and their replaced texts are not purged.
             let tree = chats.open[partition].chats[slot].entries.tree
             guard let state = tree?.node(at: 0, toward: target)?.summary?.state else { return }
             chats.erasures.recordEdit(of: target, in: chat, to: state, at: applied.time)
@@ -49,8 +56,8 @@ extension MessageMachine {
     private mutating func recordUses(
         of entry: ChatEntry, in chat: ChatID, lasting lifetime: Lifetime?
     ) {
-        // Nodes of format 1 keep no such state. A group has no rules in its log while they may be
-        // running.
+        // Nodes of format 1 do not record uses, and all replicas must have the same state. So this
+        // waits until the log has rules, which shows that no such node is running.
         guard hasLoggedRules || entry.isImported, let body = entry.body else { return }
         let message = AttachmentUses.Message(
             sender: entry.from, attachments: body.attachments.compactMap(AttachmentID.init(text:)),
@@ -64,11 +71,13 @@ extension MessageMachine {
         uses.removeAll(of: user)
         let before = attachments.removed.count
         attachments.removeAll(of: user, flush: flush)
+        // Let the next flush remove the user's files, even if removals are pausing.
         if attachments.removed.count > before { chats.erasures.removalPause = nil }
     }
 
-    /// Tells the hooks which members may have lost unread messages: all who have not read to the
-    /// end of the erased user's chats, including chats that the user has left lately.
+    /// Tells the hooks which members may have fewer unread messages now, so that they can correct
+    /// the count on the app's icon. These are all members who have not read to the end of the
+    /// erased user's chats, including chats that the user has left lately.
     func announceErasure(of user: UserID, into effects: inout [AppliedChange]) {
         guard !hooks.isEmpty else { return }
         for chat in userChats[user] + departures.chats(leftBy: user, after: .zero) {

@@ -3,26 +3,36 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-/// Rewrites the chunks of history files for a purge. It replaces content by its hash, so that
-/// digests stay valid. That applies to deleted and expired messages with their edits, to the
-/// messages of erased users, to texts that edits have replaced, and to all entries of deleted
-/// chats.
+/// Rewrites history files for a purge, one chunk at a time. A chunk has consecutive entries of one
+/// chat, or a part of that chat's index of edits, reactions and threads. The purge replaces content
+/// by its hash, so that the chat's running hash (its digest) stays valid. That applies to deleted
+/// and expired messages with their edits, to the messages of erased users, to texts that edits have
+/// replaced, and to all entries of deleted chats.
 struct MessagePurge: HistoryPurge {
+    /// How far back in the history files each purge reaches.
     let extents: PurgeExtents
+    /// The erased users, each with the number of the first flush after the erasure.
     let users: SortedMap<UserID, UInt64>
+    /// By flush, the chat and the position of each deleted message, as varints.
     let deleted: SortedMap<UInt64, Bytes>
+    /// By flush, the edited messages, as `ReplacedTexts` encodes them.
     let edited: SortedMap<UInt64, Bytes>
     let expiry: Expiry
     /// The messages of `deleted` and `edited`, which the worker unpacks at its first step. Used
     /// only for lookups, so its order does not matter.
     var targets: [ChatID: [SequenceNumber: AmendedState]]?
 
+    /// The number of the flush that began this purge. It covers what was deleted up to that flush.
     var generation: UInt64 { extents.generation }
 
     func lowestFlush(ofPurgesAfter flush: UInt64) -> UInt64 {
         extents.lowestFlush(ofPurgesAfter: flush)
     }
 
+    /// Returns the chunk without the purged content. The chunks of an index have a chat id of their
+    /// own, which differs from its `storedChat`. They hold copies of replies, which must go too.
+    ///
+    /// - Parameter flush: the chunk is already free of what was deleted up to this flush.
     mutating func purged(
         _ chunk: EntryChunk, cleanThrough flush: UInt64
     ) throws(DecodeFailure) -> EntryChunk {

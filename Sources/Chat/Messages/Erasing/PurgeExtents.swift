@@ -3,11 +3,12 @@ internal import Base
 /// Which history files the purges of a group must rewrite. Each purge covers the files from some
 /// flush on, its "lowest flush". For a full purge that is 0.
 ///
-/// A replica that was offline learns only the newest state, so a partial purge must not hide an
-/// earlier purge that reached further back. A purge is therefore dropped from the table only when a
-/// later one reaches at least as far. As a result, both keys and values ascend.
+/// A replica that was offline learns only the newest state, so a purge of only the newer files must
+/// not hide an earlier purge that reached further back. A purge is therefore dropped from the table
+/// only when a later one reaches at least as far. As a result, both keys and values ascend.
 struct PurgeExtents: Sendable {
-    /// The lowest flush of each purge, by the purge's generation.
+    /// The lowest flush of each purge, by the purge's generation: the number of the flush that
+    /// began it.
     private var lowestFlushes = SortedMap<UInt64, UInt64>()
 
     init() {}
@@ -23,6 +24,8 @@ struct PurgeExtents: Sendable {
         lowestFlushes[generation] = lowestFlush
     }
 
+    /// How far back files must be rewritten if they have had all purges up to `flush`.
+    ///
     /// - Precondition: `flush < generation`.
     func lowestFlush(ofPurgesAfter flush: UInt64) -> UInt64 {
         lowestFlushes.values[lowestFlushes.lowerBound(of: flush + 1)]

@@ -7,8 +7,10 @@ internal import MessageWire
 /// Each flush adds about 12 bytes for each message that was edited since the previous flush,
 /// however often it was edited.
 struct ReplacedTexts: Sendable {
-    /// By flush, for each message: its chat, its position and its `AmendedState`.
+    /// By flush, for each message: its chat, its position and its `AmendedState`, which names the
+    /// newest edit of each field.
     private(set) var flushed = SortedMap<UInt64, Bytes>()
+    /// The messages that were edited since the last flush.
     private var open = BucketedMap<ChatID, SortedMap<SequenceNumber, AmendedState>>()
 
     init() {}
@@ -20,6 +22,7 @@ struct ReplacedTexts: Sendable {
         open.update(chat) { $0[seq] = state }
     }
 
+    /// Whether the message was edited after the flush with this number.
     func hasRecord(of seq: SequenceNumber, in chat: ChatID, after flush: UInt64)
         throws(DecodeFailure)
         -> Bool
@@ -39,6 +42,7 @@ struct ReplacedTexts: Sendable {
         open = BucketedMap()
     }
 
+    /// The records of the chats in these partitions, for a successor in a split.
     func keeping(_ partitions: PartitionRange) throws(DecodeFailure) -> ReplacedTexts {
         var kept = ReplacedTexts()
         func keep(_ chat: ChatID, _ seq: SequenceNumber, _ state: AmendedState) {

@@ -6,12 +6,13 @@ internal import MessageWire
 struct ExpiryHorizon: Hashable, Sendable {
     /// The purge's generation: the number of the flush that began it.
     let flush: UInt64
-    /// The horizon covers the messages whose lifetime ends at or before this time.
+    /// The horizon covers the messages whose timer, set by their chat, ends at or before this time.
     let endedThrough: WallTime
     /// Under a retention, it also covers the messages that were sent at or before this time.
     let sentThrough: WallTime
 
     func covers(_ lifetime: Lifetime) -> Bool {
+        // A message that arrives with old times, as by an import, is spared by earlier purges.
         flush > lifetime.sparedThrough
             && (lifetime.start <= sentThrough || lifetime.end.map { $0 <= endedThrough } == true)
     }
@@ -62,7 +63,7 @@ struct Expiry: Sendable {
 
     /// Whether a retention applies or has applied, so that even messages without a timer can have
     /// expired.
-    var reachesAll: Bool {
+    var hasOrHadRetention: Bool {
         isUsed && (retentionSeconds > 0 || horizons.contains { $0.sentThrough != .distantPast })
     }
 
@@ -96,10 +97,11 @@ struct Expiry: Sendable {
 
     // MARK: Showing
 
-    /// False if `show` would return the same entry.
+    /// False if `show` would return the same entry. A message or a reply with only a text has no
+    /// timer, so only a retention can end it.
     @inline(__always)
     func mayChange(_ entry: borrowing EncodedEntry) -> Bool {
-        isUsed && (entry.plainText == nil && entry.plainReply == nil || reachesAll)
+        isUsed && (entry.plainText == nil && entry.plainReply == nil || hasOrHadRetention)
     }
 
     /// An expired entry without its content, or any other entry with the time at which it will
@@ -116,7 +118,8 @@ struct Expiry: Sendable {
         return shown
     }
 
-    /// When the first message expires that a row of a chat list shows or counts; nil if none will.
+    /// The earliest time at which one of the messages expires that a row of a chat list shows or
+    /// counts as unread; nil if none will.
     func end(of row: borrowing ChatHead) -> WallTime? {
         guard isUsed else { return nil }
         let entries = [row.last, row.details?.lastMessage, row.details?.news?.preview]

@@ -10,8 +10,8 @@ internal import Settings
 /// spare, and the purge finds the messages as it reads the others.
 ///
 /// A leader orders a purge with an `ExpiryOrder`, and the next flush turns that into an
-/// `ExpiryHorizon`. The clocks of a majority can be wrong together, so the schedule has two
-/// safeguards:
+/// `ExpiryHorizon`: the times up to which the purge destroys messages. The clocks of a majority can
+/// be wrong together, so the schedule has two safeguards:
 ///
 /// - If log time jumps ahead by more than a day between two commands, the group destroys no expired
 ///   messages until log time is set back or the operator accepts it. Purges of deleted messages go
@@ -52,7 +52,8 @@ struct ExpirySchedule: Sendable {
     var isEmpty: Bool { !isActive && horizons.isEmpty && order == nil }
     var isOrdered: Bool { order != nil }
 
-    /// Call it before each command while the schedule is active or there is a retention.
+    /// Notices a jump of log time and a change of the retention. Call it before each command while
+    /// the schedule is active or there is a retention.
     mutating func follow(from before: WallTime, to now: WallTime, retentionSeconds seconds: Int) {
         let start = jumpedFrom ?? before
         let isFar = now > start.advanced(byMilliseconds: Self.dayMilliseconds)
@@ -74,7 +75,8 @@ struct ExpirySchedule: Sendable {
             lowestFlush: min(known.lowestFlush, flush))
     }
 
-    /// No message that needs a purge expires before this time; nil if there is none.
+    /// The earliest time at which a message may expire that no purge covers yet; nil if there is no
+    /// such message.
     ///
     /// - Parameter newest: no message of the group is younger.
     func firstEnd(upTo newest: WallTime) -> WallTime? {
@@ -104,6 +106,7 @@ struct ExpirySchedule: Sendable {
         if isPlanted(.purgeTrustsOneClock) { latest = order.through }
         order.through = min(order.through, latest)
         let time = order.through
+        // Whether the retention has been unchanged for the order's grace time.
         let isSettled =
             order.graceSeconds.map { retentionSince.advanced(bySeconds: Int($0)) <= time } ?? true
         let sent: WallTime =

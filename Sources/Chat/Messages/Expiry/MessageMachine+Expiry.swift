@@ -1,12 +1,20 @@
 public import Base
 public import MessageWire
 
+// The commands that purge expired messages and release their attachments.
+//
+// A leader orders a purge, and the next flush gives it a horizon: the times up to which it destroys
+// messages. If log time jumps ahead by more than a day, the clocks may be wrong, so these purges
+// wait until an operator confirms the time. A claim is the reference that keeps an attachment alive
+// for a chat. The reply `marked` means plain success.
+
 extension MessageMachine {
     /// The most attachments, or messages with attachments, in one command.
     private static let expiryBatchMaximum = 2_048
     /// How far the log times of two groups may differ.
     private static let groupSkewSeconds = 5
 
+    /// Sets the time by which queries hide expired messages.
     public mutating func setQueryTime(_ time: WallTime) {
         chats.queryTime = time
     }
@@ -23,7 +31,9 @@ extension MessageMachine {
         return chats.erasures.schedule.firstEnd(upTo: newestEntryTime)
     }
 
-    /// Whether the group needs `ExpiryCommand.tick`.
+    /// Whether the group needs `ExpiryCommand.tick`, a command that only moves log time. It does
+    /// after a change of the retention, if `needsDates`, if the files of deleted attachments wait
+    /// for a later log time, and once an hour while messages can expire.
     public func wantsTick(at now: WallTime) -> Bool {
         let schedule = chats.erasures.schedule
         guard schedule.retentionSeconds == chats.retentionSeconds, !needsDates else { return true }
@@ -38,7 +48,8 @@ extension MessageMachine {
     public var expiredFiles: (listed: [AttachmentClaim], unused: ExpiredFiles)? {
         guard let files = chats.erasures.expiredFiles else { return nil }
         let listed = Array(files.claims.suffix(Self.expiryBatchMaximum))
-        // A late retry of a message may have claimed its attachment again after the purge.
+        // Only claims from before `order.through` are released. A late retry of a message may have
+        // renewed its claim after the purge, so that time must keep up with log time.
         var order = files.order
         order.through = max(order.through, applied.time.advanced(bySeconds: -Self.groupSkewSeconds))
         return (listed, ExpiredFiles(listed.filter(isUnused), by: order))
@@ -107,8 +118,8 @@ extension MessageMachine {
         guard attachments.records.count < before else { return }
         // The write-ahead log may still have the bytes, and only a purge replaces its files. The
         // attachments of a deleted chat are purged like deleted texts, which needs no schedule and
-        // does not stop when the clocks jump. If they share a list with expired attachments, they
-        // are scheduled with those.
+        // does not stop when the clocks jump. But if they came in one command with expired
+        // attachments, they are scheduled with those.
         let isDeletion = files.order.isForDeletion && rules.has(.deletedChats)
         guard files.order.isByOperator || isDeletion else {
             return planPurge(at: applied.time)
@@ -119,10 +130,11 @@ extension MessageMachine {
 
     // MARK: Attachments from before format 3
 
+    /// Whether a retention is set, and the state lacks the times of some messages with attachments.
     var needsDates: Bool { chats.retentionSeconds > 0 && uses.undatedCount > 0 }
 
-    /// The lookup that turns a `tick` into a `date`; nil unless a retention is set and some message
-    /// with attachments lacks its time.
+    /// A read of the missing times, whose result is the command `date`. The leader proposes that in
+    /// place of a `tick`. Nil unless `needsDates`.
     var dateLookup: MachineResponse? {
         guard needsDates else { return nil }
         let sources = uses.undated(limit: Self.expiryBatchMaximum).compactMap { chat, messages in
@@ -136,6 +148,7 @@ extension MessageMachine {
 private struct DateLookup: HistoryReading {
     let sources: [(history: ChatHistory, messages: [SequenceNumber])]
 
+    /// The reply if a history file cannot be read.
     var refusal: Bytes { MessageReply.refused(.unreadable).encoded() }
 
     func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes {

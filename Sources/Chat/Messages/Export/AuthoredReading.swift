@@ -6,10 +6,14 @@ internal import MessageWire
 ///
 /// A page ends before an entry that it cannot load, and fails only if it was asked to begin there.
 /// So the caller knows which entry no replica can read, and can continue after it.
+///
+/// `load` reads from the history files. For an entry that cannot be read, its `FlushedPlace` is
+/// thrown.
 struct AuthoredReading: EntryReading {
+    /// One chat that the page reads.
     struct Source: Sendable {
         let history: ChatHistory
-        /// Earlier pages have read the chat up to this entry, which is before its head.
+        /// Earlier pages have read the chat up to this entry, which is not its newest.
         let after: SequenceNumber
         /// The first entry that the user may read now; nil if the user is not a member.
         let readable: SequenceNumber?
@@ -22,11 +26,14 @@ struct AuthoredReading: EntryReading {
     private static let entriesMaximum = 8_192
 
     let user: UserID
+    /// Where this page begins; nil for the first page.
     let start: AuthoredPlace?
     let sources: [Source]
     /// Where the next page begins if this one reads all sources; nil if no chat follows.
     let end: AuthoredPlace?
 
+    /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
+    /// worker thread does.
     var isQuick: Bool { sources.isEmpty }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
@@ -62,8 +69,9 @@ struct AuthoredReading: EntryReading {
 }
 
 extension MessageMachine {
-    /// The most chats that the node's main thread unpacks for one page.
+    /// The most chats whose members the node's main thread checks for one page.
     private static let exportRowsMaximum = 1_024
+    /// The most chats whose entries one page reads.
     private static let exportSourcesMaximum = 64
 
     func reading(of query: AuthoredEntries) -> AuthoredReading {
@@ -107,7 +115,8 @@ extension MessageMachine {
 extension ChatState {
     /// False only if the user has certainly never been a member. `formerMembers` drops users only
     /// when it is full. It shrinks again only when users rejoin, and each join is an entry that is
-    /// not a message. So with few such entries, it cannot have been full.
+    /// not a message. So with few such entries, it cannot have been full. `head` counts all
+    /// entries, and `ord` the messages.
     fileprivate func mayHaveHad(_ user: UserID) -> Bool {
         head.rawValue - entries.ord > Self.formerMembersMaximum - formerMembers.count
             || formerMembers.contains(user)

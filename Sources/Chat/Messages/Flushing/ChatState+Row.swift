@@ -9,7 +9,8 @@ internal import MessageWire
 ///     access, title, changes, ids, former members, pins, authors, rare fields,
 ///     ended memberships
 ///
-/// What a chat list needs comes first.
+/// What a chat list needs comes first. `ChatState` explains the fields. Each member's id is stored
+/// as its distance from the previous member's.
 extension ChatState {
     /// These bits in the count of pins say which optional fields the row has. Chats without them
     /// keep the bytes of format 2.
@@ -24,12 +25,14 @@ extension ChatState {
     /// The fields of a chat that one member's unread counts and updates need.
     struct Summary {
         let end: ChatPosition
+        /// The log index at which the chat got its newest entry.
         let changedAt: LogIndex
         let member: MemberState
-        /// If the summary was read from a packed row and the member has read everything, this list
-        /// lacks its messages.
+        /// The chat's newest messages, from which unread counts are calculated. If the summary was
+        /// read from a packed row and the member has read everything, the messages are left out.
         let recent: RecentMessages?
-        /// Empty if the summary was read from a packed row.
+        /// The authors and lifetimes of the messages that are unread mentions. Empty if the summary
+        /// was read from a packed row.
         var mentioning = MentioningMessages()
     }
 
@@ -39,6 +42,7 @@ extension ChatState {
         let end: ChatPosition
         let changedAt: LogIndex
         let membersCount: Int
+        /// The chat's recent messages, with the messages themselves still encoded.
         private var packed: (list: RecentMessages, messages: Bytes)?
 
         init(from reader: inout ByteReader) throws(DecodeFailure) {
@@ -214,6 +218,7 @@ extension ChatState {
 
     // MARK: Chats with unflushed entries
 
+    /// Writes the row and the entries since the last flush, for a snapshot.
     func encodeOpen(into writer: inout ByteWriter) {
         packRow(into: &writer)
         writer.write(entries.base)

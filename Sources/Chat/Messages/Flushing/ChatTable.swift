@@ -20,25 +20,29 @@ struct ChatTable: Sendable {
     /// The chats of recent flushes that are still unpacked in memory, the oldest flush first.
     private(set) var held: [HeldTable] = []
     /// Whether `packedPartitions` already contains the first held table. That table is then kept
-    /// only for readers and streams.
+    /// only so that queries and deliveries find its entries in memory.
     private var isFirstAdopted = false
     /// The rest of the last dropped table, which `freeForgottenChat` frees bit by bit.
     private var forgotten: [MessagePartition] = []
     private(set) var packedPartitions = Array(
         repeating: PackedPartition(), count: Int(Limits.partitionsCount))
     private(set) var lastFlush = HistoryFlush.none
+    /// The deleted messages and erased users, and the plans for purges.
     var erasures = Erasures()
+    /// A cache of users' chat lists.
     var lists = KeptLists()
     /// The time by which queries judge expiry. It is not replicated state, and neither is
     /// `retentionSeconds`.
     var queryTime = WallTime.zero
-    /// Whether a chat gets its `RecentMessages` when a command opens it.
+    /// Whether a chat gets its `RecentMessages`, on which unread counts rest since format 4, when a
+    /// command opens it.
     var beginsRecentMessages = false
     var retentionSeconds = 0 {
         didSet { if retentionSeconds != oldValue { lists = KeptLists() } }
     }
     /// Entries that were added up to this log index are not in memory.
     private(set) var forgottenThrough = LogIndex.zero
+    /// The size of all packed chats.
     private(set) var rowBytes = 0
     /// Roughly the memory of the open chats, without their entries.
     private(set) var openChatsBytes = 0
@@ -95,6 +99,7 @@ struct ChatTable: Sendable {
     }
 
     mutating func insert(_ state: consuming ChatState, in partition: Int) -> Int {
+        // Freeing two for each new chat empties `forgotten` faster than the open table grows.
         for _ in 1...2 { freeForgottenChat() }
         openChatsBytes += state.bytesEstimate
         open[partition].insert(state)
@@ -139,7 +144,7 @@ struct ChatTable: Sendable {
     }
 
     /// Switches to the packed rows that a worker has made of a held table. Returns that table, and
-    /// the values that are no longer needed.
+    /// the values that are no longer needed, for the caller to free.
     mutating func adopt(_ rows: PendingMessageFlush.Rows) -> (HeldTable, released: any Sendable) {
         let rest = forgotten
         if isFirstAdopted {
@@ -200,6 +205,7 @@ struct ChatTable: Sendable {
         return packedPartitions[partition].chat(chat).flatMap { lend(flushed: $0, to: body) }
     }
 
+    /// Calls `body` with a flushed chat, without the pins and mentions of erased users' messages.
     private func lend<Result>(
         flushed state: borrowing ChatState, to body: (borrowing ChatState, _ isOpen: Bool) -> Result
     ) -> Result {
@@ -222,7 +228,8 @@ struct ChatTable: Sendable {
         return nil
     }
 
-    /// Nil if the chat does not exist or `user` is not a member.
+    /// What the user's unread counts need of the chat. Nil if the chat does not exist or `user` is
+    /// not a member.
     func summary(of chat: ChatID, for user: UserID) -> ChatState.Summary? {
         let partition = Self.partition(of: chat)
         let unpacked: ChatState.Summary?? = withUnpacked(chat, in: partition) { state, _ in
@@ -232,7 +239,8 @@ struct ChatTable: Sendable {
         return unpacked ?? packedPartitions[partition].summary(of: chat, for: user)
     }
 
-    /// Nil if the chat does not exist or `user` is not a member. It unpacks no row.
+    /// The chat's entries, and the first that the user may read. Nil if the chat does not exist or
+    /// `user` is not a member. It unpacks no row.
     func readable(_ chat: ChatID, by user: UserID) -> ReadableChat? {
         let partition = Self.partition(of: chat)
         let unpacked: ReadableChat?? = withUnpacked(chat, in: partition) { state, _ in
@@ -260,7 +268,8 @@ struct ChatTable: Sendable {
         return table
     }
 
-    /// The chat's head at the last held table among `flushes` that has the chat.
+    /// The `seq` of the chat's newest entry in the last held table among `flushes` that has the
+    /// chat.
     func heldHead(of chat: ChatID, in flushes: ClosedRange<UInt64>) -> SequenceNumber? {
         let partition = Self.partition(of: chat)
         for table in held.indices.reversed() where flushes.contains(held[table].flush.number) {
@@ -278,6 +287,8 @@ struct ChatTable: Sendable {
         }
     }
 
+    /// All entries of the chat: those in memory, and where the others are in history files.
+    ///
     /// - Parameter state: the chat as `withChat` passes it.
     func history(of state: borrowing ChatState) -> ChatHistory {
         let (chat, start) = (state.chat, state.entries.base.head)

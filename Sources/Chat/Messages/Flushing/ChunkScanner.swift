@@ -1,24 +1,28 @@
 internal import Base
 internal import MessageWire
 
-/// Steps through the entries of a chunk. It decodes only those that are asked for.
+/// Steps through a chunk: consecutive entries of one chat, as a history file stores them. It
+/// decodes only those that are asked for.
 ///
 /// `EntryChunk+Entries` describes the bytes.
 struct ChunkScanner {
     private let chunk: EntryChunk
     private var reader: ByteReader
-    /// The `ord` and the digest of the entry before the chunk.
+    /// The number of messages before the chunk (its `ord`), and the chat's running hash there.
     let ordBefore: UInt64
     let digestBefore: UInt64
 
     // The fields of the current entry.
 
     private(set) var seq: SequenceNumber
+    /// How the entry is stored: as a message with only a text (`plain`), as a `message` with
+    /// further fields, as what a purge leaves of an expired message, or as any `other` entry.
     private(set) var form = EntryChunk.Form.plain
+    /// The entry's time.
     private(set) var milliseconds: Int64 = 0
     private var sender = UserID(0)
     private var id = ClientMessageID(high: 0, low: 0)
-    /// Set only if the form is `expired` or `expiredImport`.
+    /// The hash of the purged content. It is set only if the form is `expired` or `expiredImport`.
     private var bodyHash: UInt64 = 0
     /// Where the entry's text and its remaining fields lie in the chunk's bytes. A range is empty
     /// if the entry's form lacks that part.
@@ -49,6 +53,7 @@ struct ChunkScanner {
         milliseconds &+= try reader.readSignedVarint()
         sender = UserID(try reader.readVarint())
         if form != .other {
+            // The first 48 bits of a client id are a time, which is stored relative to the entry's.
             let time = UInt64(bitPattern: milliseconds &+ (try reader.readSignedVarint()))
             id = ClientMessageID(
                 high: time << 16 | UInt64(try reader.read(UInt16.self)), low: try reader.read())

@@ -12,9 +12,10 @@ internal import MessageWire
 ///     expired  the id as above, the hash of the content (8 bytes)
 extension EntryChunk {
     enum Form: UInt8, ByteCodable {
+        /// A message with only a text, a message with further fields, and any other entry.
         case plain = 0, message = 1, other = 2
         /// What a purge leaves of an expired message, unless it is a reply in a thread or was
-        /// changed by the app's check.
+        /// changed by the app's check. `expiredImport` is for a message that was imported.
         case expired = 3, expiredImport = 4
 
         var isExpired: Bool { self == .expired || self == .expiredImport }
@@ -89,7 +90,8 @@ extension EntryChunk {
         writer.writeRaw(content.take().suffix(from: ChatEntry.kindOffset))
     }
 
-    /// The entry at a known position. Those before it are neither decoded nor hashed.
+    /// The entry at `position.head`. The position supplies its count of messages and its digest, so
+    /// the entries before it are neither decoded nor hashed.
     ///
     /// - Precondition: the chunk contains `position.head`.
     func entry(at position: ChatPosition) throws(DecodeFailure) -> ChatEntry {
@@ -109,7 +111,7 @@ extension EntryChunk {
 
     /// The same entries with the same digests, but some with less content.
     ///
-    /// - Parameter purged: what remains of an entry; nil if all of it does.
+    /// - Parameter purged: returns what remains of an entry, or nil to keep it unchanged.
     func replacingEntries(by purged: (ChatEntry) -> ChatEntry?) throws(DecodeFailure) -> EntryChunk
     {
         var (scanner, writer) = (try ChunkScanner(self), ByteWriter(reserving: bytes.count))

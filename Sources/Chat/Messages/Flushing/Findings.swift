@@ -10,6 +10,7 @@ struct Findings: Sendable {
     /// The entry that an earlier attempt of a post has added.
     struct Original: Sendable {
         enum Match: UInt8, ByteCodable {
+            /// Whether the post has the same content as that entry.
             case different = 0, same = 1
             /// The app's check has changed the entry.
             case changed = 2
@@ -31,15 +32,18 @@ struct Findings: Sendable {
     /// A log entry that begins with this tag has findings, and then the bytes of a
     /// `MessageCommand`.
     static let commandTag: UInt8 = 6
-    /// Like `commandTag`, with `amendments` after the other findings.
+    /// Like `commandTag`, with the field `amendments` after the other findings.
     static let amendmentsTag: UInt8 = 97
 
     var original: Original?
-    /// Whether the message that a post `follows` was found among the flushed entries.
+    /// Whether the sender's previous message, which a post names in `follows`, was found among the
+    /// flushed entries.
     var hasPrevious = false
-    /// The message that a post amends, or the first message of its thread, if that message is
-    /// flushed.
+    /// The message that a post edits, deletes, pins or reacts to, or the first message of its
+    /// thread, if that message is flushed.
     @OnHeap var target: TargetState?
+    /// What the chat's flushed index has about the earlier edits, reactions and replies of that
+    /// message.
     @OnHeap var amendments: FlushedAmendments?
     /// One item for each entry of an import, or empty.
     var imported: [Imported] = []
@@ -99,12 +103,12 @@ extension ChatEntry {
                 && EntryDigest.bodyHash(of: self) == EntryDigest.bodyHash(of: sent)
         }
         let hasSameBody = sent.body.map { body?.isSame(as: $0) == true } ?? true
-        return hasSameBody && from == sent.from && unspelledDetails == sent.unspelledDetails
+        return hasSameBody && from == sent.from && comparableDetails == sent.comparableDetails
     }
 
     /// The details in a form that is equal for an entry and its post. It leaves out variation
     /// selectors in an emoji, and the details that the chat itself adds.
-    private var unspelledDetails: [EntryDetail] {
+    private var comparableDetails: [EntryDetail] {
         guard let amendment, case .react(let emoji, let isOn) = amendment.action else {
             return details.filter { detail in
                 switch detail {

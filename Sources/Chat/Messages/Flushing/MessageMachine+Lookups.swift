@@ -7,7 +7,14 @@ internal import MessageWire
 ///
 /// The lookup covers only flushed entries, which commands in flight do not change. `apply` searches
 /// the entries since the last flush itself.
+///
+/// Each `plan` function adds to a `Lookup` what one aspect of the command needs: whether it is a
+/// retry, the message that it refers to, or the number of messages up to a read position. A client
+/// id contains the time at which it was made, so most ids are too new to be flushed. A chat
+/// `isOpen` if a command has touched it since the last flush.
 extension MessageMachine {
+    /// The chat whose commands must keep their order: while one of them waits for its lookup, the
+    /// later ones wait too. Nil if the command may overtake others.
     public func chat(keepingOrderOf command: Bytes) -> ChatID? {
         if let chat = command.withUnsafeBytes({ PlainPost($0)?.chat }) { return chat }
         return switch Self.decode(command) {
@@ -18,6 +25,8 @@ extension MessageMachine {
         }
     }
 
+    /// The command together with its `Findings`, or the read that a worker must do to get them. Nil
+    /// if the command needs nothing from flushed entries.
     public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? {
         guard chats.lastFlush.number > 0 else { return nil }
         let plain: (ChatID, MessageKey, ClientMessageID?)? = command.withUnsafeBytes {
@@ -60,6 +69,7 @@ extension MessageMachine {
         case .importEntries(let batch): plan(batch, in: &lookup)
         case .follow(let choice):
             plan(target: choice.thread, of: choice.chat, by: choice.user, for: nil, in: &lookup)
+        // A tick may first need the times of old messages with attachments.
         case .expiry(.tick): return dateLookup
         case .change, .moveHook, .attachment, .erase, .purge, .expiry, nil: break
         }
@@ -136,7 +146,8 @@ extension MessageMachine {
         lookup.isNeeded = lookup.imported != nil || lookup.amendments != nil
     }
 
-    /// - Parameter post: the reply or the amendment; nil if the user follows the target's thread.
+    /// - Parameter post: the reply, edit, deletion, reaction or pin; nil if the user follows the
+    ///   target's thread.
     private func plan(
         target: SequenceNumber, of chat: ChatID, by user: UserID, for post: Post?,
         in lookup: inout Lookup
@@ -144,6 +155,7 @@ extension MessageMachine {
         let extras = post?.extras
         chats.withChat(chat) { state, isOpen -> Void? in
             let flushed = isOpen ? state.entries.base : state.entries.end
+            // A chat whose pins are full drops those of expired messages, so these must be read.
             let needsRoom =
                 extras?.amendment?.action == .pin(isOn: true)
                 && state.pins.count >= Amendment.pinsMaximum && chats.expiry.isUsed
@@ -178,6 +190,7 @@ extension MessageMachine {
     ) {
         let history: ChatHistory? = chats.withChat(chat) { state, isOpen in
             let flushed = isOpen ? state.entries.base : state.entries.end
+            // If only messages follow `seq`, the number of messages up to it can be calculated.
             guard seq < flushed.lastOther, let member = state.memberIndex(of: user),
                 seq > state.members[member].read
             else { return nil }
@@ -189,7 +202,8 @@ extension MessageMachine {
     }
 }
 
-/// Completes a command with its `Findings`.
+/// Reads what a command needs from history files, and puts these `Findings` in front of it. `load`
+/// reads from the history files. For an entry that cannot be read, its `FlushedPlace` is thrown.
 struct Lookup: HistoryReading {
     /// Reads a chat backwards for a message.
     struct IDSearch: Sendable {
@@ -251,8 +265,10 @@ struct Lookup: HistoryReading {
     /// On the heap, so that the lookup of a plain message stays small.
     @OnHeap var amendments: AmendmentLookup?
     var imported: ImportLookup?
+    /// The read positions for which the number of messages up to there must be read.
     var positions: [(history: ChatHistory, seq: SequenceNumber)] = []
 
+    /// The reply if a history file cannot be read.
     var refusal: Bytes { MessageReply.refused(.unreadable).encoded() }
 
     func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes {

@@ -8,6 +8,7 @@ struct PackedPartition: Sendable {
     private static let packedMembersMaximum = 256
 
     private(set) var bytes = Bytes()
+    /// The offset of each row in `bytes`.
     private var starts: [UInt32] = []
     /// Unpacked copies of the chats with more than `packedMembersMaximum` members.
     private var unpacked: SortedMap<ChatID, ChatState> = SortedMap()
@@ -47,6 +48,7 @@ struct PackedPartition: Sendable {
         }
     }
 
+    /// What the user's unread counts need of the chat. Nil if the user is not a member.
     func summary(of chat: ChatID, for user: UserID) -> ChatState.Summary? {
         if let state = unpacked[chat] { return state.memberIndex(of: user).map(state.summary) }
         return read(chat) { (row) throws(DecodeFailure) in
@@ -54,6 +56,7 @@ struct PackedPartition: Sendable {
         }
     }
 
+    /// The entries that the user may read. Nil if the user is not a member.
     func readableSpan(of chat: ChatID, for user: UserID) -> ChatState.ReadableSpan? {
         if let state = unpacked[chat] {
             return state.memberIndex(of: user).map {
@@ -78,7 +81,7 @@ struct PackedPartition: Sendable {
         }
     }
 
-    /// A copy in which the chats of this flush have their new rows.
+    /// A copy with new rows for the chats that have changed before this flush.
     func updated(with changed: MessagePartition, by flush: UInt64) -> PackedPartition {
         guard !changed.chats.isEmpty else { return self }
         var packed = PackedPartition()

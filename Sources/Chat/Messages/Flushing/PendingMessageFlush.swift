@@ -4,9 +4,13 @@ internal import Base
 /// while a worker writes their entries, and for a while after.
 struct HeldTable: Sendable {
     let flush: HistoryFlush
+    /// The log index and the log time of the flush.
     let applied: AppliedPosition
+    /// How far hooks had processed the chats at the flush.
     let hooks: HookPositions
+    /// The attachments and the records of deletions at the flush.
     var appendix: Appendix
+    /// What the flush changes on the disk besides adding its history file.
     var changes: FlushChanges
     let partitions: [MessagePartition]
 }
@@ -18,13 +22,18 @@ extension [PackedPartition] {
 }
 
 /// The work of one flush: it writes a held table's entries as the chunks of a history file, and
-/// packs its chats into new `PackedPartition`s.
+/// packs its chats into new `PackedPartition`s. A packed chat is called a row.
+///
+/// A chunk has consecutive entries of one chat. A chat's index of amendments (edits, deletions,
+/// reactions and pins) is written in chunks too, under a chat id of its own.
 struct PendingMessageFlush: PendingFlush {
     struct Rows: Sendable {
         let packedPartitions: [PackedPartition]
         let bytesCount: Int
     }
 
+    /// `id` is the chat id under which the file stores the chunks. `partition` and `slot` locate
+    /// the chat in `table`.
     private typealias Place = (id: ChatID, partition: Int, slot: Int)
 
     private let table: HeldTable
@@ -51,6 +60,7 @@ struct PendingMessageFlush: PendingFlush {
         if let chunk = index.popFirst() { return chunk }
         guard let (id, partition, slot) = places?.first else { return nil }
         let (chat, log) = table.partitions[partition].chats.read(at: slot) { ($0.chat, $0.entries) }
+        // Any other id is that of the chat's index.
         guard id == chat else {
             places?.removeFirst()
             index = EntryChunk.index(of: chat, in: log)[...]

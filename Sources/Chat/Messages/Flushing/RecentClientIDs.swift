@@ -3,9 +3,11 @@ internal import Base
 /// Bloom filters of the client ids that a replica has stored lately. They are not part of the
 /// replicated state.
 ///
-/// During an overload, newer messages overtake a refused one. Its retry then has an older id than
-/// the sender's flushed messages, and the leader would search the history files for it in vain,
-/// just when it has no time for that. The filters show that nearly all such ids were never stored.
+/// During an overload, newer messages overtake a refused one. Each id contains the time at which it
+/// was made, and an id that is newer than all flushed ones cannot be a retry of those. But the
+/// retry of the refused message has an older id than the sender's flushed messages, and the leader
+/// would search the history files for it in vain, just when it has no time for that. The filters
+/// show that nearly all such ids were never stored.
 ///
 /// Invariant: if the id of a stored post has a time after `assumedThrough`, one filter has it. An
 /// id from a fast clock can move that time up to a minute ahead, which only costs searches.
@@ -40,6 +42,7 @@ struct RecentClientIDs: Sendable {
         private func place(of id: ClientMessageID) -> (word: Int, bits: UInt64) {
             let hash: UInt64 = withUnsafeBytes(of: (id.high, id.low)) { XXH64.hash($0) }
             var bits: UInt64 = 0
+            // Each id sets four bits of its word, each chosen by six bits of the hash.
             for part: UInt64 in 0..<4 { bits |= 1 << ((hash >> (6 * part)) & 63) }
             return (Int(hash >> 32) % words.count, bits)
         }
@@ -54,7 +57,9 @@ struct RecentClientIDs: Sendable {
     private static var capacities: ClosedRange<Int> { 16...65_536 }
     private static var filtersMaximum: Int { 16 }
 
+    /// Any id up to this time is assumed to be stored, because no filter covers it.
     private var assumedThrough: WallTime = .zero
+    /// The log time at which an id last differed from it by `untimelyMilliseconds` or more.
     private var lastUntimelyAt: WallTime = .zero
     /// The oldest first.
     private var filters: [Filter] = []

@@ -1,9 +1,10 @@
 internal import Base
 internal import MessageWire
 
-/// The entries of a chunk from a history file, converted to their form in memory, with their
-/// positions and digests. Messages with only a text are copied, and only the other entries are
-/// decoded.
+/// A chunk of a history file, that is, consecutive entries of one chat, converted to their form in
+/// memory. The file does not store each entry's `ord`, the number of messages up to it, or its
+/// digest, the chat's running hash. So both are calculated here. Messages with only a text are
+/// copied, and only the other entries are decoded.
 struct UnpackedChunk {
     private struct Place {
         let ord: UInt64
@@ -11,6 +12,7 @@ struct UnpackedChunk {
         let content: Range<Int>
     }
 
+    /// The `seq` of the first entry.
     private var first: UInt64 = 0
     private var places: [Place] = []
     private var contents = Bytes()

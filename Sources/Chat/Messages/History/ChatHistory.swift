@@ -5,6 +5,7 @@ internal import MessageWire
 /// All entries of a chat at one moment: references to those in memory, and where the others are.
 struct ChatHistory: Sendable {
     let chat: ChatID
+    /// The newest entries that are in memory.
     let newest: EntryLog
     /// The flushed logs that are still in memory, the newest first. All earlier entries are only in
     /// history files.
@@ -16,6 +17,7 @@ struct ChatHistory: Sendable {
     var isDeleted = false
 
     var end: ChatPosition { newest.end }
+    /// The `seq` of the newest entry.
     var head: SequenceNumber { newest.head }
     /// The position up to which entries are only in history files.
     var flushedEnd: ChatPosition { older.last?.base ?? newest.base }
@@ -37,6 +39,9 @@ struct ReadableChat: Sendable {
 
 /// Reads entries of one chat. It keeps the last block that it has read from a history file, so
 /// neighbouring entries cost no further read.
+///
+/// A block has several chunks, each with consecutive entries of one chat. `load` reads from the
+/// history files. For an entry that cannot be read, its `FlushedPlace` is thrown.
 struct EntryCursor {
     let history: ChatHistory
     private var block: [EntryChunk] = []
@@ -48,6 +53,9 @@ struct EntryCursor {
 
     init(_ history: ChatHistory) { self.history = history }
 
+    /// The entry as readers may see it: without its content if that is erased or has expired, or if
+    /// the chat is deleted. Later edits are not applied.
+    ///
     /// - Precondition: `0 < seq <= history.head`.
     mutating func entry(
         at seq: SequenceNumber, _ load: ChunkLoader
@@ -162,6 +170,7 @@ protocol EntryReading: HistoryReading {
 
 extension EntryReading {
     var openBytes: Int { 0 }
+    /// The answer if a history file cannot be read.
     var refusal: Bytes { MessageAnswer.refused(.unreadable).encoded() }
 
     func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes { try answer(load).encoded() }

@@ -4,8 +4,10 @@ internal import MessageWire
 
 // Finds messages among other entries, such as reactions and joins. `ord` counts the messages, so a
 // message is the first entry with its `ord`. A search by `ord` thus skips n other entries in about
-// 2 log n steps.
+// 2 log n steps. `load` reads from the history files. For an entry that cannot be read, its
+// `FlushedPlace` is thrown.
 extension EntryCursor {
+    /// When the backward search has doubled its step to this size, it tries a shortcut.
     private static let longStep: UInt64 = 16
 
     /// The number of messages up to and including `seq`.
@@ -20,6 +22,7 @@ extension EntryCursor {
     mutating func lastMessage(
         upTo seq: SequenceNumber, _ load: ChunkLoader
     ) throws(FlushedPlace) -> SequenceNumber? {
+        // `lastOther` is the chat's last entry that is not a message.
         if seq > history.end.lastOther { return seq }
         let wanted = try ord(at: seq, load)
         guard wanted > 0 else { return nil }

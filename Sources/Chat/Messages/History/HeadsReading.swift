@@ -1,14 +1,19 @@
 internal import Base
 internal import MessageWire
 
-/// Reads the rows of a chat list. It reads entries only for rows that the chat's state cannot
-/// complete, such as those whose newest entry is not a message in memory.
+/// Reads the rows of a user's chat list. A row (`ChatHead`) has a chat's newest entry, its unread
+/// counts, and the message that serves as its preview. It reads entries only for rows that the
+/// chat's state cannot complete, such as those whose newest entry is not a message in memory.
+///
+/// `load` reads from the history files. For an entry that cannot be read, its `FlushedPlace` is
+/// thrown.
 struct HeadsReading: EntryReading {
     /// What a row needs of its chat.
     private struct Source: Sendable {
         let history: ChatHistory
         /// The first entry that the user may read.
         let first: SequenceNumber
+        /// Decides which messages are relevant to the user.
         let concerns: Concerns
     }
 
@@ -19,13 +24,16 @@ struct HeadsReading: EntryReading {
     /// high, because the answer has whole messages, of which clients get only previews.
     static let listBytesMaximum = 8 << 20
 
+    /// The log index at which the chats were read.
     let index: LogIndex
-    /// Nil for the answer `heads`, which is never cut.
+    /// For a page of a list: how many chats were found, which is one too many if another page
+    /// follows, and the user's unread totals. Nil for the query `heads`, which names its chats, and
+    /// whose answer is never cut.
     let list: (chatsCount: Int, totals: PendingTotals)?
     /// The timeline to which `index` belongs, for the client's cursor.
     var timeline = TimelineID.unnamed
     /// Whose list this is and when it was read. It is set if the list has rows that should be added
-    /// to `KeptLists`.
+    /// to `KeptLists`, the cache of chat lists.
     var keeper: (shown: ShownChats, expiry: Expiry)?
     /// The chats whose rows were not found in `KeptLists`.
     private var fresh: [ChatID] = []
@@ -40,6 +48,8 @@ struct HeadsReading: EntryReading {
         heads.reserveCapacity(list?.chatsCount ?? 0)
     }
 
+    /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
+    /// worker thread does.
     var isQuick: Bool { true }
 
     /// A copy that answers with `listIn`, which has all fields of a row.
@@ -65,6 +75,7 @@ struct HeadsReading: EntryReading {
         head.show(concerns.unread)
         heads.append(head)
         fresh.append(head.chat)
+        // Whether the chat has messages (`ord` counts them), but ends with another kind of entry.
         let endsWithOther = head.ord > 0 && state.entries.end.lastOther == head.head
         guard
             head.encodedLast == nil || endsWithOther || concerns.needsHistory
@@ -77,7 +88,9 @@ struct HeadsReading: EntryReading {
                 concerns: concerns))
     }
 
-    /// False if the row ends with a plain message that the user may be shown.
+    /// Whether the preview may be another message than the newest entry. It is not if that entry is
+    /// a message with only a text, which the user has not cleared, from a sender who is neither
+    /// blocked nor erased.
     private func mayNeedPreview(_ head: ChatHead, _ concerns: Concerns) -> Bool {
         guard head.details?.news != nil, let last = head.encodedLast else { return false }
         return last.plainText == nil || head.head <= concerns.hidden.cleared
@@ -146,8 +159,8 @@ struct HeadsReading: EntryReading {
         }
     }
 
-    /// The unread counts, corrected by reading entries: for what the user has cleared, and for old
-    /// mentions that may have expired.
+    /// The unread counts, corrected by reading entries: for messages that the user has cleared from
+    /// their own view, and for old mentions that may have expired.
     private func unread(
         in source: Source, _ cursor: inout EntryCursor, _ load: ChunkLoader
     ) throws(FlushedPlace) -> Concerns.Tally {

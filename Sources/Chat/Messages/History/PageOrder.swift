@@ -1,10 +1,13 @@
 internal import Base
 internal import MessageWire
 
-/// Steps from one entry of a page to the next, past those that the page leaves out.
+/// Steps from one entry of a page to the next, past those that the page leaves out. `load` reads
+/// from the history files. For an entry that cannot be read, its `FlushedPlace` is thrown.
 struct PageOrder {
+    /// The positions (`seq`) that the page may have.
     let range: ClosedRange<UInt64>
     let isOnlyMessages: Bool
+    /// Whether the page leaves out the replies in threads.
     let skipsReplies: Bool
     /// For the page of a thread: all entries that it may have, ascending.
     var listed: [UInt64]?
@@ -48,9 +51,10 @@ struct PageOrder {
         return try cursor.lastMessage(upTo: SequenceNumber(start - 1), load)?.rawValue ?? 0
     }
 
-    /// The first entry of the page after `seq`, skipping replies in threads. A `ReplyStreak` points
-    /// only backwards. So this probes positions ever further ahead and looks back from each, which
-    /// skips n replies in about 2 log n steps.
+    /// The first entry of the page after `seq`, skipping replies in threads. Each reply stores
+    /// where the unbroken sequence of replies begins that ends with it (`ReplyStreak`), but not
+    /// where that sequence ends. So this probes positions ever further ahead and looks back from
+    /// each, which skips n replies in about 2 log n steps.
     private func firstOutsideThreads(
         after seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
     ) throws(FlushedPlace) -> UInt64? {

@@ -2,7 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// Reads one page of a chat's log.
+/// Reads one page of a chat's log. `load` reads from the history files. For an entry that cannot be
+/// read, its `FlushedPlace` is thrown.
 struct PageReading: EntryReading {
     static let pageEntriesMaximum = 200
     static let pageBytesMaximum = 512 << 10
@@ -16,12 +17,13 @@ struct PageReading: EntryReading {
     /// Whether the page leaves out all entries that are not messages.
     var isOnlyMessages = false
     var threads = ThreadFilter.everything
-    /// Nil unless the chat may have threads. On the heap, so that other readings stay small.
+    /// Adds to each thread how far the user has read it. Nil unless the chat may have threads. On
+    /// the heap, so that other readings stay small.
     @OnHeap var follower: ThreadFollower?
 
-    /// Copying entries from memory takes less time than waking a worker. But a page that reaches
-    /// back to flushed entries is not tried from memory, since the worker would have to begin
-    /// again.
+    /// Whether the event loop should try to answer this itself. Copying entries from memory takes
+    /// less time than waking a worker thread. But a page that reaches back to flushed entries is
+    /// not tried from memory, since the worker would have to begin again.
     var isQuick: Bool {
         guard let (start, range) = bounds else { return true }
         let flushedHead = history.flushedEnd.head.rawValue
@@ -58,6 +60,7 @@ struct PageReading: EntryReading {
             }
             let near = thread?.replies(around: middle, in: range, count: limit, of: history) ?? []
             order.listed = near.map(\.seq.rawValue)
+            // History files keep copies of a thread's replies side by side, which saves reads.
             cursor.copies = try present.amendments.copies(of: near, load)
         }
         return try entries(around: middle, limit: limit, in: order, cursor, &present, load)
@@ -105,8 +108,9 @@ struct PageReading: EntryReading {
         return .page(entries: lower, head: history.head)
     }
 
-    /// What the entry counts towards a page's size. `data` counts four times, because it can have a
-    /// JSON value in every two bytes, and a parser limits the number of values.
+    /// What the entry counts towards a page's size. The app's own JSON, `data`, counts four times,
+    /// because it can have a JSON value in every two bytes, and a parser limits the number of
+    /// values.
     private static func weight(of encoded: EncodedEntry) -> Int {
         if encoded.plainText != nil || encoded.plainReply != nil { return encoded.bytesCount + 20 }
         let entry = encoded.decoded
@@ -132,7 +136,8 @@ struct PageReading: EntryReading {
     }
 }
 
-/// Finds the first entry that a member may read, and the digest before it.
+/// Finds the first entry that a member may read, and the chat's digest before it. With that running
+/// hash, a client can check the entries that it gets.
 struct StartReading: EntryReading {
     let history: ChatHistory
     let first: SequenceNumber

@@ -1,12 +1,16 @@
 internal import Base
 internal import MessageWire
 
-/// The unread totals of one user, while they are added up. For chats that the user has cleared in
-/// part, the count may need an entry from a history file.
+/// The unread totals of one user, while they are added up. A user can clear a chat up to some
+/// entry, which hides those messages from that user alone. Counting the rest may then need an entry
+/// from a history file, which `load` reads.
 struct PendingTotals: Sendable {
+    /// The totals of the chats that need no entry.
     var known = UnreadTotals()
+    /// The chats that need an entry, each with the rule for what is relevant to the user.
     var cleared: [(concerns: Concerns, history: ChatHistory)] = []
-    /// The chats that may add to the totals. Queries for chat lists may leave this empty.
+    /// The chats that may add to the totals. Only the count on the app's icon needs this list, so
+    /// queries for chat lists may leave it empty.
     var counted: [ChatID] = []
 
     mutating func add(_ unreadCount: UInt32) { known = known + UnreadTotals(ofChat: unreadCount) }
@@ -26,6 +30,8 @@ struct PendingTotals: Sendable {
 struct TotalsReading: EntryReading {
     let users: [PendingTotals]
 
+    /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
+    /// worker thread does.
     var isQuick: Bool { true }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {

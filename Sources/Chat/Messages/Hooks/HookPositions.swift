@@ -13,12 +13,14 @@ struct HookPositions: Sendable {
         /// that it has processed.
         var behind = [SortedMap<ChatID, SequenceNumber>](
             repeating: SortedMap(), count: Int(Limits.partitionsCount))
-        /// Only the postponements that reach beyond the reader's position in their chat.
+        /// For each chat, the members whose notifications the reader has put off because they seem
+        /// to be using the app. A postponement is dropped once the reader's position in that chat
+        /// has passed it.
         var postponed = SortedMap<ChatID, Postponement>()
     }
 
-    /// Beyond this count, a new reader replaces the one that has been idle longest. A configuration
-    /// can have only 19 readers at a time.
+    /// At this count, a new reader replaces the one that has been idle longest. A configuration can
+    /// have only 19 readers at a time.
     private static let readersMaximum = 32
     /// This bit in the count of readers says that postponements are stored. Without them, the bytes
     /// are those of format 4.
@@ -31,6 +33,7 @@ struct HookPositions: Sendable {
 
     var isEmpty: Bool { readers.isEmpty }
 
+    /// Records that the chat has a new entry, so that all readers are behind in it.
     mutating func recordEntry(_ seq: SequenceNumber, of chat: ChatID) {
         let partition = Self.partition(of: chat)
         for reader in readers.indices where readers[reader].behind[partition][chat] == nil {
@@ -38,7 +41,8 @@ struct HookPositions: Sendable {
         }
     }
 
-    /// Moves a reader to the ends of some spans. A new reader begins at the end of all chats.
+    /// Moves a reader to the ends of some spans of entries. `head` is the newest entry of the
+    /// span's chat. A new reader begins at the end of all chats.
     mutating func move(
         _ name: Bytes, past spans: [(span: ChatSpan, head: SequenceNumber)],
         postponed: [Postponement]
@@ -71,7 +75,8 @@ struct HookPositions: Sendable {
     }
 
     /// Some chats in which a reader is behind; nil for an unknown reader. The chats are served
-    /// round-robin: those after `last` come first, so that none starves.
+    /// round-robin: those after `last` come first, so that none starves. `done` is the last entry
+    /// that the reader has processed.
     func chats(
         of name: Bytes, after last: ChatID, except: [ChatID], limit: Int
     ) -> [(chat: ChatID, done: SequenceNumber)]? {

@@ -2,12 +2,15 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-// The queries with which hooks and push notifications read the entries of chats.
+// The queries with which hooks and push notifications read the entries of chats. Each of them is a
+// named "reader", and `hooks` records how far it has processed each chat. A span is a range of one
+// chat's entries.
 extension MessageMachine {
     /// A backlog ends once its chats have this many members in total, since each member may be
     /// notified.
     private static let spanMembersMaximum = 8_192
 
+    /// The entries that the reader has not processed yet, beginning with the chat ids above `last`.
     func backlog(of reader: Bytes, after last: ChatID, except: [ChatID]) -> MessageAnswer {
         let behind = hooks.chats(
             of: reader, after: last, except: except, limit: ChatSpan.countMaximum)
@@ -30,6 +33,7 @@ extension MessageMachine {
             })
     }
 
+    /// Finds the message that each of these notifications should show.
     func notices(_ wanted: [WantedNotice]) -> NoticeReading {
         NoticeReading(
             sources: wanted.map { notice in
@@ -50,6 +54,8 @@ extension MessageMachine {
             })
     }
 
+    /// Finds the members who have not read the spans. It leaves out those whose notifications the
+    /// reader has dealt with already.
     func unreadMessages(in spans: [ChatSpan], for reader: Bytes?) -> UnreadReading {
         UnreadReading(
             sources: spans.flatMap { span -> [UnreadReading.Source] in

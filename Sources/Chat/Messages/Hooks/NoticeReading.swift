@@ -2,22 +2,28 @@ internal import Base
 internal import MessageWire
 
 /// Finds the message that each wanted notification should show, for as many `WantedNotice`s as fit
-/// one answer.
+/// one answer. `load` reads from the history files. For an entry that cannot be read, its
+/// `FlushedPlace` is thrown.
 struct NoticeReading: EntryReading {
+    /// One wanted notification, and what is needed of its chat.
     struct Source: Sendable {
         /// The query, with `after` raised to what the member has read in the main conversation and
-        /// in all threads. It keeps `wantsJoin` only if the join is news to the member.
+        /// in all threads. It keeps `wantsJoin`, the wish to be notified of being added to a group
+        /// chat, only if the member has neither read nor written there since.
         let wanted: WantedNotice
+        /// Decides which messages are relevant to the member.
         let concerns: Concerns
         let isDirect: Bool
         let title: String
         let history: ChatHistory
+        /// Set if the chat is a chat request to the member, which may notify only once.
         let request: UnansweredRequest?
 
+        /// The newest unread message that may cause a notification.
         fileprivate func message(
             _ cursor: inout EntryCursor, _ load: ChunkLoader
         ) throws(FlushedPlace) -> ChatEntry? {
-            if try request?.mayRing(for: concerns, &cursor, load) == false { return nil }
+            if try request?.mayNotify(for: concerns, &cursor, load) == false { return nil }
             var present = PresentEntries(history)
             var index = AmendmentCursor(history)
             var end = history.head
@@ -47,6 +53,7 @@ struct NoticeReading: EntryReading {
             return nil
         }
 
+        /// The entry that added the member to the chat, if that causes a notification.
         fileprivate func join(
             _ cursor: inout EntryCursor, _ load: ChunkLoader
         ) throws(FlushedPlace) -> ChatEntry? {
@@ -70,6 +77,8 @@ struct NoticeReading: EntryReading {
     /// One source for each wanted notice; nil if its user is not a member.
     let sources: [Source?]
 
+    /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
+    /// worker thread does.
     var isQuick: Bool {
         sources.allSatisfy { source in
             guard let source, source.wanted.after < source.history.head else { return true }

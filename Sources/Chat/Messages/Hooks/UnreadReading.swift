@@ -3,13 +3,15 @@ internal import MessageWire
 
 /// Finds an `UnreadMessage` for each member who may have something unread in a span of entries, or
 /// has joined within it. This only selects the members for whom a notification is worth checking
-/// (`NoticeReading`), so it ignores blocks and expiry.
+/// (`NoticeReading`), so it ignores blocks and expiry. `load` reads from the history files. For an
+/// entry that cannot be read, its `FlushedPlace` is thrown.
 struct UnreadReading: EntryReading {
     /// A span of one chat's entries, and what is needed of that chat's state to check it.
     struct Source: Sendable {
         var span: ChatSpan
         let isDirect: Bool
         var members: [MemberState]
+        /// The chat's newest messages, as its state keeps them for unread counts.
         let recent: RecentMessages?
         let history: ChatHistory
 

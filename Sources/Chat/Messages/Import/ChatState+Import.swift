@@ -2,23 +2,27 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
+// Adds messages, reactions and pins that are imported from another chat system. Each keeps its own
+// time and author, and its id in that system (`source`). `findings` are what the leader has read in
+// history files for the command, because applying a command reads no file.
+
 extension ChatState {
-    /// Adds imported entries, up to the first that is refused. They count as unread for nobody.
-    /// There are no effects, so no device or hook is told.
+    /// Adds imported entries, up to the first that is refused. They count as unread for nobody. A
+    /// dry run goes on after a refusal. There are no effects, so no device or hook is told.
     mutating func add(
         _ batch: EntryImport, at position: AppliedPosition, under rules: MessageRules,
         knowing findings: Findings
     ) -> MessageReply {
         let before = head
-        var (results, timeless) = ([ImportResult](), rules)
+        var (results, withoutExpiry) = ([ImportResult](), rules)
         // Ignore expiry here: in the other system, replies and reactions were made before their
         // messages expired.
-        timeless.expiry.isUsed = false
+        withoutExpiry.expiry.isUsed = false
         for (place, entry) in batch.entries.enumerated() {
             let found = place < findings.imported.count ? findings.imported[place] : .init()
             results.append(
                 add(
-                    entry, admitting: batch.formerMembers, at: position.time, under: timeless,
+                    entry, admitting: batch.formerMembers, at: position.time, under: withoutExpiry,
                     knowing: found, findings.amendments))
             if case .refused = results[place], !batch.isDryRun { break }
         }
@@ -29,6 +33,9 @@ extension ChatState {
         return .imported(results, head: head)
     }
 
+    /// Adds one entry, unless an earlier import has done so.
+    ///
+    /// - Parameter former: the authors who need not be members.
     private mutating func add(
         _ imported: ImportedEntry, admitting former: [UserID], at now: WallTime,
         under rules: MessageRules, knowing found: Findings.Imported, _ flushed: FlushedAmendments?
@@ -67,6 +74,7 @@ extension ChatState {
             switch check(&amending, under: rules) {
             case nil: append(entry, as: amending, unmentioning: [], under: rules)
             case .refused(let refusal)?: return .refused(refusal)
+            // The reaction or pin would change nothing.
             default: return .refused(.invalidField("on"))
             }
         } else {
@@ -81,7 +89,7 @@ extension ChatState {
                 return .refused(error)
             }
         }
-        followGroupRules(in: entry)
+        updateGroupRules(in: entry)
         if let member {
             members[member].newestID = max(members[member].newestID, imported.time)
         } else {

@@ -6,6 +6,8 @@ extension Findings {
     struct Imported: Sendable {
         /// The entry's position, if an earlier import has added it already.
         var seq: SequenceNumber?
+        /// The message that the entry refers to, as its thread or as the target of a reaction or
+        /// pin, if that message is flushed.
         var target: TargetState?
     }
 }
@@ -20,6 +22,8 @@ extension Findings.Imported: ByteCodable {
 
 /// Looks for the entries of an import among the flushed entries, to recognise a retry. It also
 /// finds the messages that they refer to. Times ascend within a chat, so this needs no index.
+/// `load` reads from the history files. For an entry that cannot be read, its `FlushedPlace` is
+/// thrown.
 struct ImportLookup: Sendable {
     /// This many entries are tried in turn before a binary search, because a retried import asks
     /// for consecutive entries.
@@ -27,8 +31,10 @@ struct ImportLookup: Sendable {
 
     let entries: [ImportedEntry]
     let history: ChatHistory
+    /// The chat's position at the last flush.
     let flushed: ChatPosition
-    /// See `FlushedTarget.end`.
+    /// Before format 3, where the chat's list of flushed edits, deletions and reactions ends. Nil
+    /// in later formats, which look these up separately.
     let amendments: AmendmentPosition?
 
     var isNeeded: Bool {
@@ -86,8 +92,8 @@ struct ImportLookup: Sendable {
 }
 
 extension ImportedEntry {
-    /// The client id is derived from the source and the time, so a retried import is recognised
-    /// like a retried message.
+    /// The client id is derived from the entry's id in the other system (`source`) and its time, so
+    /// a retried import is recognised like a retried message.
     var key: MessageKey {
         let random = (XXH64.hash(source), XXH64.hash(source, seed: 1))
         return MessageKey(sender: from, id: ClientMessageID(time: time, random: random))

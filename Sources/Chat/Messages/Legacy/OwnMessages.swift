@@ -2,11 +2,13 @@ internal import Base
 internal import MessageWire
 
 // The rule before `Feature.threadReadPositions`: a member's state lists the member's own messages
-// after `read`, so that they do not count as unread. If that list overflows, `read` moves.
+// after the read position `read`, so that they do not count as unread. If that list, `own`,
+// overflows, `read` moves. Old log entries are still applied by this rule.
 
 extension ChatState {
-    /// Records that the newest entry is the member's own message. Does nothing in a chat that has
-    /// `recent`, which follows the newer rules.
+    /// Records that the newest entry is the member's own message. Returns how that has moved the
+    /// member's positions, if at all. It does nothing in a chat that follows the newer rules, and
+    /// so has the list `recent`.
     @inline(__always)
     mutating func recordOwnMessage(of member: Int, at index: LogIndex, _ rules: MessageRules)
         -> Mark?
@@ -22,8 +24,9 @@ extension ChatState {
 
 extension MemberState {
     /// Adds a message to `own`. If the list is then too long, it returns where `read` must move: to
-    /// the oldest of these messages, and past those that follow it directly. Otherwise each further
-    /// message of a monologue would move `read` and cause another update.
+    /// the oldest of these messages, and past those that follow it directly. Otherwise, if one
+    /// member keeps writing, each further message would move `read` and cause another update. `ord`
+    /// is the number of messages in the chat up to this one.
     mutating func recordOwnMessage(at seq: SequenceNumber, ord: UInt64) -> SequenceNumber? {
         own.append(OwnMessage(seq: seq, ord: ord))
         guard own.count > Self.ownMessagesMaximum else { return nil }

@@ -2,9 +2,10 @@ internal import Base
 internal import MessageWire
 internal import Settings
 
-/// A cache of the chat lists that this replica has served lately. Each list has a small
-/// `UserList.Line` for each chat and complete rows for the newest chats. The lists are derived from
-/// the state, so no snapshot has them and no answer depends on them.
+/// A cache of the chat lists that this replica has served lately. Each list has a small "line" for
+/// each chat, with its place in the order and its unread count. For the newest chats it also has
+/// the complete "row" that a client gets. The lists are derived from the state, so no snapshot has
+/// them and no answer depends on them.
 ///
 /// Each cached list watches its chats. The first change of a chat marks it as changed in all those
 /// lists, and ends their watches. So a message costs one lookup, and the next page recalculates
@@ -13,7 +14,7 @@ struct KeptLists: Sendable {
     /// What a list depends on besides its chats. An erasure or a new retention drops all lists.
     struct Basis: Sendable {
         fileprivate let blocked: [UserID]
-        /// The generation of the last purge of expired messages.
+        /// The number of the flush that began the last purge of expired messages.
         private let horizon: UInt64?
         /// The time of the query; zero while nothing can expire.
         let time: WallTime
@@ -33,12 +34,14 @@ struct KeptLists: Sendable {
     /// A complete row of the list.
     struct Row: Sendable {
         let head: ChatHead
-        /// How far the user had cleared the chat.
+        /// Up to which entry the user had cleared the chat, hiding its messages from their own
+        /// view.
         let cleared: SequenceNumber
-        /// When the first message expires that the row shows or counts.
+        /// The earliest time at which a message expires that the row shows or counts.
         let end: WallTime?
     }
 
+    /// The cached list of one user.
     struct Kept: Sendable {
         var list = UserList()
         var rows = HashTable<ChatID, Row>()
@@ -76,6 +79,7 @@ struct KeptLists: Sendable {
     private static let joinsMaximum = 16
 
     private var lists = HashTable<UserID, Kept>()
+    /// For each chat, the users whose lists watch it.
     private var watchers = HashTable<ChatID, [UserID]>()
     /// The users of `lists`, the next to come up for eviction first.
     private var queue: ArraySlice<UserID> = []
@@ -121,6 +125,8 @@ struct KeptLists: Sendable {
         return lists[user]?.changed.sortedKeys()
     }
 
+    /// Brings the user's list up to date, or begins to cache it.
+    ///
     /// - Parameter lines: the new lines of those changed chats in which the user is a member.
     mutating func refresh(
         _ user: UserID, with lines: [UserList.Line], on basis: Basis, at index: LogIndex

@@ -2,6 +2,13 @@ public import Base
 internal import ChatTypes
 internal import MessageWire
 
+// The queries for a user's chat list and unread totals.
+//
+// A list has a small "line" for each chat, with its place in the order and its unread count. A
+// "row" is all that a client gets about a chat. `chats.lists` caches both for recent users.
+// `ShownChats` says what the user hides: blocked senders, chats that do not count, and chats that
+// the user has cleared up to some entry.
+
 extension MessageMachine {
     static let listChatsMaximum = 200
 
@@ -66,6 +73,7 @@ extension MessageMachine {
         chats.lists.refresh(user, with: lines(of: shown, in: changed), on: basis, at: applied.index)
     }
 
+    /// Caches the rows of an answer that a worker has calculated.
     public mutating func keep(_ answer: Bytes, of reading: any HistoryReading) {
         // A comparison of types costs less than a cast that fails.
         guard type(of: reading) == HeadsReading.self, let list = reading as? HeadsReading else {
@@ -101,6 +109,7 @@ extension MessageMachine {
         }
     }
 
+    /// The rows of those chats among `ids` that have changed after log index `since`.
     func heads(of user: UserID, _ ids: [ChatID], since: LogIndex) -> HeadsReading {
         var reading = HeadsReading(of: self, list: nil)
         for chat in ids {
@@ -160,6 +169,7 @@ extension MessageMachine {
     private func isArchived(_ line: UserList.Line, in shown: ShownChats) -> Bool {
         let (chat, active) = (line.place.chat, line.place.time)
         guard let point = shown.counted.archived.point(of: chat) else { return false }
+        // The chat was archived at `point`. If the times are equal, the positions decide.
         guard active == point.time else { return active < point.time }
         let concerns = chats.concerns(of: shown.counted.user, in: chat, without: shown[chat])
         return concerns?.newestUnread ?? .zero <= point.seq
@@ -168,6 +178,8 @@ extension MessageMachine {
     /// The most chats in one answer to `updates`.
     static let updatesMaximum = 1_000
 
+    /// What a device of the user has missed after log index `since`, in the chats with ids above
+    /// `after`.
     func updates(for user: UserID, since: LogIndex, after: ChatID) -> MessageAnswer {
         var found = departures.chats(leftBy: user, after: since).filter { $0 > after }
             .map { ChatUpdate.left($0) }

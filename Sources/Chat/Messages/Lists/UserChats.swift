@@ -15,7 +15,7 @@ struct UserChats: Sendable {
         }
     }
 
-    /// Builds the index during a restore, from members in any order.
+    /// Builds the index while a snapshot is loaded, from members in any order.
     struct Builder {
         private var table = UserChats()
 

@@ -6,6 +6,7 @@ struct UserList: Sendable {
     /// One chat's position in the list, and what it adds to the unread totals.
     struct Line: Sendable {
         let place: ListPlace
+        /// The log index at which the chat, or the user's read position in it, last changed.
         let changedAt: LogIndex
         let unreadCount: UInt32
         /// Nothing up to here is unread.
@@ -24,7 +25,8 @@ struct UserList: Sendable {
 
     /// Ascending, so the newest chat is the last.
     private(set) var lines: [Line] = []
-    /// The unread totals of all chats, including those that the user has muted or cleared.
+    /// The unread totals of all chats, including those that the user has muted, or has cleared from
+    /// their own view.
     private(set) var totals = UnreadTotals()
     /// The earliest `recount` of all lines.
     private(set) var recount: WallTime?
@@ -41,7 +43,7 @@ struct UserList: Sendable {
         lastChange = new.reduce(lastChange) { max($0, $1.changedAt) }
     }
 
-    /// The chats that changed after `since`, from `before` down.
+    /// The chats that changed after log index `since`, the newest first, starting below `before`.
     func chats(since: LogIndex, before: ListPlace?, limit: Int) -> [ChatID] {
         guard lastChange > since else { return [] }
         let end = before.map { end in lines.indices.lowerBound { lines[$0].place < end } }

@@ -3,8 +3,9 @@ internal import ChatTypes
 internal import MessageWire
 
 // After a recovery or a restore, a repair makes a chat's members and settings equal to those in its
-// membership group. It consists of ordinary changes, so clients see ordinary entries. Together they
-// count as one version, that of the repair.
+// membership group. It consists of ordinary changes, so clients see ordinary entries. Each change
+// of a chat normally has a version of its own, but these together count as one version, that of the
+// repair. A `ChatImage` is a chat's members and settings.
 extension MessageMachine {
     /// The most changes that one repair command makes, because the effect of each has a list of all
     /// members.
@@ -30,6 +31,7 @@ extension MessageMachine {
         }
         let partition = ChatTable.partition(of: chat)
         guard let slot = chats.openSlot(of: chat, in: partition) else { return .refused(.notFound) }
+        // The repair is a retry, and gets the reply that any repeated change gets.
         guard change.version > before else {
             return chats.open[partition].chats[slot].change(
                 change, at: applied, under: rules, into: &effects)
@@ -63,8 +65,9 @@ extension ChatState {
         return image
     }
 
-    /// After a recovery in format 2, a new chat may have got the id of a lost chat. If the two have
-    /// no member in common, the new members must not read the old entries.
+    /// Takes the image's kind, direct chat or group chat. After a recovery in format 2, a new chat
+    /// may have got the id of a lost chat. If the two have no member in common, the new members
+    /// must not read the old entries.
     fileprivate mutating func takeKind(of image: ChatImage) {
         guard !image.isDeleted else { return }
         kind = image.kind
@@ -104,6 +107,7 @@ extension ChatState {
         return steps
     }
 
+    /// The changes that block, unblock or silence the user as the image says.
     private func rights(of user: UserID, in image: ChatImage) -> [MembershipChange.Action] {
         var steps: [MembershipChange.Action] = []
         let mayWrite = !image.blocked.contains(user)
@@ -121,6 +125,7 @@ extension ChatState {
         membersVersion -= 1
     }
 
+    /// Jumps to `version`, as if the versions in between had added no entry.
     fileprivate mutating func skip(to version: UInt64) -> MessageReply {
         changes += repeatElement(head, count: Int(version - membersVersion))
         membersVersion = version

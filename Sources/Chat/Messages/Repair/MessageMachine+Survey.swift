@@ -2,11 +2,15 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
+// After a recovery or a restore, a membership group compares its chats with those here. It asks
+// with a `ChatSurvey`, and gets a `ChatDigest` for each chat: a hash of its members and settings.
+
 extension MessageMachine {
     func answer(survey: ChatSurvey) -> SurveyedChats {
         switch survey {
         case .all(let last): return SurveyedChats(timeline: timeline, chats: digests(after: last))
         case .missing(let wanted):
+            // Each existing chat has had at least one change of its members.
             let missing = wanted.prefix(ChatSurvey.chatsMaximum).filter {
                 isHere($0) && membersVersion(of: $0) == 0
             }
@@ -14,6 +18,7 @@ extension MessageMachine {
         }
     }
 
+    /// The next page of all chats, by partition and id.
     private func digests(after last: ChatID?) -> [ChatDigest] {
         var (found, membersCount) = ([ChatDigest](), 0)
         let first = last.map(ChatTable.partition(of:)) ?? 0

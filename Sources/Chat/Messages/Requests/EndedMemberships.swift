@@ -19,11 +19,11 @@ struct EndedMemberships: Sendable {
     }
 
     /// Beyond this count, a further membership replaces the oldest. Only the deletion of the chat
-    /// may exceed it.
+    /// can add more.
     static let countMaximum = 1_024
-    /// Beyond this count, a user's oldest two memberships are merged. So an admin who adds and
-    /// removes a user again and again displaces neither that user's first membership nor those of
-    /// others.
+    /// If one user has more memberships than this, that user's oldest two memberships are merged.
+    /// So an admin who adds and removes a user again and again displaces neither that user's first
+    /// membership nor those of others.
     private static let ofOneUserMaximum = 4
 
     /// Ascending by `left`.

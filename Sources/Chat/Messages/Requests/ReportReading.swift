@@ -9,6 +9,9 @@ internal import MessageWire
 /// they received. And if the recipient had not accepted the chat, the copy includes deleted,
 /// expired and replaced texts, unless a purge covers them. The deletion of the whole chat is
 /// treated like a removal of the recipient, until a purge covers it.
+///
+/// `load` reads from the history files. For an entry that cannot be read, its `FlushedPlace` is
+/// thrown.
 struct ReportReading: EntryReading {
     /// Whether a message has a deletion or an edit that no purge covers yet.
     private struct Unpurged {
@@ -25,8 +28,11 @@ struct ReportReading: EntryReading {
     let reportable: [Range<SequenceNumber>]
     /// The entries that the user got without having accepted the chat.
     let unaccepted: [Range<SequenceNumber>]
+    /// Knows which deletions and edits a purge covers.
     let erasures: Erasures
 
+    /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
+    /// worker thread does.
     var isQuick: Bool { unaccepted.isEmpty && !history.isDeleted }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {

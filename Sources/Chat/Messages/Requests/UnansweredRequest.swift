@@ -4,17 +4,18 @@ internal import MessageWire
 
 /// Decides whether a chat request causes a notification. It may cause only one.
 ///
-/// Nothing records that the notification was sent. Instead, a hook's position passes each message
-/// once. So the request notifies while that position lies before the first message after the
-/// member's join. For a reader that notifies of joins, it does so while the position lies before
-/// the join.
+/// Nothing records that the notification was sent. Instead, the sender of notifications processes
+/// each entry of the chat once, and tells its position in `wanted.after`. The request may notify
+/// until that position has passed the first message after the member's join. If the sender also
+/// notifies of joins, the join is that one notification.
 struct UnansweredRequest: Sendable {
     /// After this many messages that could not notify, a request stays silent.
     private static let passedMaximum = 64
 
     private let wanted: WantedNotice
+    /// The entry with which the member joined the chat.
     private let joined: SequenceNumber
-    private let ringsWithJoin: Bool
+    private let notifiesOfJoin: Bool
 
     /// Nil if the chat is not a chat request, or if the member has accepted it by writing in it or,
     /// for a group chat, by reading. The chat knows of that before `Membership` does.
@@ -22,24 +23,25 @@ struct UnansweredRequest: Sendable {
         guard wanted.request != nil, !chat.hasAnswered(member) else { return nil }
         self.wanted = wanted
         joined = chat.members[member].joined
-        ringsWithJoin = wanted.wantsJoin && chat.kind == .group
+        notifiesOfJoin = wanted.wantsJoin && chat.kind == .group
     }
 
     /// Whether the request's one notification is still unused. MLS commits and proposals, messages
     /// of blocked users and replies in the threads of others never notify, so they do not use it
     /// up. Nor does one message that was deleted at once. A second such message does, because it
     /// may have notified in place of the first.
-    func mayRing(for concerns: Concerns, _ cursor: inout EntryCursor, _ load: ChunkLoader)
+    func mayNotify(for concerns: Concerns, _ cursor: inout EntryCursor, _ load: ChunkLoader)
         throws(FlushedPlace) -> Bool
     {
         guard wanted.request == .ringsOnce else { return false }
-        if ringsWithJoin { return wanted.after < joined }
+        if notifiesOfJoin { return wanted.after < joined }
         var end = min(wanted.after, cursor.history.head)
         var hasPassedDeletion = false
         for _ in 0..<Self.passedMaximum {
             guard end > joined, let seq = try cursor.lastMessage(upTo: end, load), seq > joined
             else { return true }
             let handled = try cursor.entry(at: seq, load)
+            // Whether it is a reply in a thread that the member does not follow.
             let isForOthers =
                 handled.body?.hasMentions == false
                 && concerns.message(in: handled).map(concerns.member.attends) == false

@@ -13,6 +13,7 @@ struct OpenScans: Sendable {
 
     private var bytes = 0
 
+    /// Whether the scans so far make a flush due.
     var justifyFlush: Bool { bytes >= Self.bytesMaximum }
 
     mutating func add(bytes scanned: Int) {

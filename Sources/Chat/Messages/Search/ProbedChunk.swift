@@ -1,15 +1,18 @@
 internal import Base
 
-/// Which entries of a flushed chunk may have the words of a search.
+/// Which entries of a chunk may have the words of a search. A chunk is some 2 KiB of one chat's
+/// consecutive entries in a history file.
 ///
-/// An index names whole chunks, in which few entries match. One pass over the packed bytes rules
-/// out the others, so they are neither decoded nor ordered among the entries of other chats.
+/// A search index names whole chunks, in which few entries match. One pass over the packed bytes
+/// rules out the others with a quick test of their text (`WordProbe`). So they are neither decoded
+/// nor ordered among the entries of other chats.
 struct ProbedChunk {
     struct Entry {
         let time: WallTime
         let mayMatch: Bool
     }
 
+    /// The `seq` of the chunk's first entry.
     private(set) var first: UInt64 = 0
     /// The size of the entries that were ruled out.
     private(set) var skippedBytes = 0
@@ -27,8 +30,8 @@ struct ProbedChunk {
         entries.reserveCapacity(chunk.count)
         while try scanner.advance() {
             let text = scanner.text
-            // Only a plain message can be ruled out by its text. Other entries may have names of
-            // files, which are searched too.
+            // Only a message with nothing but a text, and without an edit, can be ruled out by that
+            // text. Other entries may have names of files, which are searched too.
             let mayMatch =
                 scanner.form != .plain || candidates.mayMatchThroughEdit(scanner.seq)
                 || chunk.bytes.withUnsafeBytes {

@@ -1,9 +1,11 @@
 internal import Base
 internal import ChatTypes
 
-/// The entries of one chat that a search must look at. It passes over all others.
+/// The entries of one chat that a search must look at, by their `seq`. These are the flushed
+/// entries that the search indexes of the history files list, and the newer entries whose text
+/// passes a quick test (`WordProbe`).
 struct SearchCandidates {
-    /// The logs in memory that no search index covers, the newest first.
+    /// The chat's logs of entries in memory that no search index covers, the newest first.
     private let logs: [EntryLog]
     /// The first entry that the user may read.
     let first: UInt64

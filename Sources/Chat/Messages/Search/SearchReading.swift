@@ -1,10 +1,13 @@
 internal import Base
 internal import MessageWire
 
-/// One page of a search. It reads all chats backwards together, always the newest candidate next.
+/// One page of a search. It reads all chats backwards together, always the newest candidate next. A
+/// candidate is an entry that may match: a search index lists it, or it is too new to have an
+/// index. A `SearchWalk` goes through the candidates of one chat. `load` reads from the history
+/// files. For an entry that cannot be read, its `FlushedPlace` is thrown.
 struct SearchReading: EntryReading {
-    /// An item of the heap: the next entry to look at in one chat. A chat's first item is only a
-    /// starting point, and need not be a candidate.
+    /// An item of the heap: the next entry to look at in one chat, and the index of that chat's
+    /// walk. A chat's first item is only a starting point, and need not be a candidate.
     private typealias Next = (place: EntryPlace, walk: Int, isFirst: Bool)
 
     /// A page ends once it has read this many bytes of candidates, which takes a few milliseconds.
@@ -18,7 +21,9 @@ struct SearchReading: EntryReading {
     private var open = SortedMap<ChatID, ReadableChat>()
     /// The size of the unflushed entries in these chats.
     private(set) var openBytes = 0
+    /// All chats as of the last flush.
     private let flushed: ChatTable
+    /// Whether the user is the bot of a server key, which need not be a member.
     private let isByKey: Bool
     /// The answer of the search indexes, which cover the entries up to this flush.
     private var indexed: (flush: UInt64, answer: IndexAnswer)?
@@ -35,10 +40,15 @@ struct SearchReading: EntryReading {
         }
     }
 
+    /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
+    /// worker thread does.
     var isQuick: Bool { false }
 
     var indexer: (any ChunkIndexer)? { WordIndexer() }
 
+    /// Asks the search indexes for the candidates, before `answer` runs.
+    ///
+    /// - Parameter lastIndexed: the last flush that has an index.
     mutating func narrow(through lastIndexed: UInt64, by ask: (IndexQuestion) -> IndexAnswer) {
         matcher = WordMatcher(search.words)
         guard let words = matcher?.keys else { return }

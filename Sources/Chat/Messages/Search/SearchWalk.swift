@@ -1,13 +1,19 @@
 internal import Base
 internal import MessageWire
 
-/// Walks backwards through the candidates of a search in one chat.
+/// Walks backwards through the candidates of a search in one chat. A candidate is an entry that may
+/// match. History files store entries in chunks of some 2 KiB, and search indexes name whole
+/// chunks. `load` reads from the history files. For an entry that cannot be read, its
+/// `FlushedPlace` is thrown.
 struct SearchWalk {
     private let candidates: SearchCandidates
+    /// A quick test that rules out most texts.
     private let probe: WordProbe
     private var cursor: EntryCursor
+    /// The results of `probe` for the chunk that was loaded last.
     private var probed = ProbedChunk()
-    /// Nil until a message may be amended, so that other walks stay small.
+    /// Applies edits and deletions to a message. Nil until a message may have some, so that other
+    /// walks stay small.
     private var present: Boxed<PresentEntries>?
 
     init(through history: ChatHistory, _ candidates: SearchCandidates, _ probe: WordProbe) {

@@ -5,7 +5,7 @@ internal import MessageWire
 /// Extracts the words of messages and edits for the search indexes of history files.
 struct WordIndexer: ChunkIndexer {
     /// Raise this version whenever the same text would get other keys, as after a change of
-    /// `FoldedText`.
+    /// `FoldedText`, which removes case and accents and separates the words.
     private static let rules: UInt32 = 1
     /// The version of the index. It includes which characters Unicode has assigned, because a newer
     /// toolchain may know further letters and symbols.
@@ -17,9 +17,12 @@ struct WordIndexer: ChunkIndexer {
 
     var version: UInt32 { Self.fingerprint }
 
+    /// Passes the keys of a chunk's words to `visit`. The words of an edit come separately, with
+    /// the position of the edited message. Those of all messages come together, with nil.
     mutating func readKeys(
         in chunk: EntryChunk, _ visit: ([IndexKey], SequenceNumber?) -> Void
     ) throws(DecodeFailure) {
+        // Other chunks belong to the chat's index of edits and reactions, which is not searched.
         guard chunk.chat == chunk.chat.storedChat else { return }
         var (scanner, keys) = (try ChunkScanner(chunk), [IndexKey]())
         keys.reserveCapacity(chunk.bytes.count / 4)
@@ -47,6 +50,7 @@ struct WordIndexer: ChunkIndexer {
         in folded: ArraySlice<UInt8>, _ body: (ClosedRange<IndexKey>) -> Void
     ) {
         var (key, freeBits): (IndexKey, IndexKey) = (0, 64)
+        // The first byte of a longer UTF-8 sequence is skipped. Each other byte gives a digit.
         for byte in folded where byte < 0xC0 {
             if byte == FoldedText.space {
                 if freeBits < 64 { body(key...key | (1 &<< freeBits - 1)) }
@@ -68,7 +72,8 @@ extension MessageMachine {
 }
 
 extension ChatEntry {
-    /// The text of a message or an edit, and the names in `data.files`; nil without a body.
+    /// The text of a message or an edit, and the file names that the app has put into `data.files`;
+    /// nil without a body.
     var searchedText: Bytes? {
         guard let text = body?.text, let data else { return body?.text }
         let files: [JSONValue]

@@ -42,8 +42,10 @@ struct WordMatcher {
     private static let keysMaximum = 16
 
     private let words: [Word]
+    /// A buffer for the text without case and accents. It has a space after each word.
     private var folded: FoldedText
-    /// The keys that an index must have for a text that matches.
+    /// For each word, a range of keys. A search index has a key from each range for a text that
+    /// matches.
     let keys: [ClosedRange<IndexKey>]
     /// A quick test for the longest word, which every matching text contains.
     let probe: WordProbe
@@ -65,6 +67,8 @@ struct WordMatcher {
         parts[parts.count - 1].removeLast()
         var keys: [ClosedRange<IndexKey>] = []
         WordIndexer.forEachWord(in: all) { beginning in
+            // Only the last word may be a prefix. So the previous word's range shrinks to its own
+            // key.
             if let whole = keys.popLast()?.lowerBound, keys.count < Self.keysMaximum - 1 {
                 keys.append(whole...whole)
             }

@@ -16,7 +16,7 @@ struct WordProbe {
         for place in 0...reach { letters[place] = word[word.startIndex + place] }
     }
 
-    /// Whether the content of an entry in memory may have the word.
+    /// Whether an entry may have the word. `content` is its encoding in memory.
     @inline(__always)
     func mayMatch(entry content: UnsafeRawBufferPointer) -> Bool {
         guard let text = ChatEntry.text(in: content) else { return false }
@@ -35,11 +35,13 @@ struct WordProbe {
         func lanes(at offset: Int) -> Lanes {
             text.loadUnaligned(fromByteOffset: offset, as: Lanes.self)
         }
+        // The first, the middle and the last letter.
         let (one, two, three) = (letters[0], letters[middle], letters[reach])
         var next = 0
         while next < lastStart &+ width {
             let start = min(next, lastStart)
             let (front, back) = (lanes(at: start), lanes(at: start &+ reach))
+            // Setting the bit 0x20 turns an ASCII letter into lower case.
             let ends: Lanes = ((front | 0x20) ^ one) | ((back | 0x20) ^ three)
             let difference: Lanes = ends | ((lanes(at: start &+ middle) | 0x20) ^ two)
             // The highest bit marks a difference of zero, or a byte outside ASCII.

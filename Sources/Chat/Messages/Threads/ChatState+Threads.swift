@@ -2,6 +2,11 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
+// Adds replies to threads. A thread is stored with its first message, in the summary that the
+// chat's index (`AmendmentTree`) keeps of that message's edits and reactions. Applying a command
+// reads no file, so the leader looks up a flushed first message and its summary, and passes them in
+// `flushed`.
+
 /// A thread that may get a reply.
 struct OpenThread {
     let first: SequenceNumber
@@ -9,7 +14,7 @@ struct OpenThread {
     fileprivate var summary: AmendmentSummary
     fileprivate let flushed: FlushedAmendments?
     /// The author of the first message, and the users whom that message now mentions by name. It is
-    /// set only for the first reply.
+    /// set only for the first reply, which makes these users follow the thread.
     fileprivate(set) var named: (by: UserID, users: [UserID])?
 
     var replies: MessageThread {
@@ -34,8 +39,9 @@ extension ChatState {
         return found
     }
 
-    /// Finds or begins the thread of a message. A thread outlasts its first message. Since format
-    /// 4, a user who may read one of the replies need not be able to read the first message.
+    /// Finds or begins the thread of a message. A thread can get replies even after its first
+    /// message is deleted or has expired. Since format 4, a user who may read one of the replies
+    /// need not be able to read the first message.
     ///
     /// - Parameter lowest: the first entry that the user may read.
     func thread(
@@ -43,6 +49,7 @@ extension ChatState {
         knowing flushed: (target: TargetState?, index: FlushedAmendments?),
         under rules: MessageRules
     ) throws(MessageRefusal) -> OpenThread {
+        // A chat has `recent` once it follows the rules of format 4.
         guard first >= lowest || recent != nil && first > .zero, first <= head else {
             throw .invalidField("thread")
         }
@@ -69,6 +76,8 @@ extension ChatState {
 
     /// Adds a reply to the chat and to its thread.
     mutating func append(_ entry: ChatEntry, to thread: OpenThread) {
+        // Each reply stores where the unbroken sequence of replies begins that ends with it, its
+        // streak, so that a page of the main conversation can skip them.
         let last = LastReply(after: entries.end, following: rare.lastReply)
         var (entry, summary) = (entry, thread.summary)
         entry.details.append(.streak(last.streak))

@@ -1,10 +1,13 @@
 internal import Base
 internal import MessageWire
 
-/// The newest reply of a chat.
+/// The newest reply in any thread of a chat. The next reply needs it to continue its `streak`.
 struct LastReply: Sendable {
     let seq: SequenceNumber
+    /// The number of messages in the chat up to and including the reply.
     let ord: UInt64
+    /// Where the unbroken sequence of replies begins that ends with this one. A page of the main
+    /// conversation skips that sequence in one step.
     let streak: ReplyStreak
 
     /// Describes a reply that is about to be added at the end of a chat.

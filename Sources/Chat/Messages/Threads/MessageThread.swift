@@ -3,8 +3,8 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-/// The replies to one message that are not deleted. The chat's `AmendmentTree` stores this in the
-/// summary of that message.
+/// The replies to one message that are not deleted. The chat's index of edits and reactions
+/// (`AmendmentTree`) stores this with that message. Each change of the index has a number.
 ///
 /// It has the author and the lifetime of each reply, in about 10 bytes. So it can count the replies
 /// that are neither expired nor erased without reading any of them.
@@ -13,8 +13,9 @@ struct MessageThread: Hashable, Sendable {
         let seq: SequenceNumber
         let author: UserID
         let lifetime: Lifetime
-        /// The number under which the flushed index stores the bundle of `ReplyCopies` with this
-        /// reply.
+        /// A flush writes copies of a thread's replies side by side into the index, in bundles
+        /// (`ReplyCopies`), so that a page needs few reads. This is the number under which the
+        /// index stores the bundle with this reply.
         var bundle: UInt64
     }
 
@@ -39,7 +40,9 @@ struct MessageThread: Hashable, Sendable {
     private var authors: [Author] = []
     /// Ascending.
     private var pieces: [Piece] = []
-    /// Whether any reply has had a timer, or was exempted from a purge.
+    /// Whether any reply has a `Lifetime` with more than its time: an end that the chat's timer has
+    /// set, or an exemption from earlier purges. If not, only a retention can end replies, the
+    /// oldest first.
     private var hasLifetimes = false
 
     init(startedBy starter: UserID) { self.starter = starter }
@@ -92,7 +95,7 @@ struct MessageThread: Hashable, Sendable {
     }
 
     /// Makes room in a full thread by dropping the purged replies. Expired replies that are not
-    /// purged yet stay, since they may come back.
+    /// purged yet stay, since they come back if a wrong clock or retention is corrected.
     mutating func removePurged(_ expiry: Expiry) {
         // Used only for lookups, so its order does not matter.
         var counts: [UserID: Int] = [:]
@@ -113,7 +116,7 @@ struct MessageThread: Hashable, Sendable {
         var (users, count, last) = (
             authors.filter { $0.count > 0 }.map(\.user), count, pieces.last?.last
         )
-        let needsOldest = history.expiry.reachesAll || lowest > .zero
+        let needsOldest = history.expiry.hasOrHadRetention || lowest > .zero
         let oldest = needsOldest ? pieces.first.map(Self.unpack)?.first : nil
         if hasLifetimes || history.expiry.hasEnded(oldest?.lifetime)
             || oldest?.seq ?? lowest < lowest

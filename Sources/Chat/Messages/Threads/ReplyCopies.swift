@@ -1,8 +1,9 @@
 internal import Base
 internal import MessageWire
 
-/// Copies of a thread's short replies, stored side by side in the chat's flushed index of
-/// amendments.
+/// Copies of a thread's short replies, stored side by side in history files. They are a part of the
+/// chat's index of edits, reactions and threads (`AmendmentTree`). A bundle has the copies of
+/// consecutive replies from one flush.
 ///
 /// The replies of a thread can lie far apart in the chat's log, and then each would cost the read
 /// of a block. Copies only save these reads. A reader takes a reply without a copy from the chat's
@@ -11,6 +12,7 @@ enum ReplyCopies {
     /// The index stores a bundle of copies like a tree node of this level. No real node has that
     /// level.
     static let level = AmendmentTree.rootLevel + 1
+    /// Larger replies get no copy.
     private static let entryBytesMaximum = 1 << 10
 
     /// The bundles of the thread's replies in `log`.

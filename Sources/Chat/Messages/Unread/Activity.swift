@@ -5,7 +5,8 @@ internal import MessageWire
 /// threads are ordered by this time. If the reader has blocked the newest author, the time of the
 /// other author counts, so a blocked user cannot move a chat to the top.
 struct Activity: Sendable {
-    private struct Turn: Sendable {
+    /// When an author last wrote.
+    private struct Message: Sendable {
         let time: WallTime
         let author: UserID
     }
@@ -13,9 +14,9 @@ struct Activity: Sendable {
     /// No user has this id.
     static let nobody = UserID(0)
 
-    private var newest: Turn?
+    private var newest: Message?
     /// The newest message of an author other than that of `newest`.
-    private var before: Turn?
+    private var before: Message?
 
     init() {}
 
@@ -32,7 +33,7 @@ struct Activity: Sendable {
     mutating func record(at time: WallTime, by author: UserID) {
         guard time >= newest?.time ?? time else { return }
         if newest?.author != author { before = newest }
-        newest = Turn(time: time, author: author)
+        newest = Message(time: time, author: author)
     }
 
     /// The time of the newest message or, if its author is blocked, that of `before`.
@@ -41,22 +42,24 @@ struct Activity: Sendable {
         return hidden.isBlocked(newest.author) ? before?.time : newest.time
     }
 
+    /// Writes the times relative to that of the chat's last entry, `end`.
     func pack(at end: ChatPosition, into writer: inout ByteWriter) {
-        let turns = [newest, before].compactMap(\.self)
-        writer.writeVarint(count: turns.count)
-        for turn in turns {
-            writer.writeVarint(signed: end.time.milliseconds &- turn.time.milliseconds)
-            writer.writeVarint(turn.author.rawValue)
+        let messages = [newest, before].compactMap(\.self)
+        writer.writeVarint(count: messages.count)
+        for message in messages {
+            writer.writeVarint(signed: end.time.milliseconds &- message.time.milliseconds)
+            writer.writeVarint(message.author.rawValue)
         }
     }
 
     init(packedIn reader: inout ByteReader, at end: ChatPosition) throws(DecodeFailure) {
-        func turn() throws(DecodeFailure) -> Turn {
+        func message() throws(DecodeFailure) -> Message {
             let time = end.time.milliseconds &- (try reader.readSignedVarint())
-            return Turn(time: WallTime(milliseconds: time), author: UserID(try reader.readVarint()))
+            return Message(
+                time: WallTime(milliseconds: time), author: UserID(try reader.readVarint()))
         }
         let count = try reader.readVarint(upTo: 2)
-        if count > 0 { newest = try turn() }
-        if count > 1 { before = try turn() }
+        if count > 0 { newest = try message() }
+        if count > 1 { before = try message() }
     }
 }

@@ -7,9 +7,14 @@ internal import MessageWire
 //
 // A member follows a thread after writing its first message or a reply, after a reply has mentioned
 // the member by name, and always in a direct chat. A member can also choose to follow or unfollow.
-// Only `apply` decides this, so a device that is behind cannot undo a choice. Following counts from
-// the reply or the call that began it. Since format 5, the first reply also makes the users follow
-// whom the first message mentions by name.
+// Only the state machine decides this, so a device with outdated knowledge cannot undo a choice.
+// Following counts from the reply or the call that began it. Since format 5, the first reply also
+// makes the users follow whom the first message mentions by name.
+//
+// A member's "thread position" (`MemberThread`) says how far the member has read a thread, and
+// whether the member follows it. Its `choice` is nil unless the member has followed or unfollowed
+// explicitly, or a reply has mentioned the member by name. A `member` of type `Int` is an index
+// into `members`.
 extension ChatState {
     /// The most thread positions of all members together. The limit bounds the size of a chat's
     /// state.
@@ -74,7 +79,8 @@ extension ChatState {
         knowing findings: Findings, into effects: inout [AppliedChange]
     ) throws(MessageRefusal) {
         guard let member = memberIndex(of: following.user) else { throw .notFound }
-        // Right after an upgrade, this command can arrive before the group's new rules.
+        // Right after an upgrade to format 4, this command can arrive before the group's new rules.
+        // The chat then switches to the unread counts of that format here.
         if recent == nil { beginRecentMessages() }
         let (first, lowest) = (following.thread, lowestReadable(by: member))
         let thread = try thread(
@@ -134,8 +140,9 @@ extension ChatState {
         }
     }
 
-    /// If the chat has too many thread positions, drops the least valuable. It drops an eighth of
-    /// the limit at once, so that it seldom has to sort.
+    /// If the chat has too many thread positions, drops those with the lowest `worth`: first the
+    /// threads that are read, and last those with unread replies. It drops an eighth of the limit
+    /// at once, so that it seldom has to sort.
     mutating func limitThreads() {
         let count = members.reduce(0) { $0 + $1.threads.count }
         guard count > Self.threadPositionsMaximum else { return }

@@ -4,8 +4,14 @@ internal import MessageWire
 internal import Settings
 
 // Moves how far members have received and read a chat. Since format 4 only a member's own call does
-// that, so every receipt is true. The one exception is an import, and that never moves a position
-// past an unread message.
+// that, so a read receipt always means that the member has read. The one exception is an import,
+// and that never moves a position past an unread message.
+//
+// A `member` of type `Int` is an index into `members`. The chat's `head` is its newest entry. An
+// entry's `ord` is the number of messages up to and including it. A chat without `recent` follows
+// the rules before format 4, in which threads have no read positions of their own. `findings` are
+// what the leader has read in history files for the command, because applying a command reads no
+// file.
 extension ChatState {
     /// Returns false and changes nothing if the mark's user is not a member.
     @inline(never) mutating func apply(
@@ -67,8 +73,9 @@ extension ChatState {
             return moved.threads = target == moved.read ? .likeRead : .all(through: target)
         }
         let (target, limit) = (min(wanted, head), rules.limits.threadPositionsMaximum)
-        // The thread may not even exist, since that is not checked here. So its position must not
-        // displace that of an unread thread.
+        // A member keeps positions for a limited number of threads. This thread may not even exist,
+        // since that is not checked here. So its position must not displace that of an unread
+        // thread.
         guard first > .zero, target > max(first, members[member].read(in: first)),
             members[member].hasRoom(for: first, limit: limit)
         else { return }
@@ -103,7 +110,7 @@ extension ChatState {
         announce(moved.thread, to: [member], isAfterReading: true, under: rules, into: &effects)
     }
 
-    /// Whether nothing is left that `Concerns` could count, as after most read receipts.
+    /// Whether the member certainly has nothing unread, as after most read receipts.
     @inline(__always) private func hasReadAll(_ member: Int) -> Bool {
         recent != nil && members[member].read == head && members[member].threads.isEmpty
             && members[member].main.older == nil && members[member].main.mentions.isEmpty

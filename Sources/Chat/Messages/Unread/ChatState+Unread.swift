@@ -3,8 +3,10 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-// Keeps the data behind unread counts in step with the chat's log: the chat's `RecentMessages`, and
-// each member's `OlderMessages`.
+// Keeps the data behind unread counts in step with the chat's log: the chat's list of its newest
+// messages (`RecentMessages`), and each member's sums of the unread messages that have left that
+// list (`OlderMessages`). Messages leave the list in batches. A `member` of type `Int` is an index
+// into `members`.
 extension ChatState {
     /// Switches the chat to the unread counts of format 4. That changes no count and no position.
     mutating func beginRecentMessages() {
@@ -15,13 +17,15 @@ extension ChatState {
         }
     }
 
-    /// The member's `Concerns` as `apply` knows them: at log time, and without the member's blocks
-    /// and cleared messages, which only the membership group knows.
+    /// What is relevant to the member, as far as a command can know: at log time, and without
+    /// regard to the users whom the member has blocked and the messages that the member has
+    /// cleared. Only the membership group knows those.
     func concerns(of member: Int, under rules: MessageRules) -> Concerns {
         Concerns(of: summary(for: member), erased: rules.erased, rules.expiry)
     }
 
-    /// The message at `seq` in the form that `Concerns` judges.
+    /// The fields of the message at `seq` that decide whether it is unread. A reply from before
+    /// format 4 counts as part of the main conversation.
     func message(
         at seq: SequenceNumber, by author: UserID, lasting lifetime: Lifetime,
         in thread: SequenceNumber?
@@ -72,7 +76,7 @@ extension ChatState {
         removeOlder(message, under: rules) { _ in true }
     }
 
-    /// Adds the effect that lets hooks correct the unread badges of these members.
+    /// Adds the effect that lets hooks correct the unread count on these members' app icons.
     ///
     /// - Parameter told: the indexes of members who may have lost an unread message.
     func announceRetraction(to told: [Int], author: UserID?, into effects: inout [AppliedChange]) {
@@ -103,8 +107,8 @@ extension ChatState {
         guard message.seq <= recent?.completeAfter.seq ?? .zero, rules.isPresent(message) else {
             return
         }
-        // The sum that was taken over from format 3 counts as having no timer, even if its messages
-        // have one.
+        // The sum that was taken over from format 3 counts as having no expiry timer, even if its
+        // messages have one.
         let hasTimer = message.lifetime.end != nil && message.seq > recent?.start ?? .zero
         for member in members.indices
         where members[member].hasUnread(message) && isChosen(members[member]) {

@@ -2,8 +2,12 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-// Counts a member's unread messages: it judges each of the chat's `RecentMessages`, and adds the
-// sums in the member's `OlderMessages`.
+// Counts a member's unread messages: it judges each of the chat's newest messages
+// (`RecentMessages`). Earlier unread messages are known only as a few sums by author
+// (`OlderMessages`), which it adds.
+//
+// A member can clear a chat up to some entry, which hides those messages from that member alone.
+// `hidden` has that position, and the users whom the member has blocked.
 extension Concerns {
     /// The unread counts while they are added up.
     struct Tally: Sendable {
@@ -11,6 +15,9 @@ extension Concerns {
         /// When the first of the unread messages expires.
         var recount: WallTime?
 
+        /// Messages after the member's read position in the main conversation (`isAfterRead`) are
+        /// counted apart from the unread replies before it. `end` is when the first of them
+        /// expires.
         fileprivate mutating func add(_ count: UInt64, isAfterRead: Bool, until end: WallTime?) {
             if isAfterRead {
                 counts.messages = UInt32(clamping: UInt64(counts.messages) + count)
@@ -84,10 +91,12 @@ extension Concerns {
             isFollowing: thread.choice ?? (thread.isFollowed || followsByDefault))
     }
 
+    /// Counts what is unread in the thread with this first message, or in the main conversation for
+    /// nil.
     private func count(_ position: ReadPosition, of first: SequenceNumber?, into tally: inout Tally)
     {
         // The blocked and erased authors of recent messages that would otherwise be unread.
-        var unheard: [UserID] = []
+        var ignored: [UserID] = []
         let last = first.flatMap(member.thread).map { member.threads[$0].last }
         for message in recent.messages(after: max(position.read, hidden.cleared)) {
             if let last, message.seq > last { break }
@@ -96,24 +105,24 @@ extension Concerns {
                 let end = expiry.end(of: message.lifetime)
                 tally.add(1, isAfterRead: message.seq > member.read, until: end)
             } else if position.older != nil, !hears(message.author), member.hasUnread(message) {
-                unheard.append(message.author)
+                ignored.append(message.author)
             }
         }
-        if let older = position.older { count(older, beside: unheard, into: &tally) }
+        if let older = position.older { count(older, beside: ignored, into: &tally) }
     }
 
-    /// - Parameter unheard: the blocked and erased authors of recent messages that would otherwise
+    /// - Parameter ignored: the blocked and erased authors of recent messages that would otherwise
     ///   be unread.
-    private func count(_ all: OlderMessages, beside unheard: [UserID], into tally: inout Tally) {
+    private func count(_ all: OlderMessages, beside ignored: [UserID], into tally: inout Tally) {
         guard let older = presentPart(of: all) else { return }
         // A sum of several authors may contain the flood of a blocked sender who has no separate
         // sum. It must not count in full, but must not hide unread messages either. So it counts as
         // one message, and sets `hasMore`.
-        let isDoubtful =
+        let mayCountHidden =
             older.sums.contains { $0.author == nil }
-            && unheard.contains { user in !all.sums.contains { $0.author == user } }
+            && ignored.contains { user in !all.sums.contains { $0.author == user } }
         var count = older.count
-        if isDoubtful {
+        if mayCountHidden {
             count = min(count, older.sums.reduce(1) { $0 + ($1.author == nil ? 0 : $1.count) })
             tally.counts.hasMore = true
         }

@@ -7,7 +7,8 @@ internal import MessageWire
 ///
 /// A message is relevant if all of this holds:
 ///
-/// - The member may read it, has not cleared it, did not write it, and has not blocked its sender.
+/// - The member may read it, has not cleared it from their own view of the chat, did not write it,
+///   and has not blocked its sender.
 /// - It is not deleted, erased or expired, and is not imported or an MLS commit or proposal.
 /// - It is in the main conversation or in a thread that the member follows, or it mentions the
 ///   member.
@@ -17,8 +18,11 @@ internal import MessageWire
 /// positions begin at the join.
 struct Concerns: Sendable {
     var member: MemberState
+    /// The chat's newest messages.
     let recent: RecentMessages
+    /// How far the member has cleared the chat, and whom the member has blocked.
     let hidden: HiddenMessages
+    /// The authors and lifetimes of the messages that are unread mentions.
     let mentioning: MentioningMessages
     private let erased: SortedMap<UserID, UInt64>
     let expiry: Expiry
@@ -33,6 +37,8 @@ struct Concerns: Sendable {
         // such command.
         recent = summary.recent ?? RecentMessages(after: summary.end)
         if summary.recent == nil { member.main.older = OlderMessages(of: member, at: summary.end) }
+        // A mention in a thread's first message makes the member follow the thread, unless the
+        // member has blocked its author.
         guard !hidden.blocked.isEmpty else { return }
         for index in member.threads.indices {
             guard let mention = member.threads[index].firstMention else { continue }
@@ -55,8 +61,8 @@ struct Concerns: Sendable {
         member.hasUnread(message) && isPresent(message)
     }
 
-    /// Whether an entry can be the chat's preview: it is relevant to the member, or would be if it
-    /// were not the member's own or imported.
+    /// Whether an entry can be the preview that the chat list shows: it is relevant to the member,
+    /// or would be if it were not the member's own or imported.
     func mayPreview(_ entry: ChatEntry) -> Bool {
         guard let message = message(in: entry), isPresent(message) else { return false }
         // The member's state forgets a mention once it is read, so the entry's own mentions are
@@ -91,8 +97,8 @@ extension ChatTable {
         Concerns(of: summary, without: hidden, erased: erasures.users, expiry)
     }
 
-    /// Nil if the user is not a member. A packed chat is fully unpacked only if the user has unread
-    /// mentions.
+    /// Nil if the user is not a member. An idle chat is kept as bytes, and is fully decoded only if
+    /// the user has unread mentions.
     func concerns(of user: UserID, in chat: ChatID, without hidden: HiddenMessages) -> Concerns? {
         guard let short = summary(of: chat, for: user) else { return nil }
         guard !short.member.allMentions.isEmpty else { return concerns(of: short, without: hidden) }

@@ -1,6 +1,8 @@
 internal import Base
 
-// A member's read positions in the threads of a chat, and what they leave unread.
+// A member's read positions in the threads of a chat, and what they leave unread. A thread is named
+// by the `seq` of its first message. A member who has no element in `threads` for it has read it up
+// to `threadsRead`.
 extension MemberState {
     /// The index in `threads` of the thread with this first message.
     func thread(_ first: SequenceNumber) -> Int? {
@@ -32,7 +34,8 @@ extension MemberState {
         return thread(first).map { threads[$0].includes(message.seq) } ?? false
     }
 
-    /// Like `Concerns.isUnread`, but it ignores blocks, clearing, expiry and erasures.
+    /// Like `Concerns.isUnread`, but it ignores blocks, expiry, erasures, and whether the member
+    /// has cleared the chat.
     func hasUnread(_ message: RecentMessage) -> Bool {
         message.author != user && message.seq > message.thread.map(read(in:)) ?? read
             && attends(to: message)
@@ -49,9 +52,11 @@ extension MemberState {
         return true
     }
 
-    /// Finds or adds the member's state for a thread, and returns its index. A member keeps `limit`
-    /// threads that have a `choice`, and as many others, so that busy threads cannot undo a choice.
-    /// A new thread replaces the one with the least `worth`.
+    /// Finds or adds the member's state for a thread, and returns its index. A thread has a
+    /// `choice` if the member has explicitly followed or unfollowed it, or a reply has mentioned
+    /// the member by name. A member keeps `limit` such threads and as many others, so that busy
+    /// threads cannot undo a choice. A new thread replaces the one with the least `worth`, so
+    /// unread threads go last.
     ///
     /// - Parameter author: the sender of the reply that needs the thread. If an unread thread must
     ///   go, and a quarter of the threads have only this sender's replies, one of those goes. So a

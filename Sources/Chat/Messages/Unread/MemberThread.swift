@@ -14,6 +14,7 @@ struct MemberThread: Sendable {
         enum Rank: Comparable { case onlyMarked, read, chosen, unread }
 
         let rank: Rank
+        /// The newest entry at which anything happened for the member in the thread.
         let lastUse: SequenceNumber
 
         static func < (left: Worth, right: Worth) -> Bool {

@@ -1,8 +1,9 @@
 internal import Base
 internal import MessageWire
 
-/// What a chat remembers about the messages that are unread mentions, even after they have left
-/// `RecentMessages`.
+/// The authors and the times of expiry of the messages that are unread mentions of some member. A
+/// chat remembers these even after the messages have left its list of the newest ones
+/// (`RecentMessages`), so that a block or an expiry still takes them out of the count.
 struct MentioningMessages: Sendable {
     var authors = MessageAuthors()
     /// The lifetimes of the messages that were known to expire when they were sent.

@@ -1,19 +1,19 @@
 internal import Base
 internal import MessageWire
 
-/// A member's unread messages that `RecentMessages` no longer has, as a few sums. The main
-/// conversation and each thread have their own.
+/// A member's unread messages that have left the chat's list of its newest messages
+/// (`RecentMessages`), as a few sums. The main conversation and each thread have their own.
 ///
-/// While there is room, each author has separate sums for messages with and without a timer. When
-/// sums must be merged, the largest keep their authors, so a flood stops counting when its sender
-/// is blocked. The count can be too high, because a sum cannot tell which of its messages have
-/// expired or were read. It is never too low.
+/// While there is room, each author has separate sums for messages with and without a timer, after
+/// which they expire. When sums must be merged, the largest keep their authors, so a flood stops
+/// counting when its sender is blocked. The count can be too high, because a sum cannot tell which
+/// of its messages have expired or were read. It is never too low.
 struct OlderMessages: Sendable {
     struct Sum: Sendable {
         fileprivate(set) var count: UInt64
         /// No message of the sum lies after this position.
         fileprivate(set) var last: SequenceNumber
-        /// No message of the sum outlives this lifetime.
+        /// No message of the sum expires later than a message with this lifetime would.
         fileprivate(set) var lifetime: Lifetime
         /// Nil unless one user is known to have written all messages of the sum.
         fileprivate(set) var author: UserID?
@@ -45,8 +45,8 @@ struct OlderMessages: Sendable {
 
     fileprivate init(_ message: RecentMessage) { (count, sums) = (1, [Sum(message)]) }
 
-    /// What a member has not read by the rule of format 3: all messages after the read position,
-    /// except the member's own. Nil if there are none.
+    /// Converts what a member has not read by the rule of format 3: all messages after the read
+    /// position, except the member's own. Nil if there are none.
     init?(of member: borrowing MemberState, at end: ChatPosition) {
         count = member.unread(headOrd: end.ord)
         guard count > 0 else { return nil }
@@ -90,6 +90,9 @@ struct OlderMessages: Sendable {
         return rest.limited(to: rest.sums.reduce(0) { $0 + $1.count })
     }
 
+    /// Takes out a message that no longer counts. Its sum is lowered only if no other sum could
+    /// contain it.
+    ///
     /// - Parameter message: one of the counted messages.
     func without(_ message: RecentMessage, countedWithTimer hasTimer: Bool) -> OlderMessages? {
         var rest = self
@@ -134,6 +137,7 @@ struct OlderMessages: Sendable {
 
     static func skipPacked(in reader: inout ByteReader) throws(DecodeFailure) {
         _ = try reader.readVarint()
+        // Each sum has six varints.
         for _ in 0..<6 * (try reader.readVarintCount()) { _ = try reader.readVarint() }
     }
 }

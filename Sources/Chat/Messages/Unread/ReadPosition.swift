@@ -1,12 +1,12 @@
 internal import Base
 
-/// How far a member has read the main conversation of a chat, or one thread. Together with
-/// `RecentMessages`, it says what is unread there.
+/// How far a member has read the main conversation of a chat, or one thread. Together with the
+/// chat's list of its newest messages (`RecentMessages`), it says what is unread there.
 struct ReadPosition: Sendable {
     static let mentionsMaximum = 64
     /// Besides the newest `mentionsMaximum`, a position keeps this many earlier mentions that
-    /// another sender has pushed out. They count again if that sender is blocked, so a flood cannot
-    /// erase them.
+    /// another sender's mentions have pushed out. They count again if the member blocks that
+    /// sender, so a flood cannot erase them.
     private static let sparedMentionsMaximum = 16
 
     private(set) var read: SequenceNumber
@@ -44,6 +44,7 @@ struct ReadPosition: Sendable {
             // An edit has added a mention that is too old to be among the newest, so it is dropped.
             mentions.remove(at: index)
         } else if authors?.has(mentions[excess - 1], by: message.author) ?? true {
+            // The sender pushes out an earlier mention of their own, which is not spared.
             mentions.remove(at: excess - 1)
         } else if excess > Self.sparedMentionsMaximum {
             mentions.removeFirst()

@@ -20,8 +20,8 @@ struct RecentMessage: Sendable {
 ///
 /// The list has every message after `completeAfter` that is unread for some member. Whenever a
 /// batch of messages has been added, the batch before it leaves the list and goes into the members'
-/// `OlderMessages`. So the list has between one and two batches. Flushes also drop what everybody
-/// has read, which changes no count.
+/// `OlderMessages`, which keep only sums. So the list has between one and two batches. Flushes also
+/// drop what everybody has read, which changes no count.
 struct RecentMessages: Sendable {
     /// A position in the chat, with the number of messages up to it.
     struct Border: Sendable {
@@ -38,7 +38,8 @@ struct RecentMessages: Sendable {
     private var batchCount = 0
     /// Ascending. MLS commits, proposals and imported messages are never among them.
     private(set) var messages: [RecentMessage] = []
-    /// The times of the newest joins and messages in the main conversation.
+    /// The times of the newest joins and messages in the main conversation, by which chat lists are
+    /// ordered.
     var activity = Activity()
 
     /// An empty list for a chat that ends at `end`. All earlier unread messages must be in the
@@ -94,6 +95,7 @@ struct RecentMessages: Sendable {
         if self[seq] != nil { messages.remove(at: place(after: seq) - 1) }
     }
 
+    /// Drops the messages that no member has unread.
     mutating func keepUnread(for members: [MemberState]) {
         guard let newest = messages.last?.seq else { return }
         // The outer loop is over the members, because each access copies a `MemberState`.
@@ -111,9 +113,9 @@ struct RecentMessages: Sendable {
     }
 }
 
-/// The encoding in a packed chat. The messages come last and have a length, so that a reader can
-/// skip them. Each message begins with its distance from the previous one and three flags, which
-/// say what follows its time.
+/// The encoding in a packed chat, the compact form that a chat's state takes at a flush. The
+/// messages come last and have a length, so that a reader can skip them. Each message begins with
+/// its distance from the previous one and three flags, which say what follows its time.
 extension RecentMessages {
     private static let authorBit: UInt64 = 1
     private static let threadBit: UInt64 = 2

@@ -1,8 +1,10 @@
 internal import Base
 internal import ChatTypes
 
-/// Adds to a page how far its reader has read each thread.
+/// Tells how far one member has read each thread, and whether the member follows it. A page of
+/// messages shows that with the first message of each thread.
 struct ThreadFollower: Sendable {
+    /// The member's read positions, and the rule for what is relevant to the member.
     let concerns: Concerns
     /// True in a direct chat, whose members follow every thread.
     let followsAll: Bool

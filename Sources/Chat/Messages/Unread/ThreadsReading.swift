@@ -4,15 +4,22 @@ internal import MessageWire
 
 /// One page of a user's threads.
 ///
-/// A thread in which the user can read no reply is left out, with two exceptions. Its older replies
-/// may still count as unread, and the user must be able to find and clear every count. Or the user
-/// has followed or unfollowed it, which no page of messages shows until there is a reply.
+/// A thread in which the user can read no reply is left out, with two exceptions. First, replies
+/// that are gone may still count as unread, because old unread replies are only kept as sums. The
+/// user must be able to find such a thread and mark it as read. Second, the user may have followed
+/// or unfollowed a message without replies, and only this list shows that.
+///
+/// `load` reads from the history files. For an entry that cannot be read, its `FlushedPlace` is
+/// thrown.
 struct ThreadsReading: EntryReading {
     struct Source: Sendable {
         let place: EntryPlace
         let state: ThreadState
+        /// Whether the user has followed or unfollowed the thread, and no reply has been relevant
+        /// yet.
         let isOnlyChosen: Bool
         let chat: ReadableChat
+        /// The user has hidden the chat's entries up to this one from their own view.
         let cleared: SequenceNumber
     }
 
@@ -25,6 +32,8 @@ struct ThreadsReading: EntryReading {
     /// Whether more threads follow these.
     let hasMore: Bool
 
+    /// Whether the event loop may answer this itself, if no history file is needed. Otherwise a
+    /// worker thread does.
     var isQuick: Bool { true }
 
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
@@ -67,6 +76,7 @@ extension MessageMachine {
             for thread in concerns.member.threads where thread.mayHaveUnread || !query.isUnreadOnly
             {
                 let state = concerns.state(of: thread.first, followsByDefault: false)
+                // The time of the thread's last activity, without the replies of blocked users.
                 let heard = thread.activity.time(without: concerns.hidden)
                 guard state.unread > 0 || !query.isUnreadOnly && heard != nil,
                     let time = heard ?? thread.activity.newestTime
