@@ -8,9 +8,11 @@ public import MessageWire
 /// Large cases are indirect, because a request is copied several times on its way. `command` is
 /// not, so that a message needs no allocation.
 public enum ClusterRequest: Hashable, Sendable {
-    /// Answered when the change is in force (`.settled`, never `.pending`) or refused.
+    /// A command for the membership groups. It is answered when it is refused, or when the chat's
+    /// message group has applied the change too. So the reply is never `.pending`.
     indirect case decide(MembershipCommand)
-    /// Answered when the command is committed. Only for commands that change no chat's members.
+    /// A command for the membership groups that changes no chat's members. It is answered when it
+    /// is committed.
     indirect case record(MembershipCommand)
     /// A linearizable read of the membership groups.
     indirect case lookUp(MembershipQuery)
@@ -18,7 +20,7 @@ public enum ClusterRequest: Hashable, Sendable {
     indirect case lookUpIn(MembershipQuery, ReplicaGroupID)
     /// Answered when this membership group has committed the command.
     indirect case recordIn(MembershipCommand, ReplicaGroupID)
-    /// Answered when the command is committed.
+    /// A command for the chat's message group. It is answered when it is committed.
     case command(MessageCommand, chat: ChatID)
     /// Answered when this message group has committed the command.
     indirect case groupCommand(MessageCommand, ReplicaGroupID)
@@ -67,15 +69,15 @@ public struct ListedChats: Hashable, Sendable {
     public var stream: UInt64
     /// The position of each group that was asked.
     public var positions: [HeadsPosition]
-    /// The newest first, at most as many as requested.
+    /// The rows of the list, the newest chat first, and at most as many as requested.
     public var heads: [ChatHead]
     /// Whether this is the last page.
     public var isDone: Bool
     /// Groups that did not answer in time, each with the log index after which its changes are
     /// missing.
     public var missing: [HeadsPosition] = []
-    /// Groups of the request that were split, or in which the user has left the last chat. New
-    /// cursors leave them out.
+    /// Groups of the request that were split, or in which the user has left the last chat. The
+    /// client's next cursor, which has a log index for each group, leaves them out.
     public var ended: [ReplicaGroupID] = []
     /// Personal settings of the user's chats, where there are some. Used only for lookups, so its
     /// order does not matter.
@@ -87,7 +89,8 @@ public struct ListedChats: Hashable, Sendable {
     public var isOutdated = false
     /// Nil if a group is missing.
     public var totals: UnreadTotals?
-    /// A count for each of the user's devices that has stored key packages.
+    /// A count for each of the user's devices that has stored MLS key packages, with which others
+    /// add it to end-to-end encrypted chats.
     public var keyPackages: [KeyPackageCount] = []
     /// See `AccessStatus.version`.
     public var accountVersion: UInt64 = 0
@@ -103,7 +106,8 @@ public struct ListedChats: Hashable, Sendable {
     }
 }
 
-/// The index up to which a message group had applied its log when it answered.
+/// The index up to which a replica group had applied its log when it answered for a chat list. A
+/// client's cursor consists of these positions.
 public struct HeadsPosition: Hashable, Comparable, Sendable {
     public var group: ReplicaGroupID
     public var index: LogIndex

@@ -4,9 +4,14 @@ public import Base
 ///
 /// The leaders of message groups use it to stream entries only to the nodes of their readers. Each
 /// node numbers the changes among its own users, and the other nodes acknowledge these numbers.
+///
+/// A session that has lost its socket is suspended: it stays for a while, so that its client can
+/// resume it. A node is linked while this node has a connection to it.
 public struct ConnectedUsers: Sendable {
     /// The users with a session on one node.
     public struct OnNode: Sendable {
+        /// Whether each user has a socket. Only a small cluster has this table. In a large one,
+        /// `hasTable` is false, and `locations` is asked instead.
         @usableFromInline let table: HashTable<UserID, Bool>
         @usableFromInline let hasTable: Bool
         let node: NodeID
@@ -25,8 +30,8 @@ public struct ConnectedUsers: Sendable {
         }
     }
 
-    /// Boxed, so that the copy which the streams get in each iteration of the event loop costs only
-    /// one reference.
+    /// The nodes of each user's sessions. Boxed, so that the copy which the delivery streams get in
+    /// each iteration of the event loop costs only one reference.
     private var locations: Boxed<SessionLocations> = Boxed(SessionLocations())
     /// A small cluster also keeps a table for each node, which is quicker to ask about each reader
     /// of an entry. Used only for lookups, so its order does not matter.
@@ -79,11 +84,13 @@ public struct ConnectedUsers: Sendable {
     /// The last change that every linked node has acknowledged.
     public var knownThrough: UInt64 { slowest.change ?? lastChange }
 
+    /// Whether the node has acknowledged this change among this node's users.
     public func isKnown(_ change: UInt64, to node: NodeID) -> Bool {
         change <= acknowledged[node] ?? 0
     }
 
-    /// Returns the number of the change.
+    /// Begins or ends the session of a user on this node, which is `node`. Returns the number of
+    /// the change.
     public mutating func changeOwn(_ user: UserID, on node: NodeID, isHere: Bool) -> UInt64 {
         set(user, on: node, isHere: isHere)
         lastChange += 1
@@ -125,6 +132,7 @@ public struct ConnectedUsers: Sendable {
         update(user, on: node) { $0 == nil ? nil : hasSocket }
     }
 
+    /// Replaces all that is known of the node's sessions. `users` have a socket.
     public mutating func replace(_ users: [UserID], suspended: [UserID], on node: NodeID) {
         locations.call { $0.removeAll(on: node) }
         byNode.removeValue(forKey: node)

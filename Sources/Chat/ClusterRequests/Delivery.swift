@@ -1,7 +1,8 @@
 public import Base
 public import MessageWire
 
-/// One effect of a message group, streamed to this node in log order.
+/// An event of a message group, such as a new entry, that its leader has streamed to this node. A
+/// group's events arrive in log order.
 public struct Delivery: Hashable, Sendable {
     public var group: ReplicaGroupID
     /// The event's `readers` contain only users with a socket on this node.

@@ -3,7 +3,7 @@ import ChatTypes
 public import ChatWire
 public import MessageWire
 
-// Entries and chats of the message groups, as clients see them.
+// Converts the entries that message groups store to the JSON that clients and hooks get.
 extension EntryFrame {
     public init(_ entry: ChatEntry, chat: ChatID) {
         self.init(
@@ -19,8 +19,9 @@ extension EntryFrame {
         users = entry.users
         role = entry.role
         for detail in entry.details { show(detail) }
-        // Clients need the hash for the digest, because they cannot get the exact bytes of `data`
-        // back from its parsed value.
+        // Clients calculate the chat's digest, a running hash of its entries. They need the hash of
+        // the content for that if they cannot calculate it: they cannot get the exact bytes of
+        // `data` back from its parsed value, and old clients do not know the newer fields.
         if data != nil || hasNewerFields { bodyHash = EntryDigest.bodyHash(of: entry) }
     }
 
@@ -70,8 +71,9 @@ extension EntryFrame {
         }
     }
 
-    /// The entry's JSON as it is pushed, without the opening brace and the fields `op` and `push`.
-    /// A large entry is replaced by its preview.
+    /// The entry's JSON as it is pushed, without the opening brace and the fields `op` and `push`,
+    /// which the caller writes in front. A large entry is replaced by its preview, a shortened
+    /// copy.
     public static func pushedTail(of entry: ChatEntry, chat: ChatID) -> Bytes {
         var frame = EntryFrame(entry, chat: chat)
         let tail = frame.encodedTail()

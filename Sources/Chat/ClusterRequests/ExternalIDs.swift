@@ -1,7 +1,8 @@
 public import Base
 import MembershipWire
 
-/// The app's ids of some users and chats, from the answer to `lookUp(users:chats:)`.
+/// The external ids of some users and chats: the ids by which the app's own server knows them. They
+/// come from the answer to `lookUp(users:chats:)`.
 public struct ExternalIDs: Sendable {
     /// Both tables are used only for lookups, so their order does not matter.
     public private(set) var users: [UserID: String] = [:]

@@ -2,10 +2,12 @@ import Base
 
 /// The nodes on which each user has a session, and the sessions of recently lost nodes.
 ///
-/// Each session is stored as a 16-bit tag of its user. The tag has the number of the link to the
+/// Each session is stored as a 16-bit tag of its user. A link is this node's connection to another
+/// node, and is numbered by its index in `links`. The tag has the number of the link to the
 /// session's node, and a bit that says whether the socket is open. Losing a link only marks its
 /// number as lost, so even the loss of a whole zone takes no time. The link's sessions stay until a
-/// sweep removes them, one segment of `UserTags` at a time. Only then is the number used again.
+/// sweep removes them, one segment of `UserTags`, a range of 65,536 user ids, at a time. Only then
+/// is the number used again.
 struct SessionLocations: Sendable {
     private enum Link: Equatable, Sendable {
         case unused

@@ -2,6 +2,8 @@ public import Base
 
 /// A small counter for each user. Only counters above 0 take memory.
 public struct UserCounts: Sendable {
+    /// `UserTags` is a compact table of 16-bit values by user. Each user has at most one value
+    /// here, so every lookup accepts the first that it finds.
     private var counts = UserTags()
 
     public init() {}

@@ -17,10 +17,12 @@ struct UserTags: Sendable {
 
     /// A table with linear probing, whose size is a power of two. A quarter or more stays free.
     private struct Segment: Sendable {
+        /// The lowest id of the segment's range.
         let first: UserID
         var slots = [Slot](repeating: Slot(), count: 4)
         var count = 0
 
+        /// The slot at which the search for an id begins, by Fibonacci hashing.
         func home(of lowBits: UInt16) -> Int {
             (Int(UInt32(lowBits) &* 0x9E37_79B9) &* slots.count) >> 32
         }
