@@ -27,9 +27,11 @@ extension ClusterResponse {
         self = .message(.posted(posted))
     }
 
+    /// How far the leader's clock, which gave the message its time, may be behind this node's.
     private static let clockDifferenceMaximum: Duration = .seconds(2)
 
-    /// The request's group and kind say how to read the bytes.
+    /// Decodes the result of a request to a replica group. The request's group and kind say how to
+    /// read the bytes.
     public init(
         _ result: RequestResult, from group: ReplicaGroupID, as kind: RoutedRequest.Kind
     ) throws(DecodeFailure) {

@@ -2,7 +2,8 @@ public import Base
 public import MembershipWire
 
 /// One command or query on its way through the membership groups. It runs on the caller's node,
-/// which sends its steps and brings back their outcomes.
+/// which sends its steps, each a request to one group, and brings back their outcomes. Steps that
+/// are sent together form a round.
 ///
 /// Accounts may outgrow one machine's memory, so several groups share them, each with its own log.
 /// But one call often involves several groups: a friendship has two users, a chat has members, and
@@ -31,7 +32,8 @@ public import MembershipWire
 /// friends. Blocks must not be missed in this way: see `MembershipMachine.mayMissBlock(in:)`.
 ///
 /// While there is only one membership group, no cross-partition command is stored, and a call has
-/// one step unless it meets a limit (see `LimitReview`).
+/// one step, unless it is refused at a limit and first removes deleted accounts from the full list
+/// (see `LimitReview`).
 public struct AccountCall: Sendable {
     public enum Request: Hashable, Sendable {
         /// Finishes when the command and all its consequences are in force.
@@ -65,6 +67,7 @@ public struct AccountCall: Sendable {
     private enum Kind: Sendable {
         indirect case command(CommandCall)
         case query(QueryCall)
+        /// Takes MLS key packages of several users.
         indirect case claim(ClaimCall)
     }
 

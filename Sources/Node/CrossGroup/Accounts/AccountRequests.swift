@@ -7,11 +7,14 @@ public import Replication
 /// Identifies a step in the current round of a call in `AccountRequests`.
 public struct AccountStepID: Hashable, Sendable {
     fileprivate let call: RequestID
+    /// The step's index in its round.
     fileprivate let place: Int
 }
 
 /// Runs an `AccountCall` for each request about accounts that is not addressed to a particular
-/// group. A round is a set of steps that are sent together.
+/// group. Such a call may need several membership groups. A step is a request to one group, and a
+/// round is a set of steps that are sent together. `Purpose` is the caller's own tag for a call,
+/// which comes back with the answer.
 ///
 ///     begin ──▶ a round of steps ──all answered──▶ the next round, a pause, or the answer
 ///                     └──a step fails, or the time is up──▶ the failure
@@ -22,8 +25,11 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
     /// A request for the router.
     public struct Sending: Sendable {
         public let payload: Bytes
+        /// Where to send it. With a partition, the router follows a split to the successor that has
+        /// it.
         public let place: (group: ReplicaGroupID, partition: PartitionID?)
         public let kind: RoutedRequest.Kind
+        /// Whether the router may send it again if its outcome is unknown.
         public let repetition: Repetition
         /// Whether an earlier round of its call may have changed something.
         public fileprivate(set) var continuesChange = false
@@ -49,10 +55,11 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         let deadline: Instant
         /// Empty during a pause.
         var steps: [Step] = []
+        /// The number of steps without an outcome.
         var missingCount = 0
 
         /// Whether a command is under way, or has changed something.
-        var isInDoubt: Bool { call.mayHaveHappened || steps.contains { $0.kind != .query } }
+        var mayHaveChanged: Bool { call.mayHaveHappened || steps.contains { $0.kind != .query } }
     }
 
     /// A query to the only membership group. The group's answer is final, so the query needs an
@@ -77,6 +84,7 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
 
     public var hasDirectives: Bool { !directives.isEmpty }
     public mutating func takeDirectives() -> [Directive] { directives.take() }
+    /// Takes back the array from `takeDirectives`, to reuse its memory.
     public mutating func reuse(_ taken: consuming [Directive]) { directives.reuse(taken) }
 
     // MARK: Calls
@@ -140,7 +148,7 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
                 var sending = Self.sending(step.request, to: (step.group, step.partition))
                 sending.continuesChange = !isFirst && open.call.mayHaveHappened
                 if sending.kind == .decision, sending.payload.count > Limits.commandBytesMaximum {
-                    let response = open.isInDoubt ? .failed(.timeout) : Self.tooLong
+                    let response = open.mayHaveChanged ? .failed(.timeout) : Self.tooLong
                     return end(id, with: response, for: open.purpose)
                 }
                 directives.append(
@@ -176,7 +184,7 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
     }
 
     private mutating func expire(_ open: Running, as id: RequestID) {
-        end(id, with: .failed(open.isInDoubt ? .timeout : .noQuorum), for: open.purpose)
+        end(id, with: .failed(open.mayHaveChanged ? .timeout : .noQuorum), for: open.purpose)
     }
 
     // MARK: Steps
@@ -197,6 +205,8 @@ public struct AccountRequests<Purpose: Sendable>: Sendable {
         }
         guard var open = running.removeValue(forKey: step.call) else { return }
         guard let outcome = outcome(of: open.steps[step.place], from: response) else {
+            // Most failures promise that nothing has changed. So after a step that may have changed
+            // something, the call reports a timeout instead.
             var failure = GatewayFailure.timeout
             if case .failed(let reason) = response,
                 reason == .undecodable || !open.call.mayHaveHappened

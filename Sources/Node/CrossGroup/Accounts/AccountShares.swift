@@ -8,6 +8,7 @@ struct AccountShares: Sendable {
     /// In the order of their partitions.
     private(set) var all: [GroupShare] = []
 
+    /// Brings the list up to date with the node's map from partitions to membership groups.
     mutating func follow(_ accounts: PartitionMap) {
         if map != accounts { (map, all) = (accounts, accounts.shares) }
     }
@@ -26,5 +27,6 @@ struct AccountShares: Sendable {
         return all[low]
     }
 
+    /// Whether the group has partitions now, which it has not after its split.
     func serves(_ group: ReplicaGroupID) -> Bool { all.contains { $0.group == group } }
 }

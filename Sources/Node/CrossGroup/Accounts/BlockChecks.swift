@@ -7,13 +7,14 @@ public import Placement
 /// Holds back the acknowledgements of sends until the recipients' blocks are checked.
 ///
 /// The sender of a message learns which recipients are offline, but the acknowledgement must leave
-/// out those who hide this from the sender. A node that is no voter of a recipient's membership
-/// group has to ask that group. One query to each group is in flight at a time, and covers the
-/// acknowledgements that have collected meanwhile.
+/// out those who hide this from the sender, for example by a block. A node that is not a voter of a
+/// recipient's membership group has to ask that group. One query to each group is in flight at a
+/// time, and covers the acknowledgements that have collected meanwhile.
 ///
 /// Chats must keep working while a membership group is down. So after 100 ms an acknowledgement
 /// goes out without the unchecked recipients.
 public struct BlockChecks: Sendable {
+    /// An acknowledgement that is held back.
     public struct Held: Sendable {
         public let request: RequestID
         public var posted: Posted
@@ -24,7 +25,9 @@ public struct BlockChecks: Sendable {
         /// The recipients about whom nothing is known yet.
         fileprivate var unchecked: SortedMap<ReplicaGroupID, [UserID]>
 
-        /// - Parameter blocks: nil leaves out all recipients of the group.
+        /// Removes the group's recipients who hide from the sender.
+        ///
+        /// - Parameter blocks: nil if the group has not answered, which removes all its recipients.
         fileprivate mutating func check(_ group: ReplicaGroupID, against blocks: Set<UserBlock>?) {
             guard let users = unchecked.removeValue(forKey: group) else { return }
             let hidden = Set(
@@ -34,6 +37,7 @@ public struct BlockChecks: Sendable {
     }
 
     private static let timeout: Duration = .milliseconds(100)
+    /// The most acknowledgements that one query covers.
     private static let queryAnswersMaximum = 256
 
     /// The oldest first.
@@ -85,6 +89,7 @@ public struct BlockChecks: Sendable {
         }
     }
 
+    /// Takes a group's response, and returns the acknowledgements that are now fully checked.
     public mutating func takeChecked(
         by response: ClusterResponse, of group: ReplicaGroupID
     ) -> [Held] {
@@ -99,6 +104,7 @@ public struct BlockChecks: Sendable {
         return held.filter { $0.unchecked.isEmpty }
     }
 
+    /// Returns the acknowledgements that have waited too long, without their unchecked recipients.
     public mutating func takeLate(at now: Instant) -> [Held] {
         let count = held.prefix { $0.since + Self.timeout <= now }.count
         defer { held.removeFirst(count) }

@@ -4,19 +4,24 @@ import MembershipWire
 /// The steps of a call that claims users' MLS key packages, in order to add these users to an
 /// end-to-end encrypted chat.
 ///
-/// With several membership groups, the call first reads the caller's chats. Then each group gets a
-/// subrequest for its users. A retry would use up further packages, so a subrequest is sent again
-/// only if its group has split without applying it.
+/// With several membership groups, the call first reads the caller's chats, which the other groups
+/// need to decide on the claim. Then each group gets a subrequest for its users. A retry would use
+/// up further packages, so a subrequest is sent again only if its group has split without applying
+/// it.
 struct ClaimCall: Sendable {
-    /// For the users whose group has not answered yet.
+    /// The claim, reduced to the users whose group has not answered yet.
     private var claim: KeyPackageClaim
     /// The users of each command of the last round.
     private var askedUsers: [[UserID]] = []
     private var given: [GivenKeyPackage] = []
+    /// Whether some group may have given out packages although the call fails.
     private(set) var mayHaveHappened = false
 
     init(_ claim: KeyPackageClaim) { self.claim = claim }
 
+    /// Takes the outcomes of the last round of steps, and returns what to do next. The outcome
+    /// `ended` means that the group has split. `shares` are the membership groups with their
+    /// partitions.
     mutating func advance(
         _ outcomes: [AccountCall.Outcome], among shares: [GroupShare]
     ) -> AccountCall.Next {

@@ -10,8 +10,10 @@ import Settings
 ///       └──────────┴─────────────┘ start again
 ///
 /// The call reads facts about users in other groups, sends the command, and waits until other
-/// partitions have applied its consequences. It starts again if the reply refers it to another
-/// partition or asks for a retry, after a search for an existing chat, and after a `LimitReview`.
+/// partitions have applied its consequences, the cross-partition commands that it has caused. It
+/// starts again if the reply refers it to another partition or asks for a retry, after a search for
+/// an existing chat, and after a `LimitReview`, which removes deleted accounts from a list that is
+/// full.
 struct CommandCall: Sendable {
     private enum Stage: Sendable {
         case facts
@@ -19,6 +21,8 @@ struct CommandCall: Sendable {
         /// Several groups get a subrequest each. The call does not wait for their cross-partition
         /// commands.
         case subrequests
+        /// Other groups are asked whether one of these chats already has exactly the members of a
+        /// new chat.
         case search([ChatID])
         case consequences
         indirect case review(LimitReview)
@@ -27,8 +31,10 @@ struct CommandCall: Sendable {
     private static let pauseMaximum: Duration = .milliseconds(64)
 
     private var command: MembershipCommand
+    /// Whether the call waits for the consequences, or ends when the command is committed.
     private let waits: Bool
     private var stage = Stage.facts
+    /// What the call has learned from other groups, which is sent with the command.
     private var context = CallContext()
     /// At first the call reads only the facts that the command's first group is likely to lack.
     private var readsAllFacts = false
@@ -38,6 +44,7 @@ struct CommandCall: Sendable {
     private var pause = Duration.milliseconds(1)
     /// Whether a refusal at a limit leads to a review. A call makes only one.
     private var mayReview: Bool = true
+    /// Whether a step may have changed something, so that a failure must be reported as a timeout.
     private(set) var mayHaveHappened = false
 
     init(_ command: MembershipCommand, waits: Bool) {
@@ -45,6 +52,9 @@ struct CommandCall: Sendable {
         self.waits = waits
     }
 
+    /// Takes the outcomes of the last round of steps, and returns what to do next. The outcome
+    /// `ended` means that the group has split. `shares` are the membership groups with their
+    /// partitions.
     mutating func advance(
         _ outcomes: [AccountCall.Outcome], among shares: [GroupShare]
     ) -> AccountCall.Next {
@@ -62,6 +72,7 @@ struct CommandCall: Sendable {
             return follow(shares)
         case .subrequests where isAnswered:
             guard case .reply(let first) = outcomes[0] else { return .finish(outcomes[0]) }
+            // After an erasure, the caller gets the reply to the erasure itself.
             let whole = command == .partition(.countErasure) ? reply : first.decision
             return .finish(outcomes.first(where: \.isRefusal) ?? .reply(whole))
         case .search(let candidates):
@@ -108,6 +119,7 @@ struct CommandCall: Sendable {
         return .send([AccountCall.Step(request: request(sent), group: group, partition: partition)])
     }
 
+    /// Sends each group its part of a command that belongs to no single partition.
     private mutating func divide(_ shares: [GroupShare]) -> AccountCall.Next {
         let steps = shares.compactMap { share in
             (shares.count == 1 ? command : command.subrequest(for: share.partitions)).map {
@@ -123,7 +135,8 @@ struct CommandCall: Sendable {
         waits ? .decide(command) : .record(command)
     }
 
-    /// Goes on as `reply` says, once its consequences are done.
+    /// Goes on as `reply` says, once its consequences are done. The reply `claimed` says that the
+    /// command was forwarded to another partition, so the call must poll there for its result.
     private mutating func follow(_ shares: [GroupShare]) -> AccountCall.Next {
         if isPlanted(.answeredBeforeNotes), reply != .partition(.claimed) { consequences = [] }
         let mustWait = waits || reply == .partition(.claimed)
@@ -149,6 +162,7 @@ struct CommandCall: Sendable {
                 .awaitChange(FoundChat(chat: chat, version: version, isNew: isNew)))
             context = CallContext()
             return send(shares)
+        // Any group may have the erased user's name in its log, so all are told of the erasure.
         case .revoked where shares.count > 1 && command.isErasure:
             command = .partition(.countErasure)
             return divide(shares)

@@ -17,16 +17,20 @@ struct LimitReview: Sendable {
         case makingRoom(LimitedList, deleted: [UserID])
     }
 
-    /// The most full lists that one call reviews. Only a new group chat can meet more than two.
+    /// The most full lists that one call reviews. Only the creation of a group chat adds to more
+    /// than two lists.
     private static let listsMaximum = 16
 
+    /// The lists to which the refused command would add, and which are not reviewed yet.
     private var lists: [LimitedList]
     private var stage = Stage.finding
     private var reviewedCount = 0
 
     init(of lists: [LimitedList]) { self.lists = lists }
 
-    /// Returns the next round of steps, which is empty when the review is done.
+    /// Returns the next round of steps, which is empty when the review is done. A step is a request
+    /// to one of the membership groups, which `shares` lists with their partitions. If a group has
+    /// split (`ended`), the round is repeated.
     mutating func advance(
         _ outcomes: [AccountCall.Outcome], among shares: [GroupShare]
     ) -> [AccountCall.Step] {

@@ -2,18 +2,24 @@ import Base
 import Membership
 import MembershipWire
 
-/// The steps of a query. Each partial answer is linearizable in its group, but the groups answer at
+/// The steps of a query about accounts, which may need several membership groups. A step is a
+/// request to one group. Each partial answer is linearizable in its group, but the groups answer at
 /// different moments, so the merged answer is not one snapshot.
 struct QueryCall: Sendable {
     private var query: MembershipQuery
     /// The partition to which an earlier answer has referred the query, as for an account's name.
     private var referral: PartitionID?
+    /// Whether the last step read the chats of the user who asks (the viewer). Some queries need
+    /// them, because a viewer may find only users who share a chat with them.
     private var asksForViewer = false
     /// The friends whose profiles `query` asks for.
     private var friends: (users: [UserID], relations: [FriendRelation])?
 
     init(_ query: MembershipQuery) { self.query = query }
 
+    /// Takes the outcomes of the last round of steps, and returns what to do next. The outcome
+    /// `ended` means that the group has split. `shares` are the membership groups with their
+    /// partitions.
     mutating func advance(
         _ outcomes: [AccountCall.Outcome], among shares: [GroupShare]
     ) -> AccountCall.Next {
@@ -28,6 +34,7 @@ struct QueryCall: Sendable {
             query = query.with(viewersChats: chats)
         case .partition(.referred(let partition)): referral = partition
         case .partition(.instead(let other)): (query, referral) = (other, nil)
+        // Some friends' profiles are in other groups, so a second query fetches the profiles.
         case .friends(let users, let relations, let profiles) where profiles.count < users.count:
             (query, friends) = (.people(FriendList.named(users, relations)), (users, relations))
         case .profiles(let profiles):

@@ -4,9 +4,10 @@ public import MessageWire
 public import NodeReplicas
 
 extension ReplicaSet {
-    /// Replying to a chat request accepts it, but only the message group sees the reply. So its
-    /// leader reports such replies to the membership group, with the commands returned here. If one
-    /// is lost, the user's next chat list causes it to be sent again.
+    /// A user accepts a chat request by writing in the chat, or by reading it if it is a group
+    /// chat. Only the message group sees that. So its leader reports it to the membership group,
+    /// with the commands returned here. If a command is lost, the user's next chat list causes it
+    /// to be sent again.
     public func acceptances(
         in changes: [AppliedEffect<AppliedChange>], of group: ReplicaGroupID
     ) -> [MembershipCommand] {

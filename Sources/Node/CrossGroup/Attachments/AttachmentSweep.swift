@@ -8,13 +8,18 @@ import MessageWire
 ///
 /// If a query fails, its claims are kept. A later round asks again.
 struct AttachmentSweep: Sendable {
+    /// The most users whose profiles one query asks for.
     private static let usersMaximum = 100
 
+    /// The claims that have not been asked about yet.
     private var open: [AttachmentClaim]
+    /// The claims of the query in flight.
     private var asked: [AttachmentClaim] = []
     private(set) var unused: [AttachmentClaim]
 
     init(_ claims: [AttachmentClaim]) {
+        // The claim of an upload only gives its owner time to use the attachment. The caller passes
+        // only old claims, so that time is over.
         unused = claims.filter { $0.place == .upload }
         open = claims.filter { $0.place != .upload }
     }
@@ -22,6 +27,7 @@ struct AttachmentSweep: Sendable {
     /// The next query, whose response goes to `take`. Nil when all claims have been asked about.
     mutating func nextQuestion(groupOf group: (ChatID) -> ReplicaGroupID) -> ClusterRequest? {
         guard let first = open.first else { return nil }
+        // The message group of the first claim's chat; nil for a user's picture.
         let target = first.place.chat.map(group)
         var rest: [AttachmentClaim] = []
         asked = []

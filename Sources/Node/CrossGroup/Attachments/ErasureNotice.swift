@@ -8,13 +8,14 @@ import Settings
 
 /// Tells other groups what they must erase because of a message group's deletions and purges.
 ///
-/// The message group keeps each such duty in its state until all requests have succeeded, so a new
-/// leader goes on with it.
+/// The message group records in its state that a notice is due, and keeps that record until all
+/// requests have succeeded, so a new leader goes on with it.
 struct ErasureNotice: Sendable {
     private let group: ReplicaGroupID
-    /// The command that removes the duty from the group's state.
+    /// The command that removes that record.
     private let completion: ExpiryCommand
     private var requests: [ClusterRequest]
+    /// Whether all requests so far have succeeded.
     private var isComplete = true
 
     /// A notice to the membership groups that a purge has covered deleted chats; nil if none has.
@@ -22,7 +23,7 @@ struct ErasureNotice: Sendable {
     /// Any membership group may have had such a chat's title or `data` in its log, so all their
     /// nodes replace their write-ahead logs. All groups on those nodes then write snapshots, which
     /// is too costly to do for each deletion. While one membership group has no majority, each
-    /// round notifies all of them again, but a node limits how often it replaces its log.
+    /// attempt notifies all of them again, but a node limits how often it replaces its log.
     init?(ofChatsIn machine: borrowing MessageMachine) {
         guard let generation = machine.purgeOfDeletedChats else { return nil }
         group = machine.group
@@ -52,14 +53,15 @@ struct ErasureNotice: Sendable {
     mutating func nextRequest() -> ClusterRequest? { requests.popLast() }
 
     mutating func take(_ response: ClusterResponse) {
+        // These are the replies for plain success from a message group and a membership group.
         let isDone = response == .message(.marked) || response == .membership(.recorded)
         if isPlanted(.expiredFileForgotten) { return }
         if !isDone { isComplete = false }
     }
 
     /// The command to propose after the last response. After a failure it is a tick, which only
-    /// advances the group's log time, so that the next attempt also releases more recent claims and
-    /// holds.
+    /// advances the group's log time, so that the next attempt gets further: it releases only those
+    /// references to the attachments that are older than that time.
     var conclusion: SweepRound.Directive {
         .propose(.expiry(isComplete ? completion : .tick), group)
     }

@@ -11,7 +11,8 @@ public import Settings
 ///
 /// A claim keeps an attachment for a chat or a picture. Checking whether it is still used costs a
 /// query to another group, and old claims are many and seldom end. So with the default settings, a
-/// round asks each hour about the claims of the last two days, and once a day about all.
+/// round asks each hour about the claims of the last two days, and once a day about all (a full
+/// round). A sweep checks one page of a group's claims, and releases the unused ones.
 public struct SweepRound: Sendable {
     public enum Directive: Sendable {
         /// Report the response to `answered`.
@@ -23,6 +24,7 @@ public struct SweepRound: Sendable {
     /// How far a round has come in one group.
     private struct Progress: Sendable {
         let group: ReplicaGroupID
+        /// The round asks only about claims from before this time.
         let madeBefore: WallTime
         /// Nil if the round asks about claims of any age.
         let since: WallTime?
@@ -38,12 +40,16 @@ public struct SweepRound: Sendable {
     private var groups: [Progress] = []
     /// The current sweep. Whenever it is not nil, it is waiting for an answer.
     @OnHeap private var sweep: AttachmentSweep?
-    /// The notices to send before the next sweep. The first one is waiting for an answer.
+    /// The notices to send before the next sweep, which tell other groups what they must erase. The
+    /// first one is waiting for an answer.
     private var notices: [ErasureNotice] = []
 
     public init() {}
 
     /// Call it about once a second, with the time on which the nodes agree.
+    ///
+    /// - Parameter reached: the time that the clocks of most nodes have reached; nil if too few of
+    ///   them are known.
     public mutating func timeDidAdvance(
         to now: Moment, reached: WallTime?, _ replicas: ReplicaSet, _ partitions: PartitionMap,
         _ settings: HistorySettings
@@ -54,6 +60,7 @@ public struct SweepRound: Sendable {
             replicas.withMachine(of: $0) { orders.directives(for: $0) } ?? []
         }
         guard sweep == nil, notices.isEmpty else { return purges }
+        // An unused attachment is kept for a day by default, so this is an hour.
         let interval = settings.unusedAttachmentLifetime / 24
         // The first round comes soon, or a node that restarts often would never have one.
         let due = nextStart ?? now.monotonic + min(interval, .seconds(60))

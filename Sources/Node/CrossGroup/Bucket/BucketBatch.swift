@@ -3,7 +3,8 @@ import MessageWire
 import Messages
 import Settings
 
-/// One kind of work in the bucket (a `Chore`), for some attachment parts of one group.
+/// One kind of work (a `Chore`) in the S3 bucket for old attachments, for some attachment parts of
+/// one group.
 ///
 ///     read the owner ──▶ requests for each part, several at a time ──▶ propose what has succeeded
 ///
@@ -15,7 +16,8 @@ struct BucketBatch: Sendable {
 
     /// `claim` makes this cluster the owner of the bucket's prefix. `copy` uploads parts, and
     /// `recopy` has them uploaded again. `cool` evicts the local copies of uploaded parts. `delete`
-    /// and `deleteAgain` are the two deletions of an object. `probe` reads an object to check it.
+    /// and `deleteAgain` are the two deletions of an object: the second, a day later, removes what
+    /// a late upload may have recreated. `probe` reads an object to check it.
     enum Chore: Int, CaseIterable, Sendable {
         case claim, recopy, delete, deleteAgain, copy, cool, probe
 
@@ -29,10 +31,13 @@ struct BucketBatch: Sendable {
     let number: UInt64
     let work: Work
     let group: ReplicaGroupID
+    /// Identifies the group's present use of the bucket. The group refuses commands from an earlier
+    /// one.
     let epoch: UInt64
     /// How many parts were copied and waiting for eviction at a flush when the batch began.
     let copiedCount: Int
     private let address: String
+    /// What the owner object contains if it names this cluster.
     private let owner: Bytes
     private var claim: OwnerClaim
     private var startedCount = 0
@@ -40,6 +45,7 @@ struct BucketBatch: Sendable {
     private var done: [AttachmentPart] = []
     private var isStopped = false
     private(set) var hasEnded = false
+    /// What is wrong with the owner object, if anything.
     private(set) var ownerFlaw: ObjectFlaw?
     /// The first part whose requests have gone wrong.
     private(set) var flawed: (part: AttachmentPart, flaw: ObjectFlaw)?
@@ -64,6 +70,10 @@ struct BucketBatch: Sendable {
 
     mutating func stop() { isStopped = true }
 
+    /// Takes the result of a directive, and returns the next ones.
+    ///
+    /// - Parameter place: the part's index in `work.parts`; nil for the owner check and the
+    ///   proposal.
     mutating func handle(_ event: BucketMaintenance.Event, at place: Int?) -> [Directive] {
         switch (event, place) {
         case (.answered(let result, _), nil) where work.chore == .claim:
@@ -71,9 +81,11 @@ struct BucketBatch: Sendable {
         case (.answered(let result, let expiry), nil):
             return proceed(given: flaw(ofOwner: result) ?? expiry.map(ObjectFlaw.init(expiry:)))
         case (.answered(let result, let expiry), let place?):
+            // An uploaded part is read back before it counts as copied.
             if result == .done, work.chore == .copy {
                 return [request(.read(key: work.parts[place].objectKey), for: place)]
             }
+            // `expiry` is set if the bucket says that a lifecycle rule will delete the object.
             let announced = work.chore.deletes ? nil : expiry.map(ObjectFlaw.init(expiry:))
             if let flaw = flaw(of: result, for: work.parts[place]) ?? announced {
                 (flawed, isStopped) = (flawed ?? (work.parts[place], flaw), true)
@@ -164,6 +176,7 @@ struct BucketBatch: Sendable {
         return request(work.chore.deletes ? .delete(key: key) : .read(key: key), for: place)
     }
 
+    /// The command that records in the group's log what the batch has achieved.
     private var conclusion: BucketCommand.Step? {
         switch work.chore {
         case .claim: isStopped ? nil : .claimed

@@ -9,7 +9,8 @@ extension BucketMaintenance {
     /// number, and its disk has every attachment part that the predicate selects.
     public typealias DiskCheck = (ReplicaGroupID, UInt64, (AttachmentPart) -> Bool) -> Bool
 
-    /// The states of the led groups that have a bucket, for `advance`.
+    /// The states of the message groups that this node leads and that use an S3 bucket, for
+    /// `advance`.
     public static func led(among replicas: ReplicaSet) -> [MessageMachine] {
         replicas.servedGroups.compactMap { group in
             guard replicas.withMachine(of: group, { $0.bucketLedger != nil }) == true,
@@ -21,16 +22,20 @@ extension BucketMaintenance {
         }
     }
 
-    /// Takes the groups through `bucket off`. Call it about once a second, also on followers.
+    /// Carries on after an operator has turned the bucket off. Call it about once a second, also on
+    /// followers.
     ///
     /// Each replica reports through the log that it has fetched all attachment parts back from the
     /// bucket. The leader stops using the bucket only when all current replicas have done so,
     /// because the operator then deletes the objects.
+    ///
+    /// - Parameter mayDelete: false while a backup may still need the objects.
     public func leave(
         _ replicas: ReplicaSet, mayDelete: Bool, into directives: inout [Directive],
         hasAllParts: DiskCheck
     ) {
         for group in replicas.groups {
+            // `returnFlush` is the flush from which the disks need all parts again.
             guard case let ledger?? = replicas.withMachine(of: group, { $0.bucketLedger }),
                 let flush = ledger.returnFlush, !ledger.isFlushOrdered, !replicas.hasEnded(group),
                 let raft = replicas.raft(of: group)

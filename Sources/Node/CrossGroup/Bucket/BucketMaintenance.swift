@@ -3,18 +3,20 @@ public import MessageWire
 public import Messages
 public import Settings
 
-/// Moves old attachment parts into the bucket, deletes their objects and probes them, for the
-/// groups that this node leads.
+/// Moves old attachment parts into the S3 bucket, for the groups that this node leads. It also
+/// deletes the objects of deleted attachments, and probes: it reads a random object to see whether
+/// the bucket still has it.
 ///
 /// The node runs one `BucketBatch` at a time, and serves the groups in rotation. All progress is in
 /// each group's replicated `BucketLedger`, so a batch can be dropped at any moment. An old and a
-/// new leader need no fence: they write the same bytes under the same name, and delete only what a
-/// committed command has marked as pending deletion.
+/// new leader need not exclude each other: they write the same bytes under the same name, and
+/// delete only what a committed command has marked as pending deletion.
 public struct BucketMaintenance: Sendable {
     /// Identifies the request of a directive. Pass it to `handle` with the result.
     public struct Ticket: Hashable, Sendable {
         let batch: UInt64
-        /// The place of a part in the batch; nil for the owner check and the proposal.
+        /// The place of a part in the batch; nil for the proposal, and for the read of the object
+        /// that names the cluster which owns the bucket's prefix.
         let place: Int?
     }
 
@@ -37,6 +39,7 @@ public struct BucketMaintenance: Sendable {
 
     /// What the rest of the node knows.
     public struct Circumstances: Sendable {
+        /// The content of the object that names this cluster as the owner of the bucket's prefix.
         let owner: Bytes
         let settings: BucketSettings
         /// False while a backup may still need the objects of deleted or expired attachments.
@@ -74,6 +77,7 @@ public struct BucketMaintenance: Sendable {
         assignProbe(every: given.settings.probeInterval, at: now.monotonic)
         let levels = schedules.values.map(\.failedProbes.level)
         let probeFailure = given.lostPart == nil ? levels.max() ?? .absent : .confirmed
+        // The bucket has lost an object, so the parts that are not evicted yet are uploaded again.
         if probeFailure == .confirmed {
             for machine in led { schedules[machine.group]?.distrustCopies(in: machine) }
         }
@@ -116,7 +120,8 @@ public struct BucketMaintenance: Sendable {
         (schedules, lastLostPart) = (kept, given.lostPart)
     }
 
-    /// Services bill the bytes that are read, so the groups share one probe in each interval.
+    /// Storage services bill the bytes that are read, so the groups share one probe in each
+    /// interval.
     private mutating func assignProbe(every interval: Duration, at now: Instant) {
         if let lastProbe, now < lastProbe.time + interval { return }
         let (groups, last) = (schedules.keys, lastProbe?.group ?? ReplicaGroupID(0))
@@ -149,6 +154,7 @@ public struct WholePartReading: HistoryReading {
 
     public init(_ part: AttachmentPart) { self.part = part }
 
+    /// The result if no replica can read the part.
     public var refusal: Bytes { Bytes() }
 
     public func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes {

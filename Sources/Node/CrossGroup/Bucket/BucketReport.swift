@@ -1,15 +1,16 @@
 public import Base
 
-/// The state of the bucket as one group's leader sees it, for status reports.
+/// The state of the S3 bucket for old attachments as one group's leader sees it, for status
+/// reports.
 public struct BucketReport: Hashable, Sendable {
     public let group: ReplicaGroupID
     public let address: String
-    /// The cause, for operators.
+    /// Why the bucket is failing, for operators; nil if it works.
     public var failure: String?
     public var failingSince: Instant?
     /// Whether the bucket has lost the only copy of a part, or is going to.
     public var isCritical = false
-    /// The attachment part whose object has failed a read or a probe.
+    /// The attachment part whose object has failed a read or a periodic check.
     public var failedPart: AttachmentPart?
     /// The size of the parts that are old enough for the bucket, and still on the nodes' disks.
     public var waitingBytes = 0
@@ -21,9 +22,11 @@ public struct BucketReport: Hashable, Sendable {
 }
 
 public enum BucketEvent: Hashable, Loggable {
+    /// These parts are in the bucket now, and the nodes evict their local copies.
     case cooled(partsCount: Int)
     case failing(String)
     case recovered
+    /// The group has stopped using the bucket.
     case left
 
     public var logLine: LogLine {

@@ -3,13 +3,16 @@ import MessageWire
 import Messages
 import Settings
 
-/// Chooses the next `BucketBatch` of one group that this node leads, and remembers failures.
+/// Chooses the next work in the S3 bucket (a `BucketBatch`) for one group that this node leads, and
+/// remembers failures. The group's `BucketLedger` lists the parts that wait for each kind of work.
 ///
 /// The kinds of work (chores) run in rotation, and each has its own delay after a failure. So a
 /// full bucket does not stop deletions. A chore goes through its list of attachment parts in
 /// passes, so a part that always fails delays no other.
 ///
-/// To "cool" a part is to evict its local copies once the bucket has it. That happens at a flush.
+/// To "cool" a part is to evict its local copies once the bucket has it. That happens at a flush. A
+/// probe reads an object to see whether the bucket still has it. To claim the bucket is to record
+/// in it that this cluster owns its prefix.
 struct BucketSchedule: Sendable {
     private typealias Chore = BucketBatch.Chore
 
@@ -25,21 +28,26 @@ struct BucketSchedule: Sendable {
     private static let batchPartsMaximum = 64
     /// With this many copied parts, eviction begins early. That bounds the work of one flush.
     private static let cooledPartsMaximum = 8_192
+    /// If parts are waiting and none has moved for this long, the bucket is reported as failing.
     private static let standstillMaximum: Duration = .seconds(24 * 60 * 60)
 
+    /// Identifies the group's present use of the bucket.
     let epoch: UInt64
     private(set) var report: BucketReport
     private let settings: BucketSettings
     /// The current pass of each chore.
     private var passes: [Pass]
     private var lastChore = Chore.probe
+    /// Whether the chore `cool`, which orders a flush, is due.
     private var wantsFlush = false
     /// When the local copies of the copied parts are evicted even if the pass has not ended.
     private var coolingDeadline: Instant
     /// The earliest time at which to order a flush for old parts that are not flushed yet.
     private var nextQuietFlush: Instant
+    /// When to count `report.waitingBytes` again.
     private var nextCount: Instant
     private var lastProgress: Instant
+    /// A part that could not be copied, because no replica has supplied it.
     private var unreadable: AttachmentPart?
     private var needsRecopy = false
     var failedProbes = FailedProbes()

@@ -2,9 +2,11 @@ import Base
 import MessageWire
 import Messages
 
-/// The signs that the bucket is unhealthy, as the leader of one group has seen them.
+/// The signs that the S3 bucket is unhealthy, as the leader of one group has seen them. A probe
+/// reads the object of an attachment part, to see whether the bucket still has it.
 struct FailedProbes: Sendable {
     enum Level: Comparable, Sendable {
+        /// Nothing has failed.
         case absent
         /// An object has failed a read. No part is copied or evicted until it has been read again.
         case raised
@@ -13,6 +15,8 @@ struct FailedProbes: Sendable {
         case confirmed
     }
 
+    /// What is wrong with the object `owner`, which names the cluster that owns the bucket's
+    /// prefix.
     private var ownerFlaw: ObjectFlaw?
     /// The part whose object has failed. It is probed until the object is intact, or until nothing
     /// relies on it.
@@ -39,6 +43,8 @@ struct FailedProbes: Sendable {
             || isCold && failedPartFlaw?.isCertain == true
     }
 
+    /// Begins to probe a part that a download has found lost, unless another part has failed
+    /// already.
     mutating func adopt(_ part: AttachmentPart) { failedPart = failedPart ?? part }
 
     mutating func record(_ batch: BucketBatch) {
@@ -54,8 +60,9 @@ struct FailedProbes: Sendable {
         }
     }
 
-    /// Forgets the failed part once nothing relies on its object. A local part whose object has an
-    /// expiry rule is not forgotten, or the leader would upload it again and again.
+    /// Forgets the failed part once nothing relies on its object. A part that is still local is not
+    /// forgotten if a lifecycle rule of the bucket would delete its object, or the leader would
+    /// upload it again and again.
     mutating func dropNeedlessFailedPart(in machine: MessageMachine, _ ledger: BucketLedger) {
         guard let part = failedPart, machine.standing(of: part) != .cold,
             !ledger.copied.contains(part),

@@ -19,6 +19,7 @@ struct ObjectFlaw: Sendable {
 
     init(_ kind: Kind, _ cause: String) { (self.kind, self.cause) = (kind, cause) }
 
+    /// - Parameter expiry: the bucket's announcement that a lifecycle rule will delete the object.
     init(expiry: String) {
         self.init(.expiring, "a rule of the bucket deletes its objects: \(expiry)")
     }

@@ -1,12 +1,15 @@
 public import Base
 
-/// Makes this cluster the owner of a prefix. Of two clusters, at most one succeeds.
+/// Makes this cluster the owner of a prefix in an S3 bucket, by creating the object `owner` with
+/// the cluster's id. Two clusters that shared a prefix would delete each other's attachments, so at
+/// most one of them may succeed.
 ///
 ///     read `owner` ──▶ create it ──▶ read it ──▶ create it again ──refused──▶ claimed
 ///                                                  └─accepted──▶ write a marker ──▶ list markers
 ///
-/// A server that accepts the second creation lacks `If-None-Match`. There, each cluster writes a
-/// marker before it lists them, so at least one of two sees the other. Markers are never deleted.
+/// Both creations use `If-None-Match`, so a server that accepts the second one ignores that header.
+/// There, each cluster writes an object of its own, a marker, before it lists them, so at least one
+/// of two sees the other. Markers are never deleted.
 public struct OwnerClaim: Sendable {
     public enum Step: Hashable, Sendable {
         case request(ObjectRequest)
@@ -26,7 +29,7 @@ public struct OwnerClaim: Sendable {
     private var phase = Phase.reading
     private var hasListedOwnMarker = false
 
-    /// - Parameter owner: this cluster's `ownerObject`.
+    /// - Parameter owner: the content that `owner` has if it names this cluster.
     public init(of address: String, for owner: Bytes) {
         (self.address, self.owner) = (address, owner)
     }

@@ -10,7 +10,8 @@ import Settings
 ///
 /// Marks, which say how far a member has received or read a chat, are merged and proposed together
 /// after an interval. A user's chat list is put together from the answers of all groups that hold
-/// some of the chats.
+/// some of the chats. Each chat is one row of the list. A client's cursor has a log index for each
+/// group, and the list has only the rows that changed after it.
 public struct ChatRequests: Sendable {
     /// What `ChatRequests` wants the node to do, in array order.
     public enum Directive: Sendable {
@@ -26,10 +27,11 @@ public struct ChatRequests: Sendable {
     /// A page of a chat list that is still waiting for answers from groups.
     fileprivate struct PendingList: Sendable {
         let wanted: ListRequest
-        /// Decides which chats are muted.
+        /// The time of the request, which decides whether a chat is still muted.
         let time: WallTime
         /// The group id under which cursors store the position in the user's membership group.
         let accountsGroup: ReplicaGroupID?
+        /// The unread totals of the groups that have answered.
         var totals = UnreadTotals()
         /// How many chats each group is asked for at first.
         var share = 0
@@ -42,8 +44,10 @@ public struct ChatRequests: Sendable {
         /// updates report as left.
         var hasRejoined: SortedMap<ReplicaGroupID, Bool> = SortedMap()
         var askedGroups: [ReplicaGroupID] = []
+        /// Whether any message group has answered yet.
         var hasAnswer = false
         var positions: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
+        /// The rows of all answers so far.
         var heads: [ChatHead] = []
         /// For each group that has more rows: the place of its last row, and whether its answer was
         /// cut only by `share`, so that it may be asked for more.
@@ -95,6 +99,7 @@ public struct ChatRequests: Sendable {
 
     public var hasDirectives: Bool { !directives.isEmpty }
     public mutating func takeDirectives() -> [Directive] { directives.take() }
+    /// Takes back the array from `takeDirectives`, to reuse its memory.
     public mutating func reuse(_ taken: consuming [Directive]) { directives.reuse(taken) }
 
     // MARK: Marks
@@ -161,8 +166,9 @@ public struct ChatRequests: Sendable {
         directives.append(.lookUp(.chatList(user: wanted.user, since: since), for: request))
     }
 
-    /// Whether the list's `lookUp` may wait to share frames. A `hello` asks for one row, and its
-    /// time-out leaves room only for the wait of the message groups.
+    /// Whether the list's `lookUp` may wait, so that it shares a frame to the other node with
+    /// further queries. A client's first frame, `hello`, asks for one row, and its time-out leaves
+    /// room only for the wait of the message groups.
     public mutating func mayDeferLookUp(for request: RequestID) -> Bool {
         queryDeferral > .zero && pending.update(request, { $0.wanted.limit > 1 }) == true
     }
@@ -184,7 +190,8 @@ public struct ChatRequests: Sendable {
             return directives.append(.answer(request, answer))
         }
         let groups: [ReplicaGroupID] = partitions.groups(of: list.partitions)
-        // Chats are spread evenly, so a group seldom has much more than its share of a page.
+        // Chats are spread evenly, so a group seldom has much more than its share of a page. The
+        // margin of five rows saves most second queries.
         let share: Int = min(wanted.limit, wanted.limit / max(1, groups.count) + 5)
         pending.update(request) {
             ($0.account, $0.partitions, $0.share) = (list, partitions, share)
@@ -307,7 +314,8 @@ extension ChatRequests.PendingList {
         guard let list = account?.updates else { return wanted.since(group) }
         let needsAllRows: Bool = list.updates.contains { update in
             switch update {
-            // Only the last update about a user is kept, so any one may hide the end of a block.
+            // A block changes unread counts in any chat. Only the last update about a user is kept,
+            // so any such update may have replaced the news that a block began or ended.
             case .friend: true
             // If the user has rejoined, an earlier list may already have brought the new row. This
             // update makes the client discard it, so the row must be sent again.
@@ -382,7 +390,8 @@ extension ChatRequests.PendingList {
         heads += some
     }
 
-    /// Whether the client may have stored something that a group has lost.
+    /// Whether the client may have stored something that a group has lost in a recovery or a
+    /// restore.
     private func followsLoss(_ page: ListedChats, _ accountsGroup: ReplicaGroupID) -> Bool {
         if isPlanted(.staleCursorAccepted) { return false }
         // The cursor lacks a group if the user's first chats there came later, as pushes, or if

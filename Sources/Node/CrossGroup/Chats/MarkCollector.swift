@@ -4,7 +4,8 @@ public import MessageWire
 /// How far a member has received and read a chat, with the calls that wait until this is committed.
 public struct CollectedMark: Hashable, Sendable {
     public fileprivate(set) var mark: Mark
-    /// A `mark` frame has no answer, and so adds nothing here.
+    /// The API calls that wait for this mark. A `mark` frame on a WebSocket has no answer, and so
+    /// adds nothing here.
     fileprivate(set) var calls: [RequestID]
 
     public init(_ mark: Mark, calls: [RequestID] = []) {
@@ -22,6 +23,7 @@ public struct CollectedMark: Hashable, Sendable {
 /// is busy if it has got a command with several marks in this interval. The marks of busy groups
 /// leave when the interval ends, by default after 20 ms.
 struct MarkCollector: Sendable {
+    /// Marks with the same reader are merged.
     private struct Reader: Hashable, Comparable {
         var chat: ChatID
         var user: UserID
@@ -34,7 +36,7 @@ struct MarkCollector: Sendable {
     }
 
     /// Each mark in an interval adds this much to the length of the next interval. So the interval
-    /// grows as long as a node gets more than 4,000 marks a second.
+    /// grows, up to `intervalMaximum`, as long as a node gets more than 4,000 marks a second.
     private static let intervalPerMark: Duration = .microseconds(250)
     /// A command must not grow with the number of readers.
     private static let commandMarksMaximum = 4_096

@@ -5,9 +5,11 @@ public import Placement
 
 /// Sends a query to each message group that has chats of the query's users, and merges the answers.
 /// The first failure becomes the answer. If a group has split meanwhile, the query begins anew.
+/// `Purpose` is the caller's own tag for a query, which comes back with its outcome.
 public struct MergedQueries<Purpose: Sendable>: Sendable {
     public enum Outcome: Sendable {
         case answer(ClusterResponse, for: Purpose)
+        /// A group has split, so the caller must make this request again.
         case again(ClusterRequest, for: Purpose)
     }
 
@@ -20,7 +22,7 @@ public struct MergedQueries<Purpose: Sendable>: Sendable {
         let purpose: Purpose
         /// All message groups when the query began.
         let serving: [ReplicaGroupID]
-        /// The groups that have not answered, each with the places of its users in the query.
+        /// The groups that have not answered, each with the indexes of its users in the query.
         var unanswered: SortedMap<ReplicaGroupID, [Int]>
         var merged: MessageAnswer?
 
@@ -59,7 +61,8 @@ public struct MergedQueries<Purpose: Sendable>: Sendable {
 
     /// Returns what to ask, and the number under which the partial answers arrive.
     ///
-    /// - Parameter partitions: one list for each user of the query, in the same order.
+    /// - Parameter partitions: for each user of the query, in the same order, the partitions that
+    ///   have the user's chats.
     public mutating func begin(
         _ query: MessageQuery, in partitions: [[PartitionID]], _ map: PartitionMap,
         for purpose: Purpose
@@ -94,7 +97,7 @@ public struct MergedQueries<Purpose: Sendable>: Sendable {
 }
 
 extension MessageQuery {
-    /// The same query about the users at these places only.
+    /// The same query about the users with these indexes only.
     fileprivate func part(for places: [Int]) -> MessageQuery {
         switch self {
         case .totals(let users): .totals(places.map { users[$0] })

@@ -4,7 +4,8 @@ import Messages
 public import NodeReplicas
 
 /// Decides when the leader of a message group orders a purge, which removes deleted and expired
-/// texts from disk. It also orders the ticks that advance a quiet group's log time for expiry.
+/// texts from disk. It also orders ticks: commands that only advance log time, which would stand
+/// still in a quiet group.
 ///
 /// A purge rewrites history files, so the leader lets work collect for it. A purge is due
 /// `purgeDelay` after a text was deleted, or the expiry delay after a message has expired. The
@@ -16,7 +17,8 @@ public import NodeReplicas
 /// - It is the order's grace time: the purge follows a retention only if that has been unchanged
 ///   for so long. This is a safety margin, in which the operator can undo a wrong value.
 ///
-/// While the clocks of too few nodes are known, only deleted texts are purged.
+/// One wrong clock must not destroy messages, so expiry goes by the clocks of most nodes. While too
+/// few of these are known, only deleted texts are purged.
 struct PurgeOrders {
     /// The time on which the nodes agree.
     let now: WallTime
@@ -45,8 +47,9 @@ struct PurgeOrders {
 }
 
 extension ReplicaSet {
-    /// If the group's log time has jumped ahead, purges wait for the operator. This is the time
-    /// before that jump. Nil if there was none, or if this node does not lead the group.
+    /// If the group's log time has jumped ahead by more than a day, the clocks may be wrong, so
+    /// purges of expired messages wait for the operator. This is the time before that jump. Nil if
+    /// there was none, or if this node does not lead the group.
     public func timeBeforeJump(of group: ReplicaGroupID) -> WallTime? {
         guard isCaughtUpLeader(of: group), end(of: group) == nil else { return nil }
         return withMachine(of: group) { $0.timeBeforeJump } ?? nil

@@ -11,12 +11,12 @@ public import Placement
 ///     queued ──▶ in a batch ──the receiver has applied it──▶ delivered ──▶ removed from the queue
 ///
 /// - The queues belong to the replicated state, and receivers skip duplicates. So a new leader, or
-///   a successor of either end, begins with the oldest command.
+///   a successor of the sender or the receiver, begins with the oldest command.
 /// - Each pair of groups has one batch and one removal in flight at most, and waits for no other
 ///   pair. New commands do not wait for a removal: their batch repeats the delivered ones.
-/// - While a backup holds the outboxes, the node does not call `takeRequests`. So no command is
-///   sent or removed while the groups are captured, and their states agree (see
-///   `CrossPartitionCut`).
+/// - While a backup is being taken, it pauses the traffic between groups, and the node does not
+///   call `takeRequests`. So no command is sent or removed while the groups are captured, and their
+///   states agree (see `CrossPartitionCut`).
 public struct CrossPartitionDispatcher: Sendable {
     private struct Pair: Hashable, Sendable {
         let sender: ReplicaGroupID
@@ -31,17 +31,22 @@ public struct CrossPartitionDispatcher: Sendable {
         /// those up to `removed`.
         var delivered: UInt64 = 0
         var removed: UInt64 = 0
+        /// The request in flight that brings commands to the receiver.
         var batch: RequestID?
+        /// The request in flight that removes delivered commands from the sender's queue.
         var removal: RequestID?
+        /// Whether the pair is listed in `due`.
         var isDue = false
     }
 
     private static let retryDelay: Duration = .milliseconds(250)
 
+    /// The membership groups with their partitions.
     private var shares = AccountShares()
     /// The links by sending and by receiving group. Every group that this node sends for has an
     /// entry.
     private var links: SortedMap<ReplicaGroupID, SortedMap<ReplicaGroupID, Link>> = SortedMap()
+    /// The pairs that may have something to send.
     private var due: [Pair] = []
     /// When each pair of groups tries again after a failure.
     private var retries = DeadlineQueue<Pair>()
@@ -66,7 +71,8 @@ public struct CrossPartitionDispatcher: Sendable {
     /// Stops sending for the group. The next leader, or the group's successors, send what is left.
     public mutating func stop(_ group: ReplicaGroupID) { links[group] = nil }
 
-    /// Call it when the replica has applied entries: it may have caught up, or ended.
+    /// Call it when the replica has applied entries: it may have caught up as a leader, or its
+    /// group may have been split.
     public mutating func follow(
         _ group: ReplicaGroupID, in replicas: ReplicaSet, _ accounts: PartitionMap
     ) {
@@ -121,6 +127,7 @@ public struct CrossPartitionDispatcher: Sendable {
         for pair in pairs {
             guard var link = self[pair] else { continue }
             let first = PartitionID(link.partitions.lowerBound)
+            // If the receiver has split, its successors get links of their own.
             guard shares.share(of: first).group == pair.receiver else {
                 self[pair] = nil
                 for share in shares.all where share.partitions.overlaps(link.partitions) {

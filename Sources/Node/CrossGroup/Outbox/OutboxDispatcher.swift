@@ -15,13 +15,14 @@ import Settings
 ///        └─────no result─────┘                                       └─┘ no result: again
 ///
 /// - A change is in force when its chat's message group has applied it. Only then does the caller
-///   of the decision get a reply.
+///   get a reply to the decision, the command that has made the change.
 /// - The outbox belongs to the replicated state. A new leader continues from there, and the version
 ///   of a change keeps it from being applied twice.
 /// - The dispatcher sends nothing before the leader has applied an entry of its own term. Until
 ///   then the outbox may list changes that later log entries have already removed.
-/// - Each message group has two `OutboxLane`s, each with a bounded number of changes in flight. So
-///   neither a stuck group nor a long backlog delays the callers of other changes.
+/// - Each message group has two queues, called lanes: the live lane for new changes and those with
+///   callers, and one for the backlog. Each has a bounded number of changes in flight. So neither a
+///   stuck group nor a long backlog delays the callers of other changes.
 /// - When the group is split, callers are told that their change is still pending. Their nodes ask
 ///   the successor, see `AccountCall`.
 public struct OutboxDispatcher: Sendable {
@@ -43,10 +44,12 @@ public struct OutboxDispatcher: Sendable {
     }
 
     private enum Phase: Sendable {
+        /// This node does not lead the group.
         case following
         /// This node leads, and still applies the entries of earlier terms.
         case catchingUp
-        /// The map serves only to choose lanes, so it may lag behind the node's map for a moment.
+        /// This node leads and sends. The map of the message groups serves only to choose lanes, so
+        /// it may lag behind the node's map for a moment.
         case sending(PartitionMap)
         /// The group was split, and its successors have its outbox.
         case ended
@@ -65,6 +68,7 @@ public struct OutboxDispatcher: Sendable {
     private struct Caller: Sendable {
         var requester: Requester
         var version: UInt64
+        /// False if the decision has found an existing chat or member.
         var isNew: Bool
         /// The membership group's reply. It may also name other things that the caller must wait
         /// for.
@@ -92,6 +96,7 @@ public struct OutboxDispatcher: Sendable {
 
     package var hasDirectives: Bool { !directives.isEmpty }
     package mutating func takeDirectives() -> [Directive] { directives.take() }
+    /// Takes back the array from `takeDirectives`, to reuse its memory.
     package mutating func reuse(_ taken: consuming [Directive]) { directives.reuse(taken) }
 
     // MARK: Decisions
@@ -135,8 +140,9 @@ public struct OutboxDispatcher: Sendable {
         }
     }
 
-    /// Nil if a faulty peer has given a query the number of a pending decision. The result then
-    /// goes back as it is. The sender decodes it too, so it logs a reply that is really damaged.
+    /// Nil if the bytes are no reply to a decision. That happens if a faulty peer has sent a query
+    /// under the request number of a pending decision. The result then goes back as it is. If the
+    /// bytes are really damaged, the requesting node logs that when it decodes them.
     private static func decode(_ bytes: Bytes) -> MembershipReply? {
         do throws(DecodeFailure) { return try MembershipReply(decoding: bytes) } catch {
             return nil
@@ -249,7 +255,7 @@ public struct OutboxDispatcher: Sendable {
         lanes[lane, default: OutboxLane()].inFlightCount += 1
     }
 
-    /// Gives the place of the chat's change to the next one.
+    /// Stops counting the chat's change as in flight, so that its lane can send the next one.
     private mutating func leaveLane(_ chat: ChatID) {
         guard let lane = changes[chat]?.lane else { return }
         changes[chat]?.lane = nil
@@ -309,8 +315,8 @@ public struct OutboxDispatcher: Sendable {
         for caller in takeCallers(of: chat, through: version) {
             self.reply(to: caller, chat, seq: seq)
         }
-        // Free the live lane before the removal. A backup holds removals back, which may delay the
-        // backlog but must not delay callers.
+        // Free the live lane before the removal. While a backup is being taken, removals from the
+        // outbox wait, which may delay the backlog but must not delay callers.
         if change.lane?.kind == .live { leaveLane(chat) }
     }
 

@@ -1,7 +1,8 @@
 import Base
 
-/// The queue of chats whose changes wait to be sent to one message group, and the number of changes
-/// in flight.
+/// A queue of chats whose membership changes wait in the outbox for one message group, and the
+/// number of changes in flight. Each message group has two such lanes, so that a long backlog does
+/// not delay new changes.
 struct OutboxLane: Sendable {
     struct ID: Hashable, Sendable {
         enum Kind: Hashable, Sendable {

@@ -7,8 +7,9 @@ public import Placement
 public import Replication
 import Settings
 
-/// An `OutboxDispatcher` for each membership group that this node leads or has led. An iteration of
-/// the event loop visits only those that have work.
+/// An `OutboxDispatcher` for each membership group that this node leads or has led. A dispatcher
+/// sends the changes in its group's outbox to the chats' message groups. An iteration of the event
+/// loop visits only the dispatchers that have work.
 public struct Outboxes: Sendable {
     private var dispatchers: SortedMap<ReplicaGroupID, OutboxDispatcher> = SortedMap()
     /// The membership groups whose outboxes this node is sending. A group leaves the list when it
@@ -41,6 +42,7 @@ public struct Outboxes: Sendable {
         return (group, taken ?? [])
     }
 
+    /// Takes back the array from `takeDirectives`, to reuse its memory.
     public mutating func reuse(
         _ taken: consuming [OutboxDispatcher.Directive], of group: ReplicaGroupID
     ) {
@@ -64,6 +66,7 @@ public struct Outboxes: Sendable {
         }
     }
 
+    /// Takes a message group's response to a change.
     public mutating func changeApplied(
         _ response: ClusterResponse, to chat: ChatID, version: UInt64, at now: Instant
     ) {
@@ -71,6 +74,7 @@ public struct Outboxes: Sendable {
         call(group) { $0.changeApplied(response, to: chat, version: version, at: now) }
     }
 
+    /// Takes the membership group's response to the removal of an applied change from its outbox.
     public mutating func recordRemoved(
         _ response: ClusterResponse, of chat: ChatID, version: UInt64, at now: Instant
     ) {
@@ -85,8 +89,9 @@ public struct Outboxes: Sendable {
         return sending.first { $0.partitions.contains(partition) }?.group
     }
 
-    /// Passes the result of a decision to the group's dispatcher, which then replies to the
-    /// requester. Returns false if the result belongs to another kind of request.
+    /// A decision is a command whose caller waits until the message group has the change. This
+    /// passes its result to the group's dispatcher, which then replies to the requester. Returns
+    /// false if the result belongs to another kind of request.
     public mutating func takes(
         _ result: RequestResult, for requester: Requester, in group: ReplicaGroupID
     ) -> Bool {
@@ -118,7 +123,8 @@ public struct Outboxes: Sendable {
         }
     }
 
-    /// Call it when the replica has applied entries: it may have caught up, or ended.
+    /// Call it when the replica has applied entries: it may have caught up as a leader, or its
+    /// group may have been split.
     public mutating func follow(
         _ group: ReplicaGroupID, in replicas: ReplicaSet, _ partitions: PartitionMap
     ) {

@@ -9,12 +9,14 @@ import Settings
 /// Makes the groups agree again after a restore or a recovery (see `Timeline`). It works for each
 /// membership group that this node leads, with one request at a time for each.
 ///
-/// Each new leader and each recovery in the tables begins a `Resynchronisation` for every other
-/// membership group, and a `ChatReconciliation` for every message group. A split begins them for
-/// the successors. Each first asks for the other group's timeline, and nearly always ends there,
-/// because nothing was lost. When a repair is done, the membership group records the timelines of
-/// both groups. So a leader that takes over repeats only the repairs that were not finished. It
-/// repeats these from their beginning, because their progress is kept only in the leader's memory.
+/// There are two repairs. A `Resynchronisation` sends another membership group fresh copies of the
+/// facts that both store. A `ChatReconciliation` compares the chats' members and settings with a
+/// message group. Each new leader and each recovery in the tables begins these for all other
+/// groups. A split begins them for the successors. Each first asks for the other group's timeline,
+/// and nearly always ends there, because nothing was lost. When a repair is done, the membership
+/// group records the timelines of both groups. So a leader that takes over repeats only the repairs
+/// that were not finished. It repeats these from their beginning, because their progress is kept
+/// only in the leader's memory.
 public struct ChatReconciler: Sendable {
     /// What the reconciler reads of the cluster's tables.
     public struct Tables: Sendable {
@@ -93,6 +95,8 @@ private struct Round: Sendable {
             }
         }
 
+        /// Takes the response to the job's request. Returns false if that request must be retried
+        /// later.
         mutating func take(
             _ response: ClusterResponse, _ accounts: borrowing MembershipMachine
         ) -> Bool {
@@ -113,6 +117,7 @@ private struct Round: Sendable {
     private var others: [ReplicaGroupID] = []
     /// The jobs that are left. The first one is running.
     private var jobs: [Job] = []
+    /// Whether a request is in flight.
     private(set) var isWaiting = false
 
     init(of group: ReplicaGroupID) { self.group = group }

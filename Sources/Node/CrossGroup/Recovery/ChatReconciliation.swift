@@ -16,13 +16,15 @@ import Placement
 /// Every request may be retried.
 package struct ChatReconciliation: Sendable {
     private enum Stage: Sendable {
-        /// Asks only for the group's timeline.
+        /// Asks only for the message group's timeline, which shows whether a loss needs repair. It
+        /// does so with a survey of no chats.
         case timeline
         /// Reads the chats that the message group has.
         case theirs(after: ChatID?)
-        /// Asks which of the membership group's chats the message group lacks, from this position
-        /// on.
+        /// Asks which of the membership group's chats the message group lacks, from this index in
+        /// its table of chats on.
         case ours(from: Int)
+        /// Records in the membership group that the two groups agree as of this timeline.
         case agree(Timeline)
         case done
     }
@@ -30,21 +32,24 @@ package struct ChatReconciliation: Sendable {
     /// The most chats of the membership group that one step looks at. Most of them belong to other
     /// message groups.
     private static let scannedChatsMaximum = 8_192
-    /// A step ends with the chat that reaches this many members.
+    /// A step also ends once its chats have this many members in total.
     private static let membersMaximum = 20_000
 
     package let group: ReplicaGroupID
     private var stage = Stage.timeline
     /// The message group's timeline, once it is known to need reconciliation.
     package private(set) var timeline: Timeline?
-    /// The repairs that the last page has called for. They are sent from the end.
+    /// The repairs that the last page has called for. The last one is sent first.
     private var repairs: [ClusterRequest] = []
     /// Where the next page of `ours` begins; nil after the last.
     private var nextPlace: Int?
 
     package init(of group: ReplicaGroupID) { self.group = group }
 
-    /// The same request until `take` has accepted its answer; nil when all is done.
+    /// The next request. It stays the same until `take` has accepted its answer, and is nil when
+    /// all is done.
+    ///
+    /// - Parameter accounts: the state of the membership group.
     package mutating func request(
         _ accounts: borrowing MembershipMachine, _ partitions: PartitionMap
     ) -> ClusterRequest? {
@@ -92,6 +97,8 @@ package struct ChatReconciliation: Sendable {
         return true
     }
 
+    /// Compares the message group's hashes of these chats with the membership group's. An orphan is
+    /// a chat that only the message group has.
     private mutating func planRepairs(
         of chats: [ChatDigest], _ accounts: borrowing MembershipMachine
     ) {

@@ -4,7 +4,7 @@ import Membership
 import MembershipWire
 
 /// After a recovery, makes one membership group send another one fresh copies of all facts that the
-/// receiver has from it.
+/// receiver has from it, such as blocks between their users.
 ///
 ///     timeline ──a loss since the last agreement──▶ resynchronising ──▶ agree ──▶ done
 ///
@@ -12,8 +12,11 @@ import MembershipWire
 /// `CrossPartitionDispatcher` delivers.
 package struct Resynchronisation: Sendable {
     private enum Stage: Sendable {
+        /// Asks for the receiver's timeline, which shows whether a loss needs repair.
         case timeline
+        /// The sender queues the facts, a page at a time, from this position on.
         case resynchronising(from: UInt64, Timeline)
+        /// The sender records that the two groups agree as of this timeline of the receiver.
         case agree(Timeline)
         case done
     }
@@ -23,7 +26,8 @@ package struct Resynchronisation: Sendable {
 
     package init(to receiver: GroupShare) { self.receiver = receiver }
 
-    /// The same request until `take` has accepted its answer; nil when all is done.
+    /// The next request. It stays the same until `take` has accepted its answer, and is nil when
+    /// all is done.
     package func request(of sender: ReplicaGroupID) -> ClusterRequest? {
         switch stage {
         case .timeline: .lookUpIn(.partition(.timeline), receiver.group)

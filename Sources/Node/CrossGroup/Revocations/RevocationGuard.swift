@@ -10,23 +10,26 @@ import Settings
 ///
 ///     committed ──read who is registered──▶ waiting ──all of them acknowledged──▶ answered
 ///
-/// - A node registers first and reads a group's list afterwards, and serves none of its users in
-///   between. The leader commits first and reads the registrations afterwards. One of the two sees
-///   the other.
+/// - A starting node first registers in the coordination group, and then reads each group's list of
+///   revocations. Until then it serves none of that group's users. The leader first commits, and
+///   then reads the registrations. So either the node finds the revocation in the list, or the
+///   leader waits for the node.
 /// - A node that is cut off rejects clients before its registration ends, so nobody waits for it
-///   for longer than its session lasts.
+///   for longer than its ZooKeeper session lasts.
 /// - A node acknowledges to a successor only after the parent's stream has ended there.
 public struct RevocationGuard: Sendable {
     public enum Directive: Sendable {
         /// Ask the group for the revocations after this index, and report to `read`.
         case read(ReplicaGroupID, after: LogIndex)
+        /// Make the gateway refuse these tokens.
         case revoke([Revocation])
-        /// The revocations of these partitions are complete, after a recovery or after all tokens
-        /// were voided. The directive carries the token epoch that is valid now.
+        /// The revocations of these partitions are complete, after a recovery or after an operator
+        /// has voided all tokens. Only tokens that were signed for this token epoch are valid now.
         case confirm(TokenEpoch, PartitionRange)
         /// This node may serve more users now: see `mayServe` and `unread`.
         case serve
-        /// Tell the leader of the group. A periodic acknowledgement covers no new revocation.
+        /// Tell the group's leader that this node has the revocations up to this index. A periodic
+        /// acknowledgement covers no new revocation.
         case acknowledge(LogIndex, ReplicaGroupID, isPeriodic: Bool)
         /// Find the log index of the coordination tree to read, and report to `mustApply`.
         case askTreeIndex(Requester)
@@ -45,6 +48,7 @@ public struct RevocationGuard: Sendable {
         var treeIndex: LogIndex?
     }
 
+    /// How often `settle` runs while calls are waiting.
     private static let settleInterval: Duration = .milliseconds(100)
     /// After this time the caller is told that the result is unknown. A retry waits again.
     private static let callTimeout: Duration = .seconds(20)
@@ -58,6 +62,7 @@ public struct RevocationGuard: Sendable {
     // What this node knows of each membership group's revocations.
 
     private var lists: SortedMap<ReplicaGroupID, RevocationList> = SortedMap()
+    /// When each list must be read next.
     private var reads = GroupDeadlines()
     /// Whether the node has read a list since it was last fenced, or needs none.
     public private(set) var mayServe: Bool
@@ -66,6 +71,7 @@ public struct RevocationGuard: Sendable {
 
     private var calls: [Call] = []
     private var settledAt: Instant
+    /// For each group, the log index that each node has acknowledged.
     private var acknowledged: SortedMap<ReplicaGroupID, SortedMap<NodeID, LogIndex>> = SortedMap()
 
     /// - Parameter first: the membership group with which the cluster began.
@@ -78,11 +84,13 @@ public struct RevocationGuard: Sendable {
 
     public var hasDirectives: Bool { !directives.isEmpty }
     public mutating func takeDirectives() -> [Directive] { directives.take() }
+    /// Takes back the array from `takeDirectives`, to reuse its memory.
     public mutating func reuse(_ taken: consuming [Directive]) { directives.reuse(taken) }
 
     // MARK: What this node knows
 
-    /// The partitions of the users whom this node must not serve yet.
+    /// The partitions whose revocations this node has not read yet, so that it must not serve their
+    /// users.
     public var unread: [PartitionRange] {
         if isPlanted(.tokenAcceptedBeforeList), mayServe { return [] }
         return lists.values.filter { !$0.isRead }.map(\.share.partitions)
@@ -119,7 +127,7 @@ public struct RevocationGuard: Sendable {
         for group in due { update(group) { $0.beginRead(into: &$1) } }
     }
 
-    /// A page of a list has arrived; nil if it has not.
+    /// Takes a page of a list. `answer` is nil if the read has failed.
     public mutating func read(
         _ answer: MembershipAnswer?, of group: ReplicaGroupID, at now: Instant
     ) {
@@ -145,6 +153,7 @@ public struct RevocationGuard: Sendable {
         update(group) { list, _ in list.tokensVoided() }
     }
 
+    /// The group's stream has brought a revocation.
     public mutating func arrived(
         _ revocation: Revocation, in group: ReplicaGroupID, at now: Instant
     ) {

@@ -2,12 +2,17 @@ public import Base
 public import MembershipWire
 
 /// How much this node knows of the revocations of one membership group.
+///
+/// The node reads the group's list of revocations, and gets new ones in a stream from the group's
+/// leader. It acknowledges how far it knows them, because the leader answers a log-out only when
+/// all nodes do.
 struct RevocationList: Sendable {
     typealias Directives = DirectiveQueue<RevocationGuard.Directive>
 
     private static let retryDelay: Duration = .milliseconds(250)
     private static let acknowledgementInterval: Duration = .seconds(1)
 
+    /// The group and its partitions.
     private(set) var share: GroupShare
     /// Whether the list, or that of the group's parent, has been read since the node was last
     /// fenced.
@@ -18,7 +23,8 @@ struct RevocationList: Sendable {
     private var isReading = false
     /// Whether the read in flight began before the group was recovered or the node was fenced.
     private var isReadStale = false
-    /// The token epoch that the gateway was last told; nil after a recovery.
+    /// The token epoch that the gateway was last told; nil after a recovery. Only tokens that were
+    /// signed for the group's present epoch are valid.
     private var epoch: TokenEpoch? = .first
     private var retryAt: Instant
     /// How far the stream has come since it was interrupted last.
@@ -56,13 +62,14 @@ struct RevocationList: Sendable {
         directives.append(.read(share.group, after: known))
     }
 
-    /// A page of the list has arrived; nil if it has not.
+    /// Takes a page of the list. `answer` is nil if the read has failed.
     mutating func read(
         _ answer: MembershipAnswer?, at now: Instant, into directives: inout Directives
     ) {
         let isStale = isReadStale
         (isReading, isReadStale) = (false, false)
-        // The next read waits for `readIfDue`, which the node never calls while it is fenced.
+        // The next read waits for `RevocationGuard.readIfDue`, which the node never calls while it
+        // is fenced.
         guard !isStale else { return }
         guard let (through, list, epoch) = answer?.revocationsPage else {
             mustRead = true
@@ -97,14 +104,16 @@ struct RevocationList: Sendable {
         (known, epoch, isReadStale) = (.zero, nil, isReading)
     }
 
+    /// An operator has voided all tokens, so the new token epoch must be read.
     mutating func tokensVoided() { mustRead = true }
 
     mutating func acknowledgeNextBatch(at now: Instant) {
         (acknowledgeAt, isPeriodic) = (now, false)
     }
 
-    /// A node that has not read the list acknowledges what the stream brings: it accepts no token
-    /// of the group before a read that covers all that the stream has left out.
+    /// The stream has reached `index`. Even a node that has not read the list acknowledges that.
+    /// This is safe, because it accepts no token of the group until it has read the list, which has
+    /// all that the stream has left out.
     mutating func advanced(
         through index: LogIndex, at now: Instant, into directives: inout Directives
     ) {
@@ -121,7 +130,7 @@ struct RevocationList: Sendable {
 }
 
 extension MembershipAnswer {
-    /// A page of the list of revocations. Only the last one has an epoch.
+    /// A page of the list of revocations. Only the last page has a token epoch.
     public var revocationsPage: (through: LogIndex, list: [Revocation], epoch: TokenEpoch?)? {
         if case .lastRevocations(let through, let epoch, let list) = self {
             return (through, list, epoch)
