@@ -2,7 +2,8 @@ import Base
 
 /// A node's request to a group's leader for the stream of events that are relevant to its users.
 struct DeliverySubscribe: Hashable, Sendable {
-    /// The number of the stream. The leader does not restart a stream that it is already sending.
+    /// The subscriber numbers its streams, so that it can ignore late batches of an earlier one.
+    /// The leader does not restart a stream that it is already sending.
     var stream: UInt32
     /// The last log index that the subscriber received; nil if it wants only future events.
     var cursor: LogIndex?

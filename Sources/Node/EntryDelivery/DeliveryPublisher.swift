@@ -16,18 +16,20 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         /// Where the last batch ended; nil if the next one does not continue a stream.
         var sentThrough: LogIndex?
         let stream: UInt32
+        /// When the node gets a batch even if that is empty, as a report of progress.
         var nextProgress: Instant
         /// Whether the subscriber's request is unanswered. If so, it gets a batch, even an empty
         /// one, as soon as this leader has applied the log up to its cursor.
         var awaitsAnswer = true
     }
 
-    /// A batch ends with the entry that reaches this size. A frame may hold far more.
+    /// A batch ends with the entry that reaches this size. A frame between nodes may hold far more.
     private static var batchBytesMaximum: Int { 1 << 20 }
 
     private let settings: DeliverySettings
     /// Effects in log order. All that have a log index above `start` are here.
     private var recent = ChunkedArray<AppliedEffect<Machine.Effect>>()
+    /// The index in `recent` of the first effect that is still kept.
     private var recentHead = 0
     private var start: LogIndex
     /// The number of effects since the last `reportToAll`.
@@ -120,16 +122,18 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
 
     mutating func unsubscribeAll() { (subscribers, shared) = (SortedMap(), nil) }
 
-    /// The batches to send now, one for each subscriber at most.
+    /// The batches to send now, one for each subscriber at most. `turn` has the inputs of this
+    /// iteration of the event loop.
     ///
     /// A subscriber whose cursor is ahead of `applied` waits: those entries are committed, and this
     /// leader applies them before its own first entry. A node whose connection has a backlog
-    /// (`StreamTurn.crowded`) waits as well, without delaying the others. If the effects that it
+    /// (`StreamTurn.backlogged`) waits as well, without delaying the others. If the effects that it
     /// lacks are dropped from memory meanwhile, its stream starts again with a gap.
     mutating func stream(
         _ turn: StreamTurn, applied: LogIndex, from machine: borrowing Machine
     ) -> [(node: NodeID, batch: StreamedBatch<Machine.Event>)] {
         var batches: [(node: NodeID, batch: StreamedBatch<Machine.Event>)] = []
+        // The entries up to `forgottenThrough` have left memory, and cannot be streamed any more.
         if machine.forgottenThrough > start || unreportedCount > settings.recentEffectsMaximum / 4 {
             reportToAll(at: turn.now)
         }
@@ -138,7 +142,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             turn.connected.isLarge ? skipUnconcerned(turn, applied, machine) : subscribers.keys
         for node in nodes {
             guard var subscriber = subscribers[node] else { continue }
-            if turn.crowded.contains(node) {
+            if turn.backlogged.contains(node) {
                 subscriber.nextProgress = turn.nextProgress
             } else if let cut = nextCut(for: &subscriber, applied: applied, in: turn) {
                 let batch = batch(cut, for: node, &subscriber, turn, applied, machine)

@@ -31,7 +31,9 @@ public struct DeliveryStreams: Sendable {
     /// What the streams want from the rest of the node, in array order.
     public enum Directive: Sendable {
         case send(PeerSection, to: NodeID)
+        /// Deliver the events of a message group to this node's clients.
         case deliver([DeliveryEvent], of: ReplicaGroupID)
+        /// Deliver an event of a membership group, such as a revocation.
         case deliverAccount(MembershipEvent, of: ReplicaGroupID)
         /// This node missed entries of the group after this index.
         case interrupted(ReplicaGroupID, after: LogIndex)
@@ -75,7 +77,7 @@ public struct DeliveryStreams: Sendable {
         SortedMap()
     /// The groups whose publishers may have something to send at the end of this loop iteration. A
     /// group may be listed twice.
-    private var stirred: [ReplicaGroupID] = []
+    private var dueGroups: [ReplicaGroupID] = []
     private var publisherDeadlines = GroupDeadlines()
     private var subscriptions: SortedMap<ReplicaGroupID, DeliverySubscription> = SortedMap()
     /// The deadline of each subscription, by its position in `subscriptions`.
@@ -100,6 +102,7 @@ public struct DeliveryStreams: Sendable {
 
     public var hasDirectives: Bool { !directives.isEmpty }
     public mutating func takeDirectives() -> [Directive] { directives.take() }
+    /// Takes back the array from `takeDirectives`, to reuse its memory.
     public mutating func reuse(_ taken: consuming [Directive]) { directives.reuse(taken) }
 
     public var nextDeadline: Instant? {
@@ -137,9 +140,10 @@ public struct DeliveryStreams: Sendable {
         let hasSubscribers =
             publishers.update(group) { $0.hasSubscribers }
             ?? accounts.update(group) { $0.hasSubscribers }
-        if hasSubscribers == true, stirred.last != group { stirred.append(group) }
+        if hasSubscribers == true, dueGroups.last != group { dueGroups.append(group) }
     }
 
+    /// Keeps the effects of the entries that a replica has applied, and leaves `effects` empty.
     public mutating func applied(
         taking effects: inout [AppliedEffect<AppliedChange>], in group: ReplicaGroupID
     ) {
@@ -165,7 +169,7 @@ public struct DeliveryStreams: Sendable {
     /// Whether `endTurn` has work. It usually has none, and the caller then need not copy its
     /// arguments.
     public mutating func mayStream(at now: Instant) -> Bool {
-        !stirred.isEmpty || publisherDeadlines.earliest.map { $0 <= now } == true
+        !dueGroups.isEmpty || publisherDeadlines.earliest.map { $0 <= now } == true
     }
 
     /// Ends an iteration of the event loop: sends the new effects of each group that this node
@@ -178,17 +182,17 @@ public struct DeliveryStreams: Sendable {
         replicas: ReplicaSet, connected: ConnectedUsers, at now: Instant,
         nodesWithBacklog: (_ bytes: Int) -> [NodeID]
     ) {
-        publisherDeadlines.takeDue(at: now, into: &stirred)
-        guard !stirred.isEmpty else { return }
-        let crowded = nodesWithBacklog(settings.backlogBytesMaximum)
+        publisherDeadlines.takeDue(at: now, into: &dueGroups)
+        guard !dueGroups.isEmpty else { return }
+        let backlogged = nodesWithBacklog(settings.backlogBytesMaximum)
         let turn = StreamTurn(
-            own: own, connected: connected, crowded: crowded, now: now,
+            own: own, connected: connected, backlogged: backlogged, now: now,
             progressInterval: settings.progressInterval)
-        if stirred.count > 1 { stirred.sort() }
+        if dueGroups.count > 1 { dueGroups.sort() }
         var keptCount = 0
         var previous: ReplicaGroupID?
-        for place in stirred.indices {
-            let group = stirred[place]
+        for place in dueGroups.indices {
+            let group = dueGroups[place]
             guard group != previous, replicas.isLeader(of: group) else { continue }
             previous = group
             if GroupNumbers.storesAccounts(group) {
@@ -196,12 +200,12 @@ public struct DeliveryStreams: Sendable {
             } else {
                 streamMessages(of: group, replicas, turn)
             }
-            stirred[keptCount] = group
+            dueGroups[keptCount] = group
             keptCount += 1
         }
         // While a node has a backlog, the groups stay listed. So that node gets its batches in the
         // first iteration in which its connection has room.
-        stirred.removeLast(stirred.count - (crowded.isEmpty ? 0 : keptCount))
+        dueGroups.removeLast(dueGroups.count - (backlogged.isEmpty ? 0 : keptCount))
     }
 
     private mutating func streamMessages(
@@ -252,6 +256,7 @@ public struct DeliveryStreams: Sendable {
         directives.append(.send(section, to: node))
     }
 
+    /// Tells a subscriber that the group was split.
     private mutating func tell(_ end: GroupEnd, to node: NodeID, at now: Instant) {
         guard node != own else { return receive(end, from: own, at: now) }
         let section = PeerSection(kind: .streamEnd, group: end.parent.group, body: end.encoded())
@@ -307,6 +312,8 @@ public struct DeliveryStreams: Sendable {
         pass(end.parent.group, to: end.successors, at: now)
     }
 
+    /// Replaces the subscription to a split group by subscriptions to its successors, with the same
+    /// cursor.
     private mutating func pass(
         _ parent: ReplicaGroupID, to successors: [GroupShare], at now: Instant
     ) {

@@ -3,15 +3,17 @@ import ClusterRequests
 
 /// The inputs that the publishers of all groups share in one iteration of the event loop (a turn).
 struct StreamTurn: Sendable {
+    /// This node.
     let own: NodeID
     let connected: ConnectedUsers
     /// Nodes whose sockets already have too much to send.
-    let crowded: [NodeID]
+    let backlogged: [NodeID]
     let now: Instant
     let progressInterval: Duration
 
-    /// When the next progress report is due. Like heartbeats, the reports fall on multiples of the
-    /// interval, so that an idle node wakes only once for all groups.
+    /// When the next progress report is due: a batch that is sent even if it is empty, so that the
+    /// subscriber learns how far the log has come. Like heartbeats, the reports fall on multiples
+    /// of the interval, so that an idle node wakes only once for all groups.
     var nextProgress: Instant {
         let interval = progressInterval.nanoseconds
         return Instant(nanoseconds: (now.nanoseconds / interval + 1) * interval)
@@ -22,7 +24,7 @@ struct StreamTurn: Sendable {
 enum StreamedBatch<Event: StreamedEvent>: Sendable {
     /// To this node itself.
     case here(DeliveryBatch<Event>)
-    /// To a peer, as bytes.
+    /// To a peer, as bytes. A deferrable batch may wait for other traffic to that peer.
     case elsewhere(Bytes, isDeferrable: Bool)
 }
 
@@ -37,6 +39,7 @@ protocol EventCollecting<Machine> {
     mutating func collect(
         _ applied: inout AppliedEffect<Machine.Effect>, from machine: borrowing Machine,
         where isHere: (UserID) -> Bool)
+    /// Ends the batch, which covers the log up to `index`.
     mutating func end(through index: LogIndex)
 }
 
@@ -71,7 +74,7 @@ struct EncodedEvents<Machine: StreamedMachine>: EventCollecting {
     private let head: DeliveryBatchHead
     private(set) var count = 0
     private(set) var through = LogIndex.zero
-    /// Whether all events may wait for the next frame.
+    /// Whether all events may wait until something else is sent to the node, as receipts may.
     private(set) var isDeferrable = true
     var bytes: Int { writer.count }
 

@@ -13,10 +13,11 @@ package protocol StreamedMachine: ReplicatedMachine {
     /// False for an effect that never has events, and so is not kept for subscribers.
     static func isStreamed(_ effect: Effect) -> Bool
 
-    /// Whether the events of `effect` may wait for the next frame to their node.
+    /// Whether the events of `effect` may wait until something else is sent to their node.
     static func isDeferrable(_ effect: Effect) -> Bool
 
-    /// Adds the events for those users for whom `isHere` holds.
+    /// Adds the effect's events for one node. `isHere` says whether a user is connected to that
+    /// node.
     func addEvents(of effect: Effect, where isHere: (UserID) -> Bool, to events: inout [Event])
 
     /// Writes the bytes of the same events, and returns their number.
