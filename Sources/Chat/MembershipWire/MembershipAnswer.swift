@@ -5,9 +5,11 @@ public import ChatTypes
 public enum MembershipAnswer: Hashable, Sendable {
     case app(AppAnswer)
     indirect case account(Account)
+    /// `position` counts the changes of the user's chat list.
     case chats(position: UInt64, [ListedChat])
     /// `pending` says whether the message group still has to apply a change.
     case chat(kind: ChatKind, title: String, version: UInt64, pending: Bool, [ChatMember])
+    /// The members and all settings of a chat.
     indirect case image(ChatImage)
     /// The invites that work, the oldest first.
     case invites([Invite])
@@ -19,31 +21,40 @@ public enum MembershipAnswer: Hashable, Sendable {
     /// `through` is the log index up to which the list is complete. If `isDone` is false, the
     /// caller asks again from there.
     case revocations(through: LogIndex, isDone: Bool, [Revocation])
-    /// Takes the place of the last page of `revocations` once the token epoch is no longer the
-    /// first.
+    /// Takes the place of the last page of `revocations` unless the token epoch is
+    /// `TokenEpoch.first`. The epoch is a number that each token's signature covers, so a new one
+    /// invalidates all tokens.
     case lastRevocations(through: LogIndex, TokenEpoch, [Revocation])
     case devices([DeviceDescription])
+    /// The user's friends and open friend requests, the relation to each of these users, and their
+    /// profiles.
     case friends([UserID], [FriendRelation], [Profile])
     case blocked([UserID])
     /// The profiles of the users who exist, in the order of the query.
     case profiles([Profile])
+    /// Values that only the user's own devices can read.
     case data([OwnValue])
     case updates(UserUpdateList)
     case settings(ChatSettings)
+    /// The users whose presence the asking user may see.
     case visible([LastSeen])
+    /// The users who neither send nor get read receipts.
     case privateReaders([UserID])
     case blocks([UserBlock])
     case pushRecipients([PushRecipient])
     case filteringRecipients([FilteringRecipient])
+    /// A user's privacy settings.
     case choices(PrivacyChoices)
-    /// `next` is where the search goes on; nil after the last account.
+    /// The matches of a search for users by name. `next` is where the search goes on; nil after the
+    /// last account.
     case directory([Profile], next: UInt64?)
-    /// For each `SignOfLife` of the query, the users who must not get it. `privateReaders` are the
-    /// users who neither send nor get read receipts.
+    /// For each receipt or signal (`SignOfLife`) of the query, the users who must not get it.
+    /// `privateReaders` are the users who neither send nor get read receipts.
     case withheld([[UserID]], privateReaders: [UserID])
     case users([UserID])
     case bans(UserTimes)
-    /// Internal to an `AccountCall`, which never passes it on.
+    /// An intermediate answer for `AccountCall`, which runs a call across membership groups. It
+    /// never reaches the caller.
     indirect case partition(PartitionAnswer)
     case timeline(Timeline?)
     /// The most recently used log-in comes first.
@@ -72,7 +83,7 @@ public struct UserChatList: Hashable, Sendable {
     public var lastRecovery = LogIndex.zero
     /// A count for each of the user's devices that has stored key packages.
     public var keyPackages: [KeyPackageCount] = []
-    /// See `AccessStatus.version`.
+    /// Rises with each event that matters for the account's security (`AccessStatus.version`).
     public var accountVersion: UInt64 = 0
     /// The users whom this user has blocked, ascending.
     public var blocked: [UserID] = []
@@ -120,6 +131,7 @@ public struct DeviceDescription: Hashable, Sendable {
     }
 }
 
+/// A value that only one user's devices can read.
 public struct OwnValue: Hashable, Sendable {
     public var key: String
     public var version: UInt64
@@ -167,6 +179,7 @@ extension MembershipAnswer: ByteCodable {
             writer.writeList(changes) { $0.writeStored($1) }
         case .counts(let users, let chats, let outbox): writer.write(tag: 4, users, chats, outbox)
         case .refused(let refusal): writer.write(tag: 5, refusal)
+        // A chat list takes the oldest encoding that has room for its fields.
         case .chatList(let list) where list.accountVersion > 0 || !list.blocked.isEmpty:
             writer.write(tag: 106, list, list.timeline, list.lastRecovery, list.keyPackages)
             writer.write(list.accountVersion, list.blocked)

@@ -9,6 +9,7 @@ public enum MembershipBounds {
     public static let displayNameBytesMaximum = 256
     public static let emailBytesMaximum = EmailAddress.bytesMaximum
     static let aboutBytesMaximum = 1_024
+    /// The emoji of a user's status. The next limit is for the status's text.
     static let emojiBytesMaximum = 64
     static let statusBytesMaximum = 256
     /// Crypt(3) strings have less than 400 bytes for every method of libcrypt.
@@ -32,8 +33,9 @@ public enum MembershipBounds {
     public static let repeatedRefreshMilliseconds: Int64 = 10 * 60_000
     /// How long revocations are kept: an hour longer than a token can be valid.
     public static let revocationMilliseconds = 25 * 3_600_000
-    /// The most that one command adds to the age of revocations, so that a jump of the clock cannot
-    /// expire them. As a result, a cluster with few commands keeps them longer.
+    /// Revocations expire by a clock that advances with each command. This is the most that one
+    /// command advances it, so that a jump of log time cannot expire them. As a result, a cluster
+    /// with few commands keeps them longer.
     private static let stepMillisecondsMaximum: Int64 = 60_000
     /// The most revocations in one answer.
     public static let listedRevocationsMaximum = 512
@@ -55,7 +57,8 @@ public enum MembershipBounds {
     /// The friends of one user, together with that user's own open friend requests.
     public static let friendsMaximum = 1_000
     public static let blockedMaximum = 1_000
-    /// The most values in one user's own data.
+    /// The most values in one user's own data, a key-value store that only that user's devices can
+    /// read.
     public static let valuesMaximum = 64
     public static let valueKeyBytesMaximum = 64
     public static let valueBytesMaximum = 16 << 10
@@ -63,16 +66,19 @@ public enum MembershipBounds {
     public static let updatesMaximum = 256
     /// The most group chats from which one command removes a user whose account is being deleted.
     public static let groupsLeftMaximum = 64
+    /// The most full profiles in one answer.
     public static let profilesMaximum = 100
     /// The most short profiles in one answer: of friends, or of the users in a page.
     public static let peopleMaximum = 1_000
-    /// The most accounts in one answer of the directory, and in one page of a search.
+    /// The most accounts in one answer of the directory, where users search for others by name, and
+    /// in one page of a search.
     public static let directoryMatchesMaximum = 20
     /// The most accounts in all pages of one search, so that nobody can list a large cluster's
     /// users by searching.
     public static let directoryResultsMaximum = 200
 
-    /// The milliseconds by which a command at `time` ages the revocations.
+    /// The milliseconds by which a command at `time` advances the clock of revocations, if the
+    /// previous command was at `last`.
     public static func step(from last: WallTime, to time: WallTime) -> UInt64 {
         let (passed, overflows) = time.milliseconds.subtractingReportingOverflow(
             last.milliseconds)

@@ -29,14 +29,15 @@ extension MembershipCommand {
         case .privacy(let command): command.withoutRequest?.isRepeatable ?? false
         // A late retry of `voidTokens` would end log-ins that were made since.
         case .timeline(let command): command != .voidTokens
-        // With `reuses`, the command may be referred to a membership group that does not know the
-        // idempotency key.
+        // With `reuses`, which asks for an existing chat with the same members, the command may be
+        // redirected to a membership group that does not know the idempotency key.
         case .createGroup(let creation): !creation.key.isEmpty && !creation.reuses
         case .group(let command):
             if case .createInvite(_, let key) = command.change { !key.isEmpty } else { false }
         // A late retry of an addition would bring back a member who was removed since.
         case .register, .openDevice, .setMember, .removeMember, .seen: false
-        // A retry would use up more packages, or bring back an earlier package of last resort.
+        // A retry would use up more MLS key packages, or bring back a last-resort package that was
+        // replaced since.
         case .keyPackages: false
         case .account(let command):
             switch command.change {

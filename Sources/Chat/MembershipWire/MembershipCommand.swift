@@ -10,6 +10,7 @@ public enum MembershipCommand: Hashable, Sendable {
     case openDevice(user: UserID, device: DeviceID?, label: String)
     case createDirect(actor: UserID, other: UserID)
     case createGroup(CreateGroup)
+    /// Adds a user to a group chat, or changes a member's role.
     case setMember(actor: UserID, chat: ChatID, user: UserID, role: ChatRole?)
     case removeMember(actor: UserID, chat: ChatID, user: UserID)
     case group(GroupCommand)
@@ -22,6 +23,7 @@ public enum MembershipCommand: Hashable, Sendable {
     indirect case app(AppCommand)
     case timeline(TimelineCommand)
     case privacy(PrivacyCommand)
+    /// These members have written in a chat or read it, which accepts it if it is a chat request.
     case answered([AnsweredChat])
     /// Lets a caller wait for changes that are still in the outbox; it changes nothing itself.
     /// Among the chats above `after` and up to `through`, it finds the last one with a pending
@@ -37,6 +39,7 @@ public struct CreateGroup: Hashable, Sendable {
     public var title: String
     /// The order and duplicates do not matter. The actor need not be listed.
     public var members: [UserID]
+    /// Whether members who join later can read earlier messages.
     public var history: HistoryAccess
     /// Whether to return an existing group chat that has exactly these members.
     public var reuses: Bool
@@ -134,6 +137,7 @@ extension CreateGroup: ByteCodable {
         writer.write(actor, title, members)
         if let settings { writer.write(tag: Self.settingsTag, settings) }
         writer.writeKeyMark(if: isByKey)
+        // Since `isSealed` was added later, it is written as a tag that is absent for false.
         if isSealed { writer.write(tag: ByteWriter.additionTag) }
         writer.writeFlag(history)
         writer.write(reuses, key)

@@ -15,8 +15,10 @@ public enum MembershipQuery: Hashable, Sendable {
     /// For each chat after `after`, the oldest change that its message group has not applied, in
     /// order of chats. A new leader starts by sending these.
     case outbox(after: ChatID, limit: UInt16)
+    /// Asks for the numbers of users, of chats and of changes in the outbox.
     case counts
-    /// Where the chats of `user` are, and what has changed for the user after `since`.
+    /// Asks in which partitions the chats of `user` are, and what has changed for the user after
+    /// `since`.
     case chatList(user: UserID, since: LogIndex)
     case revocations(after: LogIndex)
     /// The leader holds the answer back until all nodes know of its group's last revocation.
@@ -25,7 +27,8 @@ public enum MembershipQuery: Hashable, Sendable {
     case friends(of: UserID)
     case blocked(by: UserID)
     case profiles([UserID])
-    /// All keys, or the value of one.
+    /// Reads the values that only the user's own devices can read: all their keys, or the value of
+    /// one key.
     case data(of: UserID, key: String?)
     case updates(of: UserID, since: LogIndex)
     case settings(of: UserID, ChatID)
@@ -37,13 +40,15 @@ public enum MembershipQuery: Hashable, Sendable {
     case people([UserID])
     /// Asks which of these blocks exist.
     case blocks(among: [UserBlock])
+    /// Asks how and on which devices these users want push notifications.
     case pushRecipients(among: [UserID], at: WallTime)
-    /// Like `pushRecipients`, with each user's blocks and cleared chats.
+    /// Like `pushRecipients`, with each user's blocks, and the chats whose old messages the user
+    /// has hidden.
     case filteringRecipients(among: [UserID], at: WallTime)
     case privacy(PrivacyQuery)
     indirect case partition(PartitionQuery)
     case logIns(of: UserID)
-    /// `user` and `PrivacyQuery.choices` in one look-up.
+    /// The account and its privacy settings in one look-up.
     case ownAccount(UserID)
 }
 

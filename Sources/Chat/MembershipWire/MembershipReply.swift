@@ -12,6 +12,7 @@ public enum MembershipReply: Hashable, Sendable {
     case settled(chat: ChatID, version: UInt64, seq: SequenceNumber, isNew: Bool)
     /// An invite was created, now or by an earlier call with the same idempotency key.
     case invited(InviteSecret)
+    /// The command has succeeded, and has no result.
     case recorded
     case refused(MembershipRefusal)
     /// `revokedAt` is the log index of the revocation, if the new device has evicted another.
@@ -24,17 +25,20 @@ public enum MembershipReply: Hashable, Sendable {
     case stored(version: UInt64)
     /// The command has done only a part of its work, and the caller must send it again.
     case unfinished
-    /// Internal to an `AccountCall`, which never passes it on.
+    /// An intermediate reply for `AccountCall`, which runs a call across membership groups. It
+    /// never reaches the caller.
     indirect case partition(PartitionReply)
-    /// The position at which the resynchronisation continues; nil when it is done.
+    /// After a recovery, membership groups send each other their facts again, in steps. `next` is
+    /// the position of the next step; nil when all is sent.
     case resynchronised(next: UInt64?)
+    /// How many MLS key packages the device has after it has stored some.
     case keyPackagesLeft(KeyPackageCount)
-    /// Ascending by user and device.
+    /// The MLS key packages that a claim has got, ascending by user and device.
     case keyPackages([GivenKeyPackage])
     /// A log-in or a refresh.
     indirect case opened(OpenedLogIn)
-    /// A reply with a notice attached. The caller's node sends the notice to hooks and mail, and
-    /// gives the caller the inner reply.
+    /// A reply with a security notice attached, such as one of a new password. The caller's node
+    /// sends the notice to hooks and mail, and gives the caller the inner reply.
     indirect case noticed(AccountNotice, MembershipReply)
 
     /// The revocation of which all nodes must know before the caller is answered.
@@ -64,7 +68,8 @@ public enum MembershipRefusal: Hashable, Sendable {
     case notMember
     /// The user cannot join through an invite.
     case banned
-    /// The user has left during a silence, and cannot join through an invite before its end.
+    /// The user has left while forbidden to write, and cannot join through an invite until that
+    /// silence ends.
     case silenced
     case limitReached
     case undecodable
@@ -77,9 +82,11 @@ public enum MembershipRefusal: Hashable, Sendable {
     case alreadyFriends
     /// The stored value has this version, and not the one that the command expects.
     case versionConflict(UInt64)
+    /// A value of the user's own data is too long.
     case tooLarge
     /// The idempotency key was used for another request.
     case keyConflict
+    /// Too many chat requests or friend requests already wait for this user.
     case tooManyRequests(to: UserID, RequestBound)
     case access(AccessRefusal)
 }

@@ -1,10 +1,10 @@
 public import Base
 public import ChatTypes
 
-/// A command that `apply` has refused, and the words for its refusal.
+/// A command that the state machine has refused. It provides the text of the error.
 ///
 /// A refusal carries no text, because nodes of every release must read it. The node that asked
-/// derives the words from its own command and from the limits in force.
+/// derives the text from its own command and from the limits in force.
 public struct RefusedCommand: Sendable {
     private typealias Bounds = MembershipBounds
 
@@ -35,34 +35,34 @@ public struct RefusedCommand: Sendable {
 
     /// After the refusal `limitReached`, the query that finds out which limit was reached. Nil if
     /// no query is needed or none can tell.
-    public var limitQuery: MembershipQuery? { suspects.query }
+    public var limitQuery: MembershipQuery? { candidates.query }
 
     /// The limit that has caused `limitReached`, or all candidates if that cannot be told.
     ///
     /// - Parameter answer: the answer to `limitQuery`; nil if there is none.
     public func reachedLimits(knowing answer: MembershipAnswer?) -> [ReachedLimit] {
-        let suspects = suspects
-        guard let isFull = answer.flatMap(Self.isFull), let first = suspects.limits.first else {
-            return suspects.limits
+        let candidates = candidates
+        guard let isFull = answer.flatMap(Self.isFull), let first = candidates.limits.first else {
+            return candidates.limits
         }
-        return isFull ? [first] : Array(suspects.limits.dropFirst())
+        return isFull ? [first] : Array(candidates.limits.dropFirst())
     }
 
     /// The limits that the command can reach. If there are several, the query tells whether the
     /// first one is reached.
-    private typealias Suspects = (limits: [ReachedLimit], query: MembershipQuery?)
+    private typealias Candidates = (limits: [ReachedLimit], query: MembershipQuery?)
 
-    private var suspects: Suspects {
+    private var candidates: Candidates {
         guard command.encoded().count <= Limits.commandBytesMaximum else {
             return ([Self.sizeLimit], nil)
         }
         switch command {
         case .createDirect(let actor, let other):
             return ([Self.chats(of: .caller), Self.chats(of: .user(other))], .chatList(of: actor))
-        case .createGroup(let group): return suspects(of: group)
-        case .setMember(_, _, let user, _): return suspects(adding: user)
-        case .group(let command): return suspects(of: command)
-        case .account(let command): return Self.suspects(of: command)
+        case .createGroup(let group): return candidates(of: group)
+        case .setMember(_, _, let user, _): return candidates(adding: user)
+        case .group(let command): return candidates(of: command)
+        case .account(let command): return Self.candidates(of: command)
         case .app(.createKey):
             let all = ReachedLimit(of: .cluster, AppBounds.keysMaximum, "server keys")
             let own = ReachedLimit(of: .bot, AppBounds.botKeysMaximum, "server keys")
@@ -83,11 +83,11 @@ public struct RefusedCommand: Sendable {
         }
     }
 
-    private func suspects(adding user: UserID) -> Suspects {
+    private func candidates(adding user: UserID) -> Candidates {
         ([Self.chats(of: .user(user)), members], .chatList(of: user))
     }
 
-    private func suspects(of group: CreateGroup) -> Suspects {
+    private func candidates(of group: CreateGroup) -> Candidates {
         let all = group.allMembers
         guard all.count <= limits.chatMembersMaximum else { return ([members], nil) }
         let others = all.filter { $0 != group.actor }
@@ -100,10 +100,10 @@ public struct RefusedCommand: Sendable {
         return (found, isMember && found.count > 1 ? .chatList(of: group.actor) : nil)
     }
 
-    private func suspects(of command: GroupCommand) -> Suspects {
+    private func candidates(of command: GroupCommand) -> Candidates {
         switch command.change {
         case .join: return ([Self.chats(of: .caller), members], .chatList(of: command.actor))
-        case .setMember(let user, _): return suspects(adding: user)
+        case .setMember(let user, _): return candidates(adding: user)
         case .silence:
             return ([ReachedLimit(of: .chat, GroupExtras.silencesMaximum, "silenced users")], nil)
         case .ban: return ([ReachedLimit(of: .chat, GroupExtras.bansMaximum, "banned users")], nil)
@@ -119,7 +119,7 @@ public struct RefusedCommand: Sendable {
         }
     }
 
-    private static func suspects(of command: AccountCommand) -> Suspects {
+    private static func candidates(of command: AccountCommand) -> Candidates {
         if case .requestFriend(let other) = command.change {
             let both = [.caller, .user(other)].map { (holder: ReachedLimit.Holder) in
                 ReachedLimit(of: holder, Bounds.friendsMaximum, "friends and open requests")
@@ -141,7 +141,7 @@ public struct RefusedCommand: Sendable {
     private static func isFull(_ answer: MembershipAnswer) -> Bool? {
         if case .chatList(let list) = answer {
             // A list beyond the limit contains chats with deleted accounts, which do not count. The
-            // answer does not say how many there are.
+            // answer does not say how many there are. Chat requests do not count either.
             let limit = Bounds.chatsMaximum + list.values.count { $0.request != nil }
             return list.count > limit ? nil : list.count == limit
         }

@@ -16,6 +16,8 @@ extension ByteWriter {
         writeStored(change.action)
     }
 
+    /// Writes an action as `Membership` stores it. Only a creation with none of the fields that
+    /// came after format 1 uses the booleans.
     public mutating func writeStored(_ action: MembershipChange.Action) {
         guard case .create(let kind, let history, let title, let members, nil, false, nil) = action
         else {

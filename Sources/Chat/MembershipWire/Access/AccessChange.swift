@@ -4,12 +4,13 @@ public import Base
 public enum AccessChange: Hashable, Sendable {
     /// Removes devices, disables or deletes the account, or lets the operator set its password.
     /// Unlike the plain `AccountCommand`, this change can require the user's password, and can
-    /// invalidate mailed codes and earlier assertions.
+    /// invalidate mailed codes and earlier assertions (signed tokens for logging in).
     case account(AccountCommand.Change)
     case endLogIn(LogInID)
     case endOtherLogIns
 
-    /// Also ends all log-ins except the caller's.
+    /// Sets the password, and ends all log-ins except the caller's. `replacing` identifies the hash
+    /// of the old password, which must not have changed since the node read it.
     case setPassword(hash: Bytes, replacing: PasswordMark)
     /// Sets the password with a mailed reset code. The node has checked the code against the
     /// present password's hash and `AccessStatus.codesEnded`, so neither may have changed since.
@@ -25,13 +26,15 @@ public enum AccessChange: Hashable, Sendable {
     /// Stores a TOTP secret. The second factor stays off until `enableFactor` brings a valid code
     /// for this secret.
     case beginFactor(secret: Bytes)
+    /// Turns the second factor on. `recoveryHashes` are the hashes of the new recovery codes.
     case enableFactor(OneTimeCode, recoveryHashes: [Bytes])
     case removeFactor
 
-    /// Links an outside identity to the account. `sameAs` names an identity that the account has
+    /// Links an outside identity to the account. `external` is the user's id at `issuer`, which is
+    /// an identity provider, or empty for an app. `sameAs` names an identity that the account has
     /// already, and that stands for the same person at the same issuer.
     case link(external: Bytes, issuer: String, sameAs: Bytes?)
-    /// Takes `OutsideIdentity.id`.
+    /// Removes the outside identity whose `OutsideIdentity.id` is `id`.
     case unlink(id: String)
 }
 

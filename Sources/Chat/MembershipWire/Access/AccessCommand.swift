@@ -5,16 +5,20 @@ public enum AccessCommand: Hashable, Sendable {
     /// Like `MembershipCommand.register`, but the address counts as unverified and gets no reset
     /// codes.
     case register(name: String, displayName: String, email: String, hash: Bytes)
-    /// If the device is nil or is not one of the user's, the log-in creates a device.
+    /// A log-in with a password. If the device is nil or is not one of the user's, the log-in
+    /// creates a device.
     case logIn(UserID, DeviceID?, PasswordProof, LogInTerms)
-    /// A log-in on a new device for the operator, who needs no second factor.
+    /// The operator asks for a user's tokens. This opens a log-in on a new device, and needs no
+    /// second factor.
     case issueToken(UserID, PasswordMark)
-    /// A log-in with a verified assertion. It creates the account if none has the identity.
+    /// A log-in with a signed token that the node has verified (see `AssertedUser`). It creates an
+    /// account if none has the user's id from that token.
     case assertion(AssertedUser, DeviceID?, LogInTerms)
+    /// Exchanges a refresh token for new tokens.
     case refresh(UserID, RefreshUse, LogInTerms)
     case change(UserID, AccessChange, by: Caller)
 
-    /// See `MembershipCommand.isRepeatable`.
+    /// Whether a node may send the command again when its outcome is unknown.
     var isRepeatable: Bool {
         switch self {
         // Once the client has used the next refresh token, a retry of this one looks like theft and

@@ -24,15 +24,20 @@ public enum AccessRefusal: Hashable, Sendable {
         }
     }
 
+    /// The change needs the password, or a log-in that has only just begun.
     case needsProof
+    /// The second factor is on, and the caller has given no one-time code.
     case needsCode
     case wrongCode
+    /// After several wrong one-time codes, the caller must wait this long before the next attempt.
     case codesDelayed(milliseconds: UInt32)
     /// After too many wrong codes, only recovery codes work.
     case needsRecoveryCode
     /// The mailed code is no longer valid, because the account has changed since the node checked
     /// it.
     case codeEnded
+    /// The assertion, a signed token for logging in, works only once. It was used before or has
+    /// expired.
     case assertionUsed
     /// The assertion was issued before the account's log-ins were last ended.
     case assertionTooOld

@@ -2,15 +2,15 @@ public import Base
 public import ChatTypes
 
 /// What an account has for logging in besides its password, without the secrets: the recovery
-/// address, the second factor and outside identities.
+/// address, the second factor and the user's ids at apps and identity providers.
 public struct AccessStatus: Hashable, Sendable {
-    /// Rises with each `AccountEvent`.
+    /// Rises with each `AccountEvent`, such as a log-in or a new password.
     public var version: UInt64 = 0
     /// A counter that the signature of each mailed code covers. Raising it invalidates all codes
     /// that were mailed so far.
     public var codesEnded: UInt64 = 0
     public var recovery: RecoveryAddress
-    /// Nil while the second factor is off.
+    /// How many recovery codes are left. Nil while the second factor is off.
     public var recoveryCodesCount: UInt8?
     /// The oldest first.
     public var identities: [OutsideIdentity] = []
@@ -18,13 +18,14 @@ public struct AccessStatus: Hashable, Sendable {
     public init(recovery: RecoveryAddress) { self.recovery = recovery }
 }
 
-/// A user's id at an app or at an issuer, such as an OpenID Connect provider. A signed assertion
-/// for this id logs in to the account.
+/// A user's id at an app or at an issuer, such as an OpenID Connect provider. A signed token that
+/// names this id (an assertion) logs in to the account.
 public struct OutsideIdentity: Hashable, Sendable {
     /// The ids from an issuer consist of this prefix and a SHA-256 in hexadecimal. An issuer that
     /// is configured to share the app's users gives the app's ids instead.
     public static let issuersPrefix = "issuer:"
 
+    /// The id itself.
     public var external: Bytes
     /// The issuer's name in the configuration. Empty for an app, or if it is not known.
     public var issuer = ""
@@ -35,6 +36,7 @@ public struct OutsideIdentity: Hashable, Sendable {
 
     public init(_ external: Bytes) { self.external = external }
 
+    /// Whether the id comes from an issuer, and not from an app or an import.
     public var isIssuers: Bool {
         let prefix = Self.issuersPrefix.utf8
         return external.count == prefix.count + 64 && external.array.starts(with: prefix)

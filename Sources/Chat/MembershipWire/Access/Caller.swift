@@ -4,7 +4,8 @@ public import Base
 public enum Caller: Hashable, Sendable {
     /// The operator, a server key with the right `users`, or the holder of a reset code.
     case trusted
-    /// A user with a token. `isStrict` is the setting `accounts.strict` of the node that asks.
+    /// A user with a token. `isStrict` is the setting `accounts.strict` of the node that asks. With
+    /// it, more changes need the password.
     case logIn(LogInID, PasswordProof?, isStrict: Bool)
 
     public var logIn: LogInID? { if case .logIn(let id, _, _) = self { id } else { nil } }

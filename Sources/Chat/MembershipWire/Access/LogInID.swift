@@ -2,8 +2,8 @@ public import Base
 
 /// Names a log-in of a user, as its tokens do.
 ///
-/// From format 4 on, each log-in has a generation of its own. Earlier log-ins of a device share a
-/// generation.
+/// The generation is a number that tells the log-ins of one device apart. From format 4 on, each
+/// log-in has a generation of its own. Earlier log-ins of a device share a generation.
 public struct LogInID: Hashable, Sendable {
     public var device: DeviceID
     public var generation: UInt32
@@ -29,10 +29,11 @@ public struct LogInID: Hashable, Sendable {
 public struct LogInTerms: Hashable, Sendable {
     /// The client's address, for the user's list of log-ins.
     public var ip: String
-    /// The setting `accounts.logInSecondsMaximum`.
+    /// The age at which a log-in ends (the setting `accounts.logInSecondsMaximum`), or 0 for no
+    /// limit.
     public var secondsMaximum: UInt32
-    /// When the issuer of the assertion last authenticated the user; nil if the assertion does not
-    /// say.
+    /// For a log-in through an identity provider or an app's server: when that last authenticated
+    /// the user. Nil if its signed token does not say.
     public var authenticated: WallTime?
 
     public init(ip: String = "", secondsMaximum: UInt32 = 0) {

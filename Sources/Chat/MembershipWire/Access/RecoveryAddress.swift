@@ -7,6 +7,7 @@ public import ChatTypes
 /// change this address. It is therefore kept apart from the profile's `email`. A new `email` is
 /// copied here only if the caller has proof, such as the password.
 public struct RecoveryAddress: Hashable, Sendable {
+    /// How far the address is trusted.
     public enum Standing: UInt8, Hashable, Sendable, ByteCodable {
         /// The user has typed the address, so it may be somebody else's. It gets only confirmation
         /// codes.

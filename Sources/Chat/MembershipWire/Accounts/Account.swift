@@ -13,9 +13,11 @@ public struct Account: Hashable, Sendable {
     public var status: UserStatus?
     public var isDisabled = false
     public var isDeleted = false
+    /// Whether the user sends and gets read receipts.
     public var sharesReads = true
     public var app = AppProfile()
-    /// The stored part of `access`. Nil until the account has had an `AccessCommand`.
+    /// Nil until the account has had an `AccessCommand`. Read `access`, which has a default for
+    /// that case.
     @OnHeap public var storedAccess: AccessStatus?
 
     public init(
@@ -30,6 +32,7 @@ public struct Account: Hashable, Sendable {
         self.devices = devices
     }
 
+    /// The recovery address, the second factor and the user's ids at apps and identity providers.
     public var access: AccessStatus {
         if let storedAccess { return storedAccess }
         var access = AccessStatus(recovery: RecoveryAddress(email, .vouched))

@@ -36,8 +36,10 @@ public struct AccountCommand: Hashable, Sendable {
         case removeFriend(UserID)
         case block(UserID)
         case unblock(UserID)
+        /// Changes the user's personal settings of a chat.
         case setChat(ChatID, ChatSettingsChange)
-        /// The write succeeds only if the stored value has this `version`. With nil it always does.
+        /// Stores a value that only the user's own devices can read. The write succeeds only if the
+        /// stored value has this `version`. With nil it always does.
         case setData(key: String, value: Bytes, version: UInt64?)
         case removeData(key: String)
     }
@@ -67,8 +69,10 @@ public struct PasswordMark: Hashable, Sendable, ByteCodable {
 /// The fields of a refresh token whose signature the node has already checked.
 public struct RefreshUse: Hashable, Sendable {
     public var device: DeviceID
+    /// The number by which tokens name their log-in on the device (see `LogInID`).
     public var generation: UInt32
-    /// The log-in from which the token comes.
+    /// Identifies the log-in from which the token comes. Log-ins from before format 4 share a
+    /// generation, so only this number tells them apart.
     public var logIn: UInt64
     /// 0 for the log-in's first refresh token, 1 for the token that this was exchanged for, and so
     /// on.

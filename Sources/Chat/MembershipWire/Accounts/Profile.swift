@@ -39,6 +39,7 @@ public struct ProfileChange: Hashable, Sendable {
     public var email: String?
     public var about: String?
     public var status: UserStatus?
+    /// Whether the user sends and gets read receipts.
     public var sharesReads: Bool?
 
     public init(

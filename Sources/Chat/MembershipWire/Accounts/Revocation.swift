@@ -11,9 +11,9 @@ public struct Revocation: Hashable, Sendable {
     /// Devices with higher ids were created after the revocation, so their tokens are valid.
     public var newestDevice: DeviceID
     /// For each device, the lowest generation from which on all log-ins are valid. Ascending by
-    /// device.
+    /// device. The generation is a number that rises with the device's log-ins.
     public var valid: [LogInID]
-    /// The log-ins with lower generations than those in `valid` that have not ended.
+    /// The log-ins that are still valid although their generations are below those in `valid`.
     public var living: [LogInID] = []
     public var isDisabled: Bool
     /// No revoked token was issued after this time. It can lie far in the future if the clocks were

@@ -31,7 +31,8 @@ extension MembershipAnswer {
     /// among all the replies and answers that it sends.
     static let revokedAtTag: UInt8 = 250
 
-    /// The index in an encoded `revokedAt`; nil for every other answer or reply.
+    /// The log index of the revocation if `result` is an encoded `revokedAt`; nil for every other
+    /// answer or reply.
     public static func revocation(in result: Bytes) -> LogIndex? {
         guard !result.isEmpty, result[0] == revokedAtTag else { return nil }
         let answer = Result { () throws(DecodeFailure) in try MembershipAnswer(decoding: result) }

@@ -1,6 +1,7 @@
 public import Base
 
-/// Something that changed for one user, with its present value.
+/// Something that changed for one user, and that the user's devices must learn. It carries the
+/// present value.
 public enum UserUpdate: Hashable, Sendable {
     /// The user is no longer in the chat.
     case left(ChatID)

@@ -14,7 +14,7 @@ public struct AppChat: Hashable, Sendable {
     public var external: Bytes?
     /// When an imported chat began.
     public var time: WallTime?
-    /// Ignored if the chat exists already.
+    /// The app's own JSON fields for the chat. Ignored if the chat exists already.
     public var data: AppData?
     /// Whether a new group chat takes over `external` from an old group chat that has no members.
     public var replacesEmptyGroup = false
@@ -34,8 +34,8 @@ public struct AppChat: Hashable, Sendable {
     }
 
     /// The group chat to create in place of an empty one that has `external`; nil if no replacement
-    /// is wanted. `reuses` and the `Idempotency-Key` are dropped, because they could find an
-    /// existing chat, with its history.
+    /// is wanted. `reuses`, which asks for a chat with the same members, and the `Idempotency-Key`
+    /// are dropped, because they could find an existing chat, with its history.
     public var replacement: CreateGroup? {
         guard replacesEmptyGroup, case .group(var group) = members else { return nil }
         (group.reuses, group.key) = (false, Bytes())

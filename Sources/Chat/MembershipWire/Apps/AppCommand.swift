@@ -3,11 +3,12 @@ public import ChatTypes
 
 /// A command for the accounts and keys of apps, or for moderation.
 public enum AppCommand: Hashable, Sendable {
-    /// Logs in with an assertion that the node has verified. It creates the account or updates its
-    /// profile, and opens a device.
+    /// Logs in with an assertion that the node has verified: a signed token in which the app's
+    /// server names a user. It creates the account or updates its profile, and opens a device.
     case logIn(AppUser, DeviceID?)
-    /// If the account exists, it is returned unchanged. `name` and `hash` are both empty for an
-    /// account without a password.
+    /// Creates an account. If one has this external id (the app's own id for the user), it is
+    /// returned unchanged. `name` and the password's `hash` are both empty for an account without a
+    /// password.
     case createUser(AppUser, name: String, hash: Bytes)
     /// This command and `createDirect` return the existing chat if one has this external id. `time`
     /// is when an imported chat began.
@@ -19,16 +20,18 @@ public enum AppCommand: Hashable, Sendable {
     /// Without a device id, it revokes all server keys of the bot.
     case revokeKeys(name: String, DeviceID?)
     case report(Report)
-    /// Records that a hook has accepted all reports up to and including `through`.
+    /// Records that the operator's server behind this hook has accepted all reports up to and
+    /// including `through`.
     case moveHook(name: String, through: ReportID)
     case audit(AuditBatch)
     case createChat(AppChat)
     /// Merges these fields into the user's `data`.
     case editData(UserID, AppData)
-    /// The reply is `reported`, and `isNew` says whether the report was open.
+    /// Marks a report as dealt with. The reply is `reported`, and `isNew` says whether the report
+    /// was open.
     case closeReport(ReportID)
 
-    /// See `MembershipCommand.isRepeatable`.
+    /// Whether a node may send the command again when its outcome is unknown.
     public var isRepeatable: Bool {
         switch self {
         case .moveHook, .audit, .closeReport: true

@@ -9,6 +9,7 @@ public struct AppProfile: Hashable, Sendable {
     public var avatar = Bytes()
     /// The account belongs to a server key.
     public var isBot = false
+    /// The app's own JSON fields for the user.
     @OnHeap public var data: AppData?
 
     public init() {}
@@ -30,6 +31,7 @@ extension AppProfile: ByteCodable {
 
 /// An account as an app's server describes it.
 public struct AppUser: Hashable, Sendable {
+    /// The app's id for the user.
     public var external: Bytes
     public var profile = ProfileChange()
     /// Nil keeps the present avatar.

@@ -3,17 +3,19 @@ public import ChatTypes
 
 /// A question about the accounts and keys of apps, or about moderation.
 public enum AppQuery: Hashable, Sendable {
-    /// Answered with `MembershipAnswer.account`.
+    /// Asks for the account with this external id, which is the app's own id for a user. Answered
+    /// with `MembershipAnswer.account`.
     case user(external: Bytes)
     /// Asks for the valid server key with this hash, and whether it may act for the user. Without a
     /// user, the key acts as its bot.
     case key(hash: Bytes, for: UserID?)
+    /// Lists the valid server keys.
     case keys
-    /// The highest ids first.
+    /// Lists accounts, the highest ids first.
     case accounts(before: UserID, limit: UInt16)
-    /// The newest first.
+    /// Lists what users have reported to the operator, the newest first.
     case reports(before: ReportID, limit: UInt16)
-    /// The oldest reports that the hook has not accepted.
+    /// The oldest reports that the operator's server behind this hook has not accepted yet.
     case backlog(hook: String)
     /// Audit entries, the newest first. Without an actor, it lists the entries of all actors.
     case audit(of: AuditActor?, before: UInt64, limit: UInt16)

@@ -1,6 +1,6 @@
 public import Base
 
-/// An account in the operator's list. It has no hash, no e-mail address and no presence.
+/// An account in the operator's list. It has no password hash, no e-mail address and no presence.
 public struct ListedAccount: Hashable, Sendable {
     /// The most accounts in one answer: the largest page, and one more to see whether another page
     /// follows.

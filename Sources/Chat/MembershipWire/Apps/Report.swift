@@ -27,9 +27,11 @@ public struct Report: Hashable, Sendable {
         128 + reason.utf8.count + text.utf8.count + (message?.entry.count ?? 0)
     }
 
+    /// The name of a field whose length is not allowed; nil if all are valid.
     public var refusedField: String? {
         if !(1...AppBounds.reasonBytesMaximum).contains(reason.utf8.count) { return "reason" }
         if text.utf8.count > AppBounds.reportTextBytesMaximum { return "text" }
+        // The client names the message by its `seq`, so the error names that field.
         if message?.entry.count ?? 0 > AppBounds.reportedEntryBytesMaximum { return "seq" }
         return nil
     }
@@ -41,6 +43,7 @@ public struct Report: Hashable, Sendable {
             message?.seq == other.message?.seq, reason.utf8.elementsEqual(other.reason.utf8),
             text.utf8.elementsEqual(other.text.utf8)
         else { return false }
+        // From format 3 on, a report of a message that was edited since is a new report.
         guard format.has(.reportsOfEdits), let message, let earlier = other.message else {
             return true
         }

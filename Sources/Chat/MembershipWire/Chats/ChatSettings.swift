@@ -12,7 +12,8 @@ public struct ChatSettings: Hashable, Sendable {
     /// Set if the chat is archived only until its next message. It marks the chat's newest entry at
     /// the moment when the user archived it.
     public var archivedAt: ActivityPoint?
-    /// The user has cleared the chat up to and including this entry.
+    /// The user has cleared the chat up to and including this entry, which hides these entries from
+    /// this user only.
     public var hiddenThrough = SequenceNumber.zero
     /// Set if the chat is a chat request that the user has not accepted. It may have been declined.
     public var request: ChatRequest?
@@ -41,6 +42,8 @@ public struct ChatSettings: Hashable, Sendable {
     }
 
     public mutating func apply(_ change: ChatSettingsChange) {
+        // The chat leaves the archive only if `returnedAt` is given and is later than the
+        // archiving.
         if let archivedAt, archivedAt < change.returnedAt ?? archivedAt { setArchived(to: false) }
         mutedUntil = change.mutedUntil ?? mutedUntil
         notifiesMentionsOnly = change.notifiesMentionsOnly ?? notifiesMentionsOnly
@@ -74,6 +77,8 @@ extension ChatSettings {
         guard max(mutedUntil, other.mutedUntil) <= now else {
             return min(mutedUntil, other.mutedUntil) > now
         }
+        // Neither mutes the chat now. Compare the settings without those that do not affect the
+        // count.
         var rest = other
         (rest.mutedUntil, rest.isPinned) = (mutedUntil, isPinned)
         rest.notifiesMentionsOnly = notifiesMentionsOnly

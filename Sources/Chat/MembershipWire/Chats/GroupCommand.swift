@@ -13,9 +13,10 @@ public struct GroupCommand: Hashable, Sendable {
         /// `key` is the caller's `Idempotency-Key`; empty for none.
         case createInvite(Invite, key: Bytes)
         case revokeInvite(InviteSecret)
+        /// The actor joins with an invite.
         case join(InviteSecret)
-        /// Like the `MembershipCommand`s of these names, which have neither `isByKey` nor
-        /// `importTime`.
+        /// Adds a user, or changes a member's role. This case and the next are like the
+        /// `MembershipCommand`s of the same names, which have neither `isByKey` nor `importTime`.
         case setMember(UserID, role: ChatRole?)
         case removeMember(UserID)
         /// Deletes the group chat. A server key can also delete a direct chat.

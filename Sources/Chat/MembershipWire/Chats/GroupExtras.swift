@@ -38,8 +38,8 @@ public struct GroupExtras: Sendable {
     public var settings = GroupSettings()
     /// When each of the banned users was banned. None of them is a member.
     public var bans = UserTimes()
-    /// When each silence ends, for ordinary members and for users who have left while they were
-    /// silenced.
+    /// A silence forbids a member to write. This table says when each silence ends, for ordinary
+    /// members and for users who have left while they were silenced.
     public var silences = UserTimes()
     /// The oldest first. Invites that have expired or are used up stay until the next invite is
     /// created.
@@ -68,6 +68,7 @@ public struct GroupExtras: Sendable {
         if let author { authors.append(Author(user: author, invite: invite.secret)) }
     }
 
+    /// Whether a server key that manages all chats has created this invite.
     public func isByKey(_ secret: InviteSecret) -> Bool {
         authors.contains { $0.user == Self.keyAuthor && $0.invite == secret }
     }

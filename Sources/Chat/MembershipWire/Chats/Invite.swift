@@ -23,6 +23,7 @@ public struct InviteTerms: Hashable, Sendable {
         self.expires = expires
     }
 
+    /// Whether the invite still works: it is neither used up nor expired.
     public func hold(at now: WallTime) -> Bool { uses != 0 && expires.map { now < $0 } ?? true }
 }
 

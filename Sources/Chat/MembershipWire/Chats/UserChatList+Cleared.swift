@@ -1,6 +1,8 @@
 public import Base
 public import ChatTypes
 
+// Reads the user's personal settings of chats. `settings` lists the chats that have any, and
+// `values` has their settings in the same order.
 extension UserChatList {
     public func settings(of chat: ChatID) -> ChatSettings {
         settings.firstIndex(of: chat).map { values[$0] } ?? ChatSettings()
@@ -13,7 +15,8 @@ extension UserChatList {
         }
     }
 
-    /// The chats that the user has cleared, ascending.
+    /// The chats whose old messages the user has cleared, which hides them from this user only;
+    /// ascending.
     public var cleared: [ClearedChat] {
         zip(settings, values).filter { $1.hiddenThrough > .zero }.map {
             ClearedChat(chat: $0, through: $1.hiddenThrough)

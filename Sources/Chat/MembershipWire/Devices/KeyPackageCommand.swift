@@ -3,8 +3,9 @@ public import Base
 /// Stores or gives out MLS key packages, with which members add a device to an end-to-end encrypted
 /// chat. The cluster does not parse them.
 public enum KeyPackageCommand: Hashable, Sendable {
-    /// Adds packages for the log-in's device. If `lastResort` is nil, the stored package of last
-    /// resort stays.
+    /// Adds packages for the log-in's device. Each of `oneTime` is given out once. The package of
+    /// last resort is given out when no one-time package can be. If `lastResort` is nil, the stored
+    /// one stays.
     case store(
         of: UserID, by: LogInID, oneTime: [Bytes], lastResort: Bytes?,
         KeyPackageLabel = KeyPackageLabel())
@@ -35,6 +36,7 @@ public struct KeyPackageLabel: Hashable, Sendable, ByteCodable {
 
 /// Asks for one package of each device of some users.
 public struct KeyPackageClaim: Hashable, Sendable {
+    /// The user who asks.
     public var claimant: Viewer
     /// The claimant's own device, for which no package is returned.
     public let device: DeviceID

@@ -88,6 +88,7 @@ public struct FilteringRecipient: Hashable, Sendable, ByteCodable {
     func encodeWithPartitions(into writer: inout ByteWriter) {
         writer.write(self, requests == RequestedChats() ? nil : requests)
         writer.writeVarint(count: partitions.count)
+        // If the list has all partitions, the count is enough.
         guard partitions.count < Limits.partitionsCount else { return }
         var lowest: UInt16 = 0
         for partition in partitions {
@@ -117,7 +118,7 @@ public struct FilteringRecipient: Hashable, Sendable, ByteCodable {
 
 /// The open chat requests to a user. All lists are ascending, and no chat is in two of them.
 public struct RequestedChats: Hashable, Sendable, ByteCodable {
-    /// The chat requests that cause one notification.
+    /// The chat requests that cause one notification each.
     public var ringing: [ChatID]
     /// The chat requests that cause no notification.
     public var silent: [ChatID]

@@ -1,7 +1,8 @@
 public import Base
 public import ChatTypes
 
-/// Where push notifications for a device go. A push service or the operator's hook understands it.
+/// Where push notifications for a device go: a provider, such as `apns`, and the device's token
+/// there. A push service or the operator's server interprets the token.
 public struct PushTarget: Hashable, Sendable {
     public var provider: String
     public var token: String
@@ -38,7 +39,8 @@ public struct PushTarget: Hashable, Sendable {
     public var identity: PushIdentity {
         let provider = Bytes(provider)
         if provider.equals("apns") {
-            // Hexadecimal digits, which apps write in either case.
+            // The token has hexadecimal digits, which apps write in either case. Turn `A` to `Z`
+            // into lower case.
             let lower = token.utf8.map { (0x41...0x5A).contains($0) ? $0 | 0x20 : $0 }
             return PushIdentity(provider: provider, address: Bytes(lower))
         }
@@ -69,8 +71,8 @@ public struct PushIdentity: Hashable, Sendable {
 
 extension PushTarget: ByteCodable {
     /// In a target with options, this value comes first, where other targets have the provider's
-    /// length. The usual `additionTag` would be ambiguous: old logs contain refused commands whose
-    /// provider's length equals that tag.
+    /// length. `additionTag`, the byte that usually announces a newer field, would be ambiguous:
+    /// old logs contain refused commands whose provider's length equals that tag.
     private static let optionsMark = UInt32.max
 
     public func encode(into writer: inout ByteWriter) {

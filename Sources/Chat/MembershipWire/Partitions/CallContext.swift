@@ -1,8 +1,9 @@
 public import Base
 
-/// What a call has learned from other groups before its command is applied.
+/// What a call has learned from other membership groups before its command is applied. A state
+/// machine cannot ask another group, so this goes into the log with the command.
 public struct CallContext: Hashable, Sendable {
-    /// Ascending by user.
+    /// What the command must know of users in other groups, ascending by user.
     public var facts: [UserFacts] = []
     /// Set if another partition has redirected the command to this one.
     public var referral: Referral?

@@ -24,6 +24,7 @@ public struct CrossPartitionBatch: Hashable, Sendable {
         self.commands = commands
     }
 
+    /// The number of the last command; 0 if there is none.
     public var last: UInt64 { commands.last?.number ?? 0 }
 }
 

@@ -22,20 +22,23 @@ public enum PartitionCommand: Hashable, Sendable {
     /// These accounts are deleted, so they must no longer count towards the limit of the list.
     case makeRoom(in: LimitedList, deleted: [UserID])
 
-    /// Whether a second execution would change nothing.
+    /// Whether a node may send the command again when its outcome is unknown.
     var isRepeatable: Bool {
         if case .informed(let command, _) = self { command.isRepeatable } else { true }
     }
 }
 
-/// A reply that tells an `AccountCall` how to go on.
+/// A reply that tells an `AccountCall` how to go on. That type runs one call across the membership
+/// groups.
 public enum PartitionReply: Hashable, Sendable {
-    /// The command is applied. The caller gets the reply once the consequences are done.
+    /// The command is applied. The caller gets the reply once the consequences, the work that it
+    /// has started in other groups, are done.
     case after([Consequence], MembershipReply)
     /// Nothing has changed. The call must send the command to another partition.
     case referred(Referral)
-    /// Nothing has changed, and the call must start again. Its `UserFacts` were missing or
-    /// outdated, or another call has reserved the command's unique key.
+    /// Nothing has changed, and the call must start again. The facts that it had read about users
+    /// of other groups (`UserFacts`) were missing or outdated, or another call has reserved the
+    /// command's unique key.
     case again
     /// There is no result yet. This partition has reserved the command's unique key, such as an
     /// external id, and has forwarded the command to the partition that must execute it. That

@@ -2,10 +2,14 @@ public import Base
 
 /// A question that exists because a cluster can have several membership groups.
 public enum PartitionQuery: Hashable, Sendable {
+    /// Asks for the group's present timeline.
     case timeline
+    /// Asks what a command in another membership group must know about these users.
     case facts([UserQuestion])
-    /// Asks which of these consequences are not done yet, and what further work they have caused.
+    /// Asks which of these consequences are not done yet, and what further work they have caused. A
+    /// consequence is work that a command has started, such as a cross-partition command.
     case progress([Consequence])
+    /// Asks for the ids of the user's chats.
     case chats(of: UserID)
     /// Asks for the oldest of these chats that is a group chat with exactly these members. The
     /// members are ascending.
@@ -26,7 +30,8 @@ public enum PartitionAnswer: Hashable, Sendable {
     /// The call must ask this query instead.
     case instead(MembershipQuery)
     case facts([UserFacts])
-    /// `reply` is the result of a command that was forwarded after the reply `claimed`.
+    /// `reply` is the result of a command that was forwarded to another partition (see
+    /// `PartitionReply.claimed`). `left` is the work that is not done yet.
     case progress(left: [Consequence], reply: MembershipReply?)
     case chats([ChatID])
     case group(FoundChat?)

@@ -1,17 +1,17 @@
 public import Base
 public import ChatTypes
 
-/// A command that voids all tokens, or repairs the state after a loss of log entries. It is refused
-/// until the group has a `Timeline`.
+/// A command that invalidates all tokens, or repairs the state after a loss of log entries. It is
+/// refused until the group has a `Timeline`.
 public enum TimelineCommand: Hashable, Sendable {
     /// Invalidates all tokens of all users, by beginning another `TokenEpoch`. Server keys stay
     /// valid.
     case voidTokens
-    /// Puts a repair of each chat into the outbox. The digests describe the chats as their message
-    /// group has them.
+    /// Puts the members and settings of each of these chats into the outbox, to replace those in
+    /// the chat's message group. The digests describe the chats as their message group has them.
     case repair([ChatDigest])
-    /// Records that the repair after a loss is done for the named group: the reconciliation if that
-    /// is a message group, or the resynchronisation if it is a membership group. The timeline is
+    /// Records that this group agrees with the named group again after a loss: a message group has
+    /// the same members of chats, or a membership group was sent all facts again. The timeline is
     /// that of the named group.
     case agree(ReplicaGroupID, Timeline)
 }

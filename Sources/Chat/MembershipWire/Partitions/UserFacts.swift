@@ -1,6 +1,6 @@
 public import Base
 
-/// Asks what `sender` may do to `user`.
+/// Asks what `sender` may do to `user`, such as begin a chat.
 public struct UserQuestion: Hashable, Sendable, ByteCodable {
     public let user: UserID
     public let sender: UserID
@@ -20,12 +20,16 @@ public struct UserQuestion: Hashable, Sendable, ByteCodable {
 /// The answer to a `UserQuestion`. A command carries one for each user of another membership group,
 /// so all replicas decide by the same facts. The facts are not locked, and may have changed since.
 public struct UserFacts: Hashable, Sendable, ByteCodable {
+    /// The facts that are true or false.
     public struct Marks: OptionSet, Hashable, Sendable, ByteCodable {
         public static let exists = Marks(rawValue: 1)
+        /// The account exists and is not deleted.
         public static let living = Marks(rawValue: 2)
+        /// The user has blocked the sender.
         public static let blocking = Marks(rawValue: 4)
         /// The user has declined the direct chat with the sender.
         public static let declinedChat = Marks(rawValue: 8)
+        /// This flag and the next two say that the user has reached a limit.
         public static let fullOfChats = Marks(rawValue: 16)
         public static let fullOfFriends = Marks(rawValue: 32)
         public static let fullOfFriendRequests = Marks(rawValue: 64)
@@ -40,12 +44,14 @@ public struct UserFacts: Hashable, Sendable, ByteCodable {
     /// these facts. It lets the deciding group notice that they may be outdated.
     public let lastCommandNumber: UInt64
     public var marks: Marks = []
+    /// Whether a chat from the sender would be a chat request.
     public var needsConsent = false
     /// Why the user's privacy settings or limits forbid a chat request from the sender; nil if they
     /// allow it.
     public var refusalOfRequest: MembershipRefusal?
-    /// When the user declined the sender. The deciding group judges whether that still counts,
-    /// because log time in the user's group stands still while it gets no commands.
+    /// When the user declined a request of the sender, who may then not ask again for a day. The
+    /// deciding group judges whether that day is over, because log time in the user's group stands
+    /// still while it gets no commands.
     public var declined: WallTime?
 
     public init(_ user: UserID, lastCommandNumber: UInt64) {

@@ -16,6 +16,7 @@ public enum PrivacyCommand: Hashable, Sendable {
     case decline(ChatID, by: UserID)
     /// Declines all chat requests and the friend request of one sender.
     case declineAll(of: UserID, by: UserID)
+    /// Changes the user's privacy settings.
     case choose(PrivacyChange, by: UserID)
 
     /// The plain command that does the same but makes no chat request; nil if there is none.
@@ -38,8 +39,9 @@ public struct AnsweredChat: Hashable, Sendable {
 
     public var chat: ChatID
     public var user: UserID
-    /// The chat's version when the member wrote or read. If the member has since left and was added
-    /// again, a late retry must not accept the new chat request.
+    /// The chat's version, which counts its changes of members and settings, when the member wrote
+    /// or read. If the member has since left and was added again, a late retry must not accept the
+    /// new chat request.
     public var membersVersion: UInt64
 
     public init(chat: ChatID, user: UserID, membersVersion: UInt64) {

@@ -2,14 +2,16 @@ public import Base
 
 /// A question about what one user may learn of others.
 public enum PrivacyQuery: Hashable, Sendable {
+    /// Asks for the user's privacy settings.
     case choices(of: UserID)
-    /// Answered like the plain query, with what the viewer may see.
+    /// Answered like `ProfileQuery.plain`, but only with what the viewer may see.
     case profiles(ProfileQuery, for: Viewer)
     /// No longer supported: leaders refuse it. The case remains so that its tag is not used again.
     case directory(String, position: UInt64, for: Viewer)
     /// Asks, for each receipt or signal, which users of its audience must not get it.
     case withheld([SignOfLife])
-    /// Asks in which of these pairs `by` hides from `user` that `by` is offline.
+    /// A sender is told which recipients of a message are offline. This asks in which of these
+    /// pairs the recipient `by` hides that from the sender `user`.
     case absencesHidden(among: [UserBlock])
     /// The members of a chat who have blocked a user.
     case blockers(of: UserID, in: ChatID)
@@ -19,8 +21,8 @@ public enum PrivacyQuery: Hashable, Sendable {
     case contacts(of: UserID)
     /// Asks which of the listed users `directoryByWords` would find, in the same order.
     case directoryMatches(String, among: [UserID], for: Viewer)
-    /// Searches some accounts from `position` on. Each word of the text must begin a word of the
-    /// account's name or display name.
+    /// Searches the directory of users, a limited number of accounts from `position` on. Each word
+    /// of the text must begin a word of the account's name or display name.
     case directoryByWords(String, position: UInt64, for: Viewer)
     /// Answered with the sender if this friend request is open, and otherwise with no user.
     case friendRequest(from: UserID, to: UserID)
@@ -33,8 +35,10 @@ public enum ProfileQuery: Hashable, Sendable {
     case account(name: String)
     case user(UserID)
     case profiles([UserID])
+    /// Short profiles, without `about` and `data`.
     case people([UserID])
 
+    /// The same query without a viewer, whose answer hides nothing.
     public var plain: MembershipQuery {
         switch self {
         case .account(let name): .account(name: name)
@@ -65,13 +69,15 @@ public struct Viewer: Hashable, Sendable {
 public struct SignOfLife: Hashable, Sendable {
     public enum Kind: UInt8, Hashable, Sendable, ByteCodable {
         case receipt = 0
-        /// Includes typing indicators.
+        /// A typing indicator, or a value that one member's app sends to the others without storing
+        /// it.
         case signal = 1
     }
 
     public var kind: Kind
     public var user: UserID
     public var chat: ChatID
+    /// The users who would get it.
     public var audience: [UserID]
 
     public init(_ kind: Kind, of user: UserID, in chat: ChatID, to audience: [UserID]) {

@@ -57,6 +57,8 @@ public enum RequestBound: UInt8, Hashable, Sendable, ByteCodable {
 /// One user's privacy settings, and the senders who have recently made a chat request or friend
 /// request, or were declined.
 public struct UserPrivacy: Hashable, Sendable {
+    /// How long a declined sender may not ask again. All other times in this type count equally
+    /// long.
     private static let declinedMilliseconds: UInt64 = 24 * 3_600_000
     /// The most declined senders that are remembered, which is more than the requests that can wait
     /// for one user. A further sender replaces the oldest.
@@ -65,6 +67,7 @@ public struct UserPrivacy: Hashable, Sendable {
     private static let askedMaximum = 200
 
     public var choices = PrivacyChoices()
+    /// When the user last declined each sender.
     private var declined = UserTimes()
     /// When each sender last made a chat request that notified the user. For a friend, it is the
     /// time of the last addition to a group chat.
@@ -122,6 +125,7 @@ public struct UserPrivacy: Hashable, Sendable {
         asked.all.filter { Self.counts($0.time, at: now) }.map(\.user)
     }
 
+    /// Forgets that the user has declined this sender.
     public mutating func admit(_ sender: UserID) { declined[sender] = nil }
 
     /// Whether `time` is less than a day from `now`. It may also be later than `now`, because log
@@ -146,8 +150,8 @@ extension UserTimes {
 
 extension UserPrivacy: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
-        // `write(addition:)` writes an optional value behind a tag. The choices begin with a
-        // `Reach`, whose byte never equals that tag, so the reader can tell the two apart.
+        // `write(addition:)` writes an optional value behind a tag. The first byte of `choices`
+        // never equals that tag, so the reader can tell the two apart.
         writer.write(addition: asked.isEmpty && askedForFriendship.isEmpty ? nil : asked)
         writer.write(addition: askedForFriendship.isEmpty ? nil : askedForFriendship)
         writer.write(choices, declined)
