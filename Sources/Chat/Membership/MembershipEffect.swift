@@ -9,13 +9,15 @@ public enum MembershipEffect: Hashable, Sendable {
     case outbox(MembershipChange)
     /// `chat` was added to the chat list of `user`, or removed from it.
     case listChanged(user: UserID, chat: ChatID, isAdded: Bool)
-    /// All devices of the user are told.
+    /// Something has changed for one user, such as a chat's muting. All of that user's devices are
+    /// told.
     case updated(UserID, UserUpdate)
     /// The recipient's devices should get a notification.
     case friendRequested(FriendRequest)
-    /// The badges of the user's devices may be wrong now.
+    /// The unread counts on the app icons of the user's devices may be wrong now.
     case countingChanged(CountingChange)
-    /// The user's connected log-ins are told, except the one that has caused it.
+    /// Something has happened that matters for the account's security, such as a new password. The
+    /// user's connected log-ins are told, except the one that has caused it.
     case accountChanged(UserID, AccountEvent, except: LogInID?)
     /// Tokens are invalid. All nodes must know it before the caller is answered.
     case revoked(Revocation)

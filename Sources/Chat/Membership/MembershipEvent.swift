@@ -4,18 +4,20 @@ public import MembershipWire
 
 /// What the leader of the membership group streams to other nodes.
 public enum MembershipEvent: Hashable, Sendable {
-    /// For the nodes on which the user has a socket. A change of a friendship or a block also goes
-    /// to the other user's nodes. That user is not told, but may lose the right to see the first
-    /// user's presence.
+    /// Something has changed for one user, such as a chat's muting. For the nodes on which the user
+    /// has a socket. A change of a friendship or a block also goes to the other user's nodes. That
+    /// user is not told, but may lose the right to see the first user's presence.
     case updated(UserID, UserUpdate)
     /// For every node.
     case revoked(Revocation)
-    /// For every node, which then reads the new token epoch with the revocations.
+    /// All tokens are invalid. For every node, which then reads the revocations again, and with
+    /// them the new token epoch, a number that each token's signature covers.
     case tokensVoided
     /// For the nodes on which one of the listed users has a socket. These nodes check again whether
     /// the listed users may see the presence of the user `of`.
     case audienceChanged(of: UserID, [UserID])
-    /// For the nodes on which the user has a socket.
+    /// An event that matters for the account's security, such as a new password. For the nodes on
+    /// which the user has a socket.
     case accountChanged(UserID, AccountEvent, except: LogInID?)
 
     /// Roughly the number of bytes that `encode(into:)` writes.

@@ -2,8 +2,9 @@ public import Base
 internal import ChatTypes
 public import MembershipWire
 
+// Answers queries; `MembershipQuery` describes each of them.
 extension MembershipMachine {
-    /// Like `answer`, but a search of the directory also extends `NameIndex`. The index changes no
+    /// Like `answer`, but a search for users by name also extends `NameIndex`. The index changes no
     /// result, but lets later searches finish in fewer queries.
     public mutating func serve(_ query: Bytes) -> MachineResponse {
         let decoded = Self.decode(query)
@@ -126,6 +127,7 @@ extension MembershipMachine {
     }
 
     private func updates(of index: Int, since: LogIndex) -> UserUpdateList {
+        // A log index from before a restore may belong to a lost entry, so the list is incomplete.
         let updates = since < restores.index ? nil : users[index].updates.after(since)
         return UserUpdateList(
             through: applied.index, updates ?? [], isComplete: updates != nil)
@@ -144,9 +146,9 @@ extension MembershipMachine {
         return users[index].isDeleted ? .refused(.notFound) : account(of: user(at: index))
     }
 
-    /// The response time must not reveal whether an address has an account. The query for a known
-    /// address is usually referred to the account's group, so the query for an unknown address is
-    /// referred to some group too.
+    /// Looks an account up by its confirmed e-mail address. The response time must not reveal
+    /// whether an address has an account. The query for a known address is usually redirected to
+    /// the account's group, so the query for an unknown address is redirected to some group too.
     private func account(at address: UniqueKey) -> MembershipAnswer {
         if let owner = owner(of: address) { return account(of: UserID(owner)) }
         let decoy = PartitionID.inAccounts(id: XXH64.hash(address.bytes))

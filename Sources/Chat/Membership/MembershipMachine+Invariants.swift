@@ -6,20 +6,22 @@ internal import MembershipWire
 //
 // - Each account is found by its id and its name, each chat by its id, and a direct chat by its
 //   pair of users. From format 3 on, each push token leads to the one device that has it.
-// - Each outside identity and each confirmed address leads to the one account that has it.
+// - Each outside identity (an id at an app or an identity provider) and each confirmed address
+//   leads to the one account that has it.
 // - `NameIndex` has exactly the present names of the accounts that it covers.
-// - The log-ins of a device have different generations, all below the next one.
+// - The log-ins of a device have different numbers (generations), all below the next one.
 // - A group chat has at most one owner, and a direct chat has two members.
 // - A deleted chat has no members and no external id.
 // - No member is banned, and no admin or owner is silenced.
 // - The list and the count of pending changes agree with the outboxes of the chats.
 // - Queued cross-partition commands are in the order of their numbers.
-// - A group with all partitions has no pointers and no queued commands. There, a user's chat list
-//   has exactly the chats in which the user is a member, and both users of a pair see the same
-//   relation.
+// - A group with all partitions has no pointers to owners of names in other groups, and no queued
+//   commands. There, a user's chat list has exactly the chats in which the user is a member, and
+//   both users of a pair see the same relation.
 extension MembershipMachine {
     /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
     public func checkInvariants() {
+        // Consequences are the work that a command's caller must wait for. `apply` hands them over.
         invariant(consequences.isEmpty, "a command has left consequences behind")
         for place in 0..<users.count { checkAccount(at: place) }
         for place in 0..<chats.count { checkChat(at: place) }
@@ -79,7 +81,8 @@ extension MembershipMachine {
     /// behind while cross-partition commands are on their way.
     private func checkUndividedState() {
         invariant(
-            pointers.rows.isEmpty && crossPartitionQueue.count == 0, "an undivided group has notes")
+            pointers.rows.isEmpty && crossPartitionQueue.count == 0,
+            "an undivided group has pointers or queued commands")
         var lists = [[ChatID]](repeating: [], count: users.count)
         for place in 0..<chats.count {
             for member in chats[place].members {

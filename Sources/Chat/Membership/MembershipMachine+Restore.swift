@@ -6,6 +6,7 @@ internal import MembershipWire
 // of names and of direct chats, the owners of push tokens, addresses and linked identities, the
 // chat lists, and the set of chats with pending changes.
 extension MembershipMachine {
+    /// - Parameter isFirst: whether the snapshot has only the fields of format 1.
     mutating func restoreUser(
         from reader: inout ByteReader, isFirst: Bool
     ) throws(DecodeFailure) {
@@ -25,6 +26,7 @@ extension MembershipMachine {
             guard reserve(name) else { return false }
         } else {
             guard state.name == AppState.name(of: user(at: users.count)) else { return false }
+            // A deleted account without a name of its own may have been erased.
             if state.isDeleted { erasuresCount += 1 }
         }
         users.append(state)
@@ -36,6 +38,7 @@ extension MembershipMachine {
     mutating func restoreChat(from reader: inout ByteReader) throws(DecodeFailure) {
         let id = nextChat
         let chat = try ChatRecord(from: &reader, chat: id)
+        // A group with only some of the partitions has its users' chat lists in the snapshot.
         for member in chat.members where !isDivided {
             guard let index = index(of: member.user) else {
                 throw .invalid(what: "\(member.user) in \(id)", offset: reader.offset)
@@ -68,6 +71,8 @@ extension MembershipMachine {
         forgetRevocations()
     }
 
+    /// Checks that each stored idempotency key names an existing chat and version, if that chat
+    /// belongs to this group.
     func checkCreations(_ reader: ByteReader) throws(DecodeFailure) {
         for index in 0..<users.count {
             for creation in users[index].creations where holds(creation.chat) {

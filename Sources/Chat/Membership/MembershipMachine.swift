@@ -41,13 +41,18 @@ public struct MembershipMachine: ReplicatedMachine {
     var chats = ChunkedArray<ChatRecord>()
     /// The id of the newest device.
     var devicesCreated: UInt64 = 0
+    /// What restores and recoveries have left in the state. It also maps ids to indexes.
     var restores = Restores()
+    /// Finds an account by its exact name.
     var names = LookupTable<AccountName>()
+    /// Serves searches for users by the words of their names.
     var nameIndex = NameIndex()
+    /// Finds the direct chat of two users.
     var directs = LookupTable<DirectPair>()
-    /// The users who have each push token. Empty until `restores.isUpgraded`.
+    /// The users who have each push token. Empty until the upgrade to format 3.
     var pushOwners = LookupTable<PushIdentity>()
-    /// The users who have each linked identity and each confirmed address.
+    /// The users who have each confirmed e-mail address and each linked identity, which is an id at
+    /// an app or an identity provider.
     var accessOwners = LookupTable<UniqueKey>()
     var apps = AppState()
     var revocations = RevocationLog()
@@ -59,9 +64,12 @@ public struct MembershipMachine: ReplicatedMachine {
     private(set) var latestTime = WallTime(milliseconds: .min)
     /// The version in which this state's snapshots are written.
     var version = MembershipSnapshot.firstVersion
+    /// The chats that have changes in the outbox. `outboxCount` is the number of these changes.
     var pendingChats = PendingChats()
     var outboxCount = 0
-    // These three stay empty in a group that has all partitions.
+    // These three stay empty in a group that has all partitions: the owners of unique keys (such as
+    // names) who are in other groups, the commands that wait for other groups, and what the
+    // commands from other groups have caused.
     var pointers = PointerTable()
     var crossPartitionQueue = CrossPartitionQueue()
     var trails = Trails()
@@ -105,6 +113,7 @@ public struct MembershipMachine: ReplicatedMachine {
         let isFirst = version == MembershipSnapshot.firstVersion
         if !isFirst { (accountsAge, latestTime) = (try reader.read(), try reader.read()) }
         try reader.expect(accountsAge < 1 << 62, "age of the accounts")
+        // The bytes that are left bound the reservation, in case the count is damaged.
         names.reserve(min(Int(usersCount), reader.left / 32))
         for _ in 0..<usersCount { try restoreUser(from: &reader, isFirst: isFirst) }
         restoreRevocations()
@@ -133,8 +142,9 @@ public struct MembershipMachine: ReplicatedMachine {
         if version != MembershipSnapshot.firstVersion {
             accountsAge += MembershipBounds.step(from: applied.time, to: position.time)
         }
-        // A group that has never had a command has just drawn its token epoch. After an upgrade,
-        // nodes may be serving clients already, so they must be told.
+        // A group that has never had a command has just drawn a new token epoch, which invalidates
+        // all earlier tokens. After an upgrade, nodes may be serving clients already, so they must
+        // be told.
         if applied.index == .zero, restores.timeline != nil { effects.append(.tokensVoided) }
         applied = AppliedPosition(
             index: max(applied.index, position.index), time: position.time)
@@ -218,8 +228,8 @@ public struct MembershipMachine: ReplicatedMachine {
         }
     }
 
-    /// Runs a command that may have a `uniqueKey`, once it is clear that no other group gives that
-    /// key away.
+    /// Runs a command that may need a `uniqueKey`, such as an app's id for a user, once it is clear
+    /// that no other group gives that key away.
     mutating func carryOut(
         keyed command: MembershipCommand, into effects: inout [MembershipEffect]
     ) -> MembershipReply {

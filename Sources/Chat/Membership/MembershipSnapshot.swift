@@ -5,12 +5,15 @@ struct MembershipSnapshot: MachineSnapshot {
     /// A state keeps this version, and so the bytes of format 1, until a command of a later format
     /// is applied.
     static let firstVersion: UInt8 = 1
+    /// The version that has the fields of format 2 and later.
     static let accountsVersion: UInt8 = 2
 
     let version: UInt8
     let apps: AppState
     let applied: AppliedPosition
+    /// The clock by which revocations expire, in milliseconds.
     let accountsAge: UInt64
+    /// No token was issued after this time.
     let latestTime: WallTime
     let devicesCreated: UInt64
     let users: ChunkedArray<UserState>

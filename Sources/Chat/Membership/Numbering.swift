@@ -32,6 +32,7 @@ struct Numbering: Sendable {
         table = Table(partitions: partitions, next: Self.firstID(from: next, in: partitions))
     }
 
+    /// The first id from `lowest` on that hashes to one of these partitions.
     static func firstID(from lowest: UInt64, in partitions: PartitionRange) -> UInt64 {
         guard partitions != .allPartitions else { return lowest }
         return (lowest...UInt64.max).first { partitions.contains(.inAccounts(id: $0)) } ?? .max
@@ -47,6 +48,7 @@ struct Numbering: Sendable {
         table?.next = Self.firstID(from: next + 1, in: partitions)
     }
 
+    /// Whether the table lists exactly this many ids. True if there is no table.
     func hasIDs(for count: Int) -> Bool { table.map { $0.ids.count == count } ?? true }
 
     func id(at place: Int) -> UInt64 {

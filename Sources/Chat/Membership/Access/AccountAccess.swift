@@ -7,23 +7,26 @@ internal import MembershipWire
 /// Tokens get stolen: they lie on laptops, in backups and in logs. The rule is that **a token alone
 /// is never enough to take over the account**. Its holder can read and write messages until the
 /// log-in is ended, but cannot add a way into the account that would outlast the log-in: a
-/// password, a recovery address, a second factor or an outside identity. These need **proof**,
-/// which is the password with a one-time code if the second factor is on, or a log-in that began a
-/// moment ago.
+/// password, a recovery address, a second factor or an outside identity (the user's id at an app or
+/// at an issuer, such as an OpenID Connect provider). These need **proof**, which is the password
+/// with a one-time code if the second factor is on, or a log-in that began a moment ago.
 ///
 /// The state machine decides this, not the node that has the request. A node's check would race
 /// with the end of the log-in, and two nodes could accept the same one-time code.
 struct AccountAccess: Hashable, Sendable {
-    /// An ID token that has opened a log-in, and has not expired.
+    /// An assertion that has opened a log-in, and has not expired. An assertion is a signed token
+    /// in which an app or an issuer names the user.
     struct UsedAssertion: Hashable, Sendable {
         let fingerprint: Bytes
         let expires: WallTime
         let logIn: LogInID
     }
 
-    /// `AccessStatus` explains `version`, `codesEnded` and `recovery`.
+    /// Rises with each event of which the user is told, such as a new password.
     var version: UInt64 = 0
+    /// A counter that each mailed code covers. Raising it invalidates all codes mailed so far.
     var codesEnded: UInt64 = 0
+    /// Where mailed codes and security notices go.
     var recovery: RecoveryAddress
     /// The log-in that has entered the unconfirmed address; nil if there is no such address or
     /// log-in.
@@ -44,7 +47,7 @@ struct AccountAccess: Hashable, Sendable {
 
     init(recovery: RecoveryAddress) { self.recovery = recovery }
 
-    /// The oldest first.
+    /// The account's outside identities, the oldest first.
     ///
     /// - Parameter first: the identity that has created the account; empty for none.
     func identities(after first: Bytes) -> [OutsideIdentity] {

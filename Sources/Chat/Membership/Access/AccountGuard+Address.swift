@@ -5,6 +5,8 @@ internal import MembershipWire
 // Changes the profile's `email` and, if the caller has proof such as the password, the recovery
 // address.
 
+// Changes the profile's `email` and, if the caller has proof such as the password, the recovery
+// address, to which codes for resetting the password are mailed.
 extension AccountGuard {
     /// A caller without proof changes only the profile's `email`, and not the recovery address.
     /// With `accounts.strict`, such a caller is refused.
@@ -29,6 +31,12 @@ extension AccountGuard {
         return nil
     }
 
+    /// Confirms the address `text`, after the user has entered the code that was mailed there.
+    ///
+    /// - Parameters:
+    ///   - codesEnded: the value of the account's counter when the node checked the code. The code
+    ///     is invalid if the counter has risen since.
+    ///   - own: the caller's log-in.
     mutating func confirm(_ text: String, _ codesEnded: UInt64, by own: LogInID?)
         -> MembershipRefusal?
     {
@@ -52,8 +60,9 @@ extension AccountGuard {
 
 extension RecoveryAddress {
     /// Adopts an address that was entered with proof. A confirmed address stays until the new one
-    /// is confirmed, so that a typing error does not lock the user out. A server key replaces the
-    /// address at once, because it may act for a user who has lost the mailbox.
+    /// is confirmed, so that a typing error does not lock the user out. An address from a server
+    /// key or the operator (`isVouched`) replaces it at once, because they may act for a user who
+    /// has lost the mailbox.
     fileprivate mutating func follow(_ entered: String, isVouched: Bool) {
         if isConfirmed(entered) || entered.utf8.elementsEqual(text.utf8) && !isVouched {
             next = ""

@@ -4,6 +4,12 @@ internal import MembershipWire
 
 // Makes a change whose proof is accepted, and ends the log-ins and codes that must not outlast it.
 
+// Makes a change to an account's password, address, second factor or outside identities, after the
+// caller's proof (such as the password) is accepted. It also ends the log-ins and mailed codes that
+// must not outlast the change.
+//
+// An outside identity is a user's id at an app's server or at an identity provider. It logs in with
+// a signed token, an assertion.
 extension AccountGuard {
     /// Makes the change, and returns nil unless it is refused.
     ///
@@ -30,6 +36,7 @@ extension AccountGuard {
             return isValid ? resetPassword(new) : .access(.codeEnded)
         case .removePassword:
             guard !hash.isEmpty else { return nil }
+            // Without the password, the user needs an outside identity to log in.
             guard !waysIn(for: caller).isEmpty else { return .access(.obstacle(.lastWayToLogIn)) }
             replacePassword(with: Bytes(), keeping: own)
         case .setEmail(let text): return setEmail(text, by: caller)

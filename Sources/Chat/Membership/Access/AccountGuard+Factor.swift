@@ -4,6 +4,8 @@ internal import MembershipWire
 
 // Turns the second factor on.
 
+// Turns the second factor on, in two steps: the account stores a new TOTP secret, and the user then
+// enters a valid code for it.
 extension AccountGuard {
     mutating func beginFactor(_ secret: Bytes) -> MembershipRefusal? {
         guard !hash.isEmpty else { return .access(.obstacle(.noPassword)) }
@@ -13,6 +15,8 @@ extension AccountGuard {
         return nil
     }
 
+    /// The second step. It stores the hashes of the recovery codes, and ends all log-ins except
+    /// `kept`.
     mutating func enableFactor(
         _ code: OneTimeCode, _ hashes: [Bytes], keeping kept: LogInID?
     )

@@ -4,6 +4,10 @@ internal import MembershipWire
 
 // Outside identities: logging in with one, and linking more of them to an account.
 
+// Logs in with an outside identity, and links further identities to an account.
+//
+// An outside identity is the user's id at an app's server or at an issuer, such as an OpenID
+// Connect provider. These vouch for the user with an assertion, which is a signed token.
 extension AccountGuard {
     private var identities: [OutsideIdentity] { access.identities(after: app.external) }
 
@@ -12,6 +16,7 @@ extension AccountGuard {
     /// server keys and the operator all identities count, since they know which of their ids work.
     func waysIn(for caller: Caller) -> [OutsideIdentity] {
         identities.filter {
+            // `firstIssuer` is set by a log-in with the identity that has created the account.
             caller == .trusted || access.firstIssuer != nil || $0.linked != nil || $0.isIssuers
         }
     }
@@ -32,6 +37,7 @@ extension AccountGuard {
             let wait = UInt32(clamping: end.milliseconds(since: now))
             return .refused(.access(.tooManyAssertions(milliseconds: wait)))
         }
+        // A retry is accepted only for a short time, and before the log-in's first refresh.
         guard let logIn = devices.logIn(id), logIn.serial == 0,
             now.milliseconds(since: logIn.began) <= AccessBounds.repeatedAssertionMilliseconds
         else { return .refused(.access(.assertionUsed)) }
@@ -55,6 +61,8 @@ extension AccountGuard {
 
     /// An app owns the profiles of its users. An issuer, such as an OpenID Connect provider, only
     /// suggests a name and a picture, which do not replace those that the user has chosen.
+    ///
+    /// - Parameter isFirst: whether the assertion is for the identity that has created the account.
     private mutating func takeProfile(of asserted: AssertedUser, isFirst: Bool) {
         var (name, avatar) = (asserted.user.profile.displayName, asserted.user.avatar)
         if !asserted.issuer.isEmpty {
@@ -67,6 +75,7 @@ extension AccountGuard {
             } else if !displayName.isEmpty, last != XXH64.hash(Bytes(displayName)) {
                 name = nil
             }
+            // A picture that is no web address is an upload, which the user has chosen.
             if !app.avatar.isEmpty, !app.avatar.array.starts(with: "https://".utf8) { avatar = nil }
         }
         if let name { displayName = name }
@@ -76,6 +85,10 @@ extension AccountGuard {
     // MARK: Linking
 
     /// Links an identity to the account. The caller has made sure that no other account has it.
+    ///
+    /// - Parameters:
+    ///   - same: an identity of the account that stands for the same person, if there is one.
+    ///   - own: the caller's log-in; nil for a server key or the operator.
     mutating func link(_ external: Bytes, of issuer: String, sameAs same: Bytes?, by own: LogInID?)
         -> MembershipRefusal?
     {
@@ -121,8 +134,9 @@ extension AssertedUser {
     }
 
     /// Whether the assertion was issued before `end`, when the user's log-ins were ended. It
-    /// compares whole seconds, as `iat` has no more. An `end` far in the future comes from a wrong
-    /// clock and is ignored, or it would lock the user out until that time.
+    /// compares whole seconds, because the token's time of issue (`iat`) has no fractions. An `end`
+    /// far in the future comes from a wrong clock and is ignored, or it would lock the user out
+    /// until that time.
     func isTooOld(for end: WallTime?, at now: WallTime) -> Bool {
         guard let issued, let end, end.milliseconds(since: now) < AccessBounds.freshMilliseconds
         else { return false }

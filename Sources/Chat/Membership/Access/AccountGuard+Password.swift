@@ -4,6 +4,8 @@ internal import MembershipWire
 
 // Sets, resets and removes the password.
 
+// Sets, resets and removes the password. `new` is the hash of the new password, and `kept` is the
+// log-in that stays valid; all others end.
 extension AccountGuard {
     mutating func setPassword(_ new: Bytes, keeping kept: LogInID?) -> MembershipRefusal? {
         guard (1...MembershipBounds.passwordHashBytesMaximum).contains(new.count) else {
@@ -13,8 +15,8 @@ extension AccountGuard {
         return nil
     }
 
-    /// The user may be recovering the account from a thief, so identities that a log-in has linked
-    /// recently are unlinked too.
+    /// The user may be recovering the account from a thief, so outside identities (ids at apps and
+    /// identity providers) that a log-in has linked recently are unlinked too.
     mutating func resetPassword(_ new: Bytes) -> MembershipRefusal? {
         if let refusal = setPassword(new, keeping: nil) { return refusal }
         access.linked.removeAll { [now] identity in
@@ -25,13 +27,14 @@ extension AccountGuard {
     }
 
     mutating func replacePassword(with new: Bytes, keeping kept: LogInID?) {
-        // Reset codes cover the hash, so they become invalid with it. A code that confirms an
-        // address stays valid only if no other log-in, which may be a thief's, has entered that
-        // address.
+        // The signature of a mailed reset code covers the password's hash, so the new hash
+        // invalidates it. A code that confirms an address stays valid only if no other log-in,
+        // which may be a thief's, has entered that address.
         hash = new.detached()
         let author = access.addressAuthor
         let isKept = kept.flatMap(devices.logIn) != nil
         if !isKept || author != nil && author != kept { endCodes() }
+        // Drop a second factor whose setup was begun but not finished.
         if access.factor?.isOn == false { access.factor = nil }
         announce(.password, except: kept)
         lockOut(except: kept)

@@ -11,6 +11,7 @@ internal import Settings
 /// For anything else, such as removing devices, it returns directives.
 struct AccountGuard: Sendable {
     enum Directive: Sendable {
+        /// Tells the user's connected log-ins of the event.
         case tell(AccountEvent, except: LogInID?)
         // Each of the following directives revokes tokens, and its result becomes the command's
         // reply.
@@ -26,13 +27,16 @@ struct AccountGuard: Sendable {
     private let isDisabled: Bool
 
     var access: AccountAccess
+    /// The password's hash.
     var hash: Bytes
     var email: String
     var displayName: String
-    /// `app.external` is the identity that has created the account, if that is still linked.
+    /// `app.external` is the user's id at the app or identity provider that has created the
+    /// account, if that id is still linked.
     var app: AppProfile
 
     var directives: [Directive] = []
+    /// What hooks and the user's mailbox are to be told.
     private(set) var notice: AccountNotice?
 
     init(of user: UserID, _ state: UserState, _ app: AppProfile, at now: WallTime) {
@@ -53,8 +57,8 @@ struct AccountGuard: Sendable {
         return (isOperator ? nil : refusal(of: proof.code)).map { .refused($0) } ?? .recorded
     }
 
-    /// Returns `recorded` if the log-in may begin, and `opened` for a retry that gets the log-in of
-    /// its first attempt.
+    /// Checks a log-in with an assertion, a signed token that names the user. Returns `recorded` if
+    /// the log-in may begin, and `opened` for a retry that gets the log-in of its first attempt.
     func admit(_ asserted: AssertedUser) -> MembershipReply {
         guard !isDisabled else { return .refused(.disabled) }
         guard !asserted.isTooOld(for: access.assertionsEnded, at: now) else {
@@ -132,6 +136,7 @@ extension AccountCommand.Change {
 }
 
 extension AccessChange {
+    /// `isStrict` is the setting `accounts.strict`, with which more changes need proof.
     fileprivate func needsProof(from caller: Caller) -> Bool {
         guard case .logIn(let own, _, let isStrict) = caller else { return false }
         switch self {
@@ -148,6 +153,7 @@ extension AccessChange {
         }
     }
 
+    /// Whether the change prepares a new means of logging in or of recovering the account.
     fileprivate var addsWayIn: Bool {
         switch self {
         case .confirmEmail, .beginFactor, .link: true

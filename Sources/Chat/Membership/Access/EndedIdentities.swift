@@ -1,7 +1,9 @@
 internal import Base
 internal import MembershipWire
 
-/// The outside identities of accounts that were deleted lately, as hashes.
+/// The outside identities of accounts that were deleted lately, as hashes. An outside identity is a
+/// user's id at an app or an identity provider, which vouches for the user with a signed token, an
+/// assertion.
 ///
 /// An identity without an account creates one at its next log-in. A stolen assertion from before
 /// the deletion must not do that: the thief would already be logged in to the account that the user
@@ -13,7 +15,7 @@ struct EndedIdentities: Sendable {
         let time: WallTime
     }
 
-    /// No assertion is valid for longer than a day and a minute.
+    /// How long a row is kept. No assertion is valid for longer than a day and a minute.
     private static let keptMilliseconds: Int64 = 25 * 3_600_000
     private static let countMaximum = 65_536
 
@@ -24,6 +26,7 @@ struct EndedIdentities: Sendable {
 
     var isEmpty: Bool { rows.isEmpty }
 
+    /// When the last account with this identity was deleted; nil if that is not recorded.
     func end(of key: UniqueKey) -> WallTime? {
         let hash = XXH64.hash(key.bytes)
         return rows.last { $0.hash == hash }?.time
@@ -35,6 +38,7 @@ struct EndedIdentities: Sendable {
         rows.append(Row(partition: key.partition, hash: XXH64.hash(key.bytes), time: now))
     }
 
+    /// What a successor with these partitions takes over in a split.
     func kept(by partitions: PartitionRange) -> EndedIdentities {
         var kept = self
         kept.rows.removeAll { !partitions.contains($0.partition) }

@@ -3,6 +3,12 @@ internal import MembershipWire
 
 // Finds the account of an `AccessCommand`, and carries out what its `AccountGuard` decides.
 
+// Runs the commands that log in to an account, or change who can log in. It finds the account, and
+// carries out what an `AccountGuard` decides.
+//
+// An identity is a user's id at an app or an identity provider, and an assertion is a signed token
+// with which that identity logs in. An `index` is a user's position in `users`. `living` returns
+// that position, or nil after a deletion.
 extension MembershipMachine {
     mutating func carryOut(
         _ command: AccessCommand, into effects: inout [MembershipEffect]
@@ -23,6 +29,7 @@ extension MembershipMachine {
             }
         case .assertion(let asserted, let device, let terms):
             guard asserted.isWithinBounds else { return .refused(.undecodable) }
+            // An assertion from before an account's deletion must not create a new account.
             let key = UniqueKey(.externalUser, asserted.user.external)
             guard
                 owner(of: key) != nil
@@ -37,6 +44,7 @@ extension MembershipMachine {
             return living(user).map { refresh($0, use, terms, into: &effects) }
                 ?? .refused(.notFound)
         case .change(let user, let change, let caller):
+            // The identity or address that the account gains must not belong to another user.
             if let key = change.uniqueKey {
                 guard owner(of: key) ?? user.rawValue == user.rawValue else {
                     return .refused(.nameTaken)
@@ -52,6 +60,8 @@ extension MembershipMachine {
         }
     }
 
+    /// Opens a log-in if `admit` returns `recorded`. Any other reply of `admit` is returned as it
+    /// is.
     private mutating func logIn(
         _ user: UserID, on device: DeviceID?, _ terms: LogInTerms,
         using asserted: AssertedUser? = nil, into effects: inout [MembershipEffect],
@@ -73,6 +83,8 @@ extension MembershipMachine {
         }
     }
 
+    /// Runs `body` with a guard for the account, stores what it has changed, and carries out its
+    /// directives.
     private mutating func decide(
         for index: Int, into effects: inout [MembershipEffect],
         _ body: (inout AccountGuard) -> MembershipReply

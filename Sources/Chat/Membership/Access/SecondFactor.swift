@@ -6,9 +6,9 @@ internal import Settings
 /// A TOTP secret with its recovery codes.
 ///
 /// Six digits can be guessed, so wrong codes are counted here, for the whole cluster. Only a caller
-/// with the right password gets this far. A new password does not reset the count, or the owner of
-/// the mailbox could guess without end. Recovery codes cannot be guessed and never wait, so a
-/// guesser cannot lock the user out.
+/// with the right password gets this far. A new password does not reset the count, or whoever can
+/// read the mailed reset codes could guess without end. Recovery codes cannot be guessed and are
+/// never delayed, so a guesser cannot lock the user out.
 struct SecondFactor: Hashable, Sendable {
     private let secret: Bytes
     /// False until the user has entered a valid code for the secret.

@@ -4,10 +4,11 @@ internal import MembershipWire
 /// Reads a page of the operator's list of accounts, the highest id first.
 struct AccountListing {
     /// The most work of one search, because other requests wait meanwhile. `NameWords` counts the
-    /// steps: about one for each account.
+    /// steps: about one for each account whose names it compares.
     private static let stepsMaximum = 16_384
 
     private let machine: MembershipMachine
+    /// The positions in `users` of the accounts with ids below the page's `end`.
     private let places: Range<Int>
     private let limit: Int
 

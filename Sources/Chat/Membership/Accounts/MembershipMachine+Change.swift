@@ -2,7 +2,12 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Changes of one account: the profile, personal settings of chats, own data, deletion.
+// Changes of one account: its devices, the profile, personal settings of chats, its deletion, and
+// "own data", a key-value store that only the user's devices can read.
+//
+// An `index` is a user's position in `users`. `enqueue` queues a cross-partition command if its
+// receiver is in another membership group. `send` does so too, and otherwise applies the command at
+// once.
 extension MembershipMachine {
     mutating func change(
         _ command: AccountCommand, into effects: inout [MembershipEffect]
@@ -90,12 +95,15 @@ extension MembershipMachine {
         if settings.mutedUntil != before.mutedUntil {
             tell(index, .muted(chat, until: settings.mutedUntil), into: &effects)
         }
+        // A change of the muting has its own update, above. Any other change sends all settings.
         var muted = before
         muted.mutedUntil = settings.mutedUntil
         if settings != muted { tell(index, .settings(chat, settings), into: &effects) }
+        // The user no longer hides the chat's old messages.
         if before.hiddenThrough > .zero, settings.hiddenThrough == .zero {
             keepForSync(.uncleared(chat), of: index)
         }
+        // The chat may now count differently towards the badge of unread messages.
         if !settings.counts(like: before, at: applied.time) {
             recount(.chat(chat), for: index, into: &effects)
         }
@@ -171,6 +179,7 @@ extension MembershipMachine {
         return revoke(index, into: &effects)
     }
 
+    /// Deletes the account, frees its name, and removes the copies of its messages from reports.
     private mutating func erase(
         _ index: Int, into effects: inout [MembershipEffect]
     ) -> MembershipReply {

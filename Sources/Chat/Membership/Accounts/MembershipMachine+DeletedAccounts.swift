@@ -1,6 +1,7 @@
 public import Base
 internal import Settings
 
+// Lists deleted accounts, and closes their direct chats.
 extension MembershipMachine {
     /// The deleted accounts among the next `limit` accounts, ascending. A deleted account keeps its
     /// record for ever.
@@ -14,11 +15,13 @@ extension MembershipMachine {
     }
 
     /// Withdraws the other member's right to write in each direct chat of a deleted account,
-    /// because nobody would read the messages.
+    /// because nobody would read the messages. `index` is the account's position in `users`.
     mutating func closeDirectChats(of index: Int, into effects: inout [MembershipEffect]) {
         if isPlanted(.deletedAccountReceives) { return }
         for partner in partners(of: index) {
             _ = passOnRight(of: partner, inChatWith: index, into: &effects)
+            // Tell the other member, so that the chat no longer counts towards their limit of
+            // chats.
             if format.has(.limitsWithoutDeletedAccounts) {
                 send(.peerDeleted(user(at: index), of: partner), into: &effects)
             }

@@ -9,6 +9,9 @@ public import MembershipWire
 // And deletions before format 6 told nobody. So a call that reaches a limit looks for deleted
 // accounts in the full list (`LimitReview`). Direct chats with such accounts, and chat requests
 // from them, become "exempt": they no longer count towards a limit.
+//
+// An `index` is a user's position in `users`. `living` returns that position, or nil after a
+// deletion.
 extension MembershipMachine {
     /// The most blocks or chat settings that one command removes, because each removal sends an
     /// update to the user's devices.
@@ -21,6 +24,7 @@ extension MembershipMachine {
             users[index].chats.count - users[index].exemptChats.count
             - MembershipBounds.chatsMaximum
         guard version != MembershipSnapshot.firstVersion, excess >= 0 else { return true }
+        // The list is at the limit, but the chat requests in it do not count.
         let user = users[index]
         return excess < user.settings.count { $0.value.request != nil && !user.isExempt($0.key) }
     }
@@ -81,7 +85,8 @@ extension MembershipMachine {
 
     // MARK: Making room
 
-    /// Changes only a list that is still full, so overlapping calls do not each remove blocks.
+    /// Keeps the `deleted` accounts from counting towards the list's limit. It changes only a list
+    /// that is still full, so overlapping calls do not each remove blocks.
     mutating func makeRoom(
         in list: LimitedList, deleted: Set<UserID>, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -157,6 +162,7 @@ extension MembershipCommand {
             if case .ban = command.change { return [.bans(in: command.chat)] }
             if case .silence = command.change { return [.silences(in: command.chat)] }
             return questions.map { .chats(of: $0.user) }
+        // `questions` names the users whom the command affects.
         case .createDirect, .createGroup, .setMember, .privacy:
             return questions.map { .chats(of: $0.user) }
         case .register, .openDevice, .removeMember, .delivered, .seen, .timeline, .answered,

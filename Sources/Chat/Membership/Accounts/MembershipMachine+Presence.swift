@@ -2,7 +2,8 @@ public import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// When users were seen last, and who may know.
+// Records when users were last online, and decides who may see that. An `index` is a user's
+// position in `users`.
 extension MembershipMachine {
     /// A new time replaces the stored one even if it is earlier, because the stored time may come
     /// from a clock that was ahead.
@@ -49,6 +50,7 @@ extension MembershipMachine {
         switch audience(of: index) {
         case .nobody: return false
         case .friends: return isFriend
+        // Contacts are friends, and users with a direct chat that is no unaccepted chat request.
         case .contacts:
             guard !isFriend else { return true }
             guard let direct = directChat(of: index, with: watcher) else { return false }

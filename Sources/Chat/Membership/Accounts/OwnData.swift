@@ -1,7 +1,7 @@
 internal import Base
 internal import MembershipWire
 
-/// Values that only the devices of one user can read.
+/// A small key-value store of one user, which only that user's devices can read.
 struct OwnData: Sendable {
     struct Value: Sendable {
         var version: UInt64

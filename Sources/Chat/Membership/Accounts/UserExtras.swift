@@ -4,18 +4,22 @@ internal import MembershipWire
 /// The parts of a `UserState` that many accounts never use. All such accounts share one value, so
 /// these parts cost them neither memory nor time when a node starts.
 struct UserExtras: Sendable {
+    /// The shared value. It is an array of one element, for the array's copy-on-write.
     static let unused = [UserExtras()]
     static let unusedBytes = UserExtras().encoded()
 
     var about = ""
     var status: UserStatus?
+    /// When tokens of the user were last revoked.
     var revoked: UserState.Revoked?
     var friends = FriendList()
     var settings: SortedMap<ChatID, ChatSettings> = SortedMap()
     /// The chats that count towards no limit, ascending: direct chats with deleted accounts, and
     /// chat requests from such accounts.
     var exemptChats: [ChatID] = []
+    /// Values that only the user's own devices can read.
     var data = OwnData()
+    /// The latest changes of which the user's devices must learn, for those that are offline.
     var updates = UserUpdates()
     /// `privacy` and `keyPackages` are encoded by `UserState`, not by this type.
     var privacy = UserPrivacy()

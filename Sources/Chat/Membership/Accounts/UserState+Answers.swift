@@ -56,6 +56,7 @@ extension PartitionID {
     /// the work and returns all partitions.
     static func all(of chats: [ChatID]) -> [PartitionID] {
         guard chats.count < Limits.partitionsCount else { return everyPartition }
+        // A bit set with one bit for each partition.
         var words = [UInt64](repeating: 0, count: Int(Limits.partitionsCount) / 64)
         for chat in chats {
             let partition = Int(PartitionID.of(chat: chat).rawValue)
@@ -80,6 +81,7 @@ extension UserState {
         var revocation = Revocation(
             user: user, index: revoked.index, newestDevice: newestDevice, valid: devices.valid,
             isDisabled: isDisabled || isDeleted, lastIssued: revoked.lastIssued)
+        // The valid log-ins that `valid` does not cover.
         revocation.living = devices.living
         return revocation
     }

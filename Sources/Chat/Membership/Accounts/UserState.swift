@@ -16,13 +16,15 @@ struct UserState: Sendable {
     /// When tokens of the user were revoked last.
     struct Revoked: Hashable, Sendable {
         let index: LogIndex
-        /// The value of `MembershipMachine.accountsAge` at the revocation.
+        /// The value of `MembershipMachine.accountsAge`, the clock by which revocations expire, at
+        /// the revocation.
         let at: UInt64
+        /// No revoked token was issued after this time.
         let lastIssued: WallTime
     }
 
     var name: String
-    /// Change it with `setDisplayName`, which keeps `NameIndex` complete.
+    /// Change it with `setDisplayName`, which also updates the index for searching users by name.
     var displayName: String
     var email: String
 
@@ -32,21 +34,23 @@ struct UserState: Sendable {
     var isDeleted = false
     /// Whether the user sends and gets `read` receipts.
     var sharesReads = true
-    /// See `LastSeen`.
+    /// When the user was last connected, in minutes since 1970; 0 if it is not known.
     var lastSeenMinute: UInt32 = 0
     var devices = DeviceList()
-    /// Only an `AccountGuard` changes it.
+    /// The recovery address, the second factor and linked identities. Only an `AccountGuard`
+    /// changes it.
     @OnHeap var access: AccountAccess?
-    /// An array of one element, for its copy-on-write: all users share the same value until they
-    /// change it.
+    /// The rarely used fields, which the subscript below exposes as if they were this type's own.
+    /// It is an array of one element, for its copy-on-write: all users share the same value until
+    /// they change it.
     private var extras = UserExtras.unused
-    /// Ascending.
+    /// The user's chat list, ascending.
     private(set) var chats: [ChatID] = []
     /// The user's direct chats that other membership groups store, by their other member.
     var directsElsewhere = DirectChats()
     /// How often `chats` has changed.
     private(set) var position: UInt64 = 0
-    /// In order of time.
+    /// The chats that the user has created with an idempotency key, in order of time.
     private(set) var creations: [Creation] = []
 
     init(name: String, displayName: String, email: String, hash: Bytes) {
@@ -99,6 +103,8 @@ struct UserState: Sendable {
         return index < chats.count && chats[index] == chat
     }
 
+    /// Whether the chat counts towards no limit, because its other member or the sender of its chat
+    /// request is a deleted account.
     func isExempt(_ chat: ChatID) -> Bool {
         let index = self.exemptChats.lowerBound(of: chat)
         return index < self.exemptChats.count && self.exemptChats[index] == chat
@@ -126,7 +132,7 @@ struct UserState: Sendable {
     /// The user's chats, without those for which `skips` is true, ascending.
     var boundedChats: [ChatID] { self.exemptChats.isEmpty ? chats : chats.filter { !skips($0) } }
 
-    /// The chat requests that count towards the `RequestBound`s.
+    /// The chat requests that count towards the limits of open requests (`RequestBound`).
     var openRequests: [ChatRequest] {
         self.settings.compactMap { chat, settings in
             settings.request?.isDeclined == false && !isExempt(chat) ? settings.request : nil
@@ -224,7 +230,8 @@ extension UserState {
     }
 
     /// Writes what only a group with some of the partitions stores. A group with all partitions
-    /// derives the chat list from its chats, and does not need the rest.
+    /// derives the chat list from its chats, and does not need the rest. `pushTicket` is the log
+    /// index at which a push token was registered.
     func encodeCopies(into writer: inout ByteWriter) {
         writer.write(chats, directsElsewhere)
         for place in devices.all.indices {

@@ -1,12 +1,15 @@
 internal import Base
 internal import MembershipWire
 
-/// The latest updates of a user, for devices that were offline.
+/// The latest changes of which only one user's devices must learn, such as a muted chat. They are
+/// kept for devices that were offline.
 struct UserUpdates: Sendable {
     private(set) var all: [(index: LogIndex, update: UserUpdate)] = []
     /// Updates up to this log index may have been dropped.
     private(set) var forgottenThrough = LogIndex.zero
 
+    /// The update replaces an earlier one about the same thing. Otherwise a full list drops its
+    /// oldest.
     mutating func add(_ update: UserUpdate, at index: LogIndex) {
         let subject = update.subject
         if let present = all.firstIndex(where: { $0.update.subject == subject }) {

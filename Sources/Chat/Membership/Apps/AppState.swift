@@ -21,21 +21,23 @@ struct AppState: Sendable {
 
     /// Whether an `AppCommand` was applied. Until then snapshots leave this state out.
     var isUsed = false
+    /// The external ids: an app's own ids for users and, below, for chats.
     var externalUsers = TextTable<UserID>.unique
     var externalChats = TextTable<ChatID>.unique
-    /// The external ids that chats had before the ids were freed. Hooks that are behind still need
-    /// them for these chats' last events.
+    /// The external ids that chats had before the ids were freed. Hooks, which send events to the
+    /// operator's servers, may be behind and still need them for these chats' last events.
     private var formerChatIDs = TextTable<ChatID>()
     var avatars = TextTable<UserID>()
-    /// The `json` of each `AppData` that is not empty.
+    /// The JSON objects that apps have stored for users (`AppData`), unless they are empty.
     private var userData = TextTable<UserID>()
-    /// Ascending. An account stays a bot when its keys are revoked.
+    /// The accounts of server keys, ascending. An account stays a bot when its keys are revoked.
     var bots: [UserID] = []
     /// The server keys, the oldest first. Some may be revoked already: a key is valid only while
     /// its bot has the key's device.
     var keys: [Key] = []
     var reports = ReportLog()
     var audit = AuditLog()
+    /// The external ids of accounts that were deleted lately.
     var endedIdentities = EndedIdentities()
 
     /// What the version byte of a snapshot says of this state.
@@ -58,8 +60,8 @@ struct AppState: Sendable {
         return profile
     }
 
-    /// The profile that clients see. If the account has no identity from its creation, the first
-    /// linked identity serves as `external`.
+    /// The profile that clients see. If the account has no external id from its creation, the first
+    /// id that was linked to it later serves as `external`.
     func profile(of user: UserID, _ state: UserState) -> AppProfile {
         var profile = profile(of: user)
         if profile.external.isEmpty, let linked = state.access?.linked.first {

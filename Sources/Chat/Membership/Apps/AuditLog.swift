@@ -2,14 +2,16 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-/// The latest audit entries of each kind of actor.
+/// The record of what operators, server keys and moderators have done. It keeps the latest entries
+/// of each of these kinds of actor.
 struct AuditLog: Sendable {
     /// One list for each kind of actor, indexed by its raw value, and ascending by number. A list
     /// may exceed the limit for a while, and only `latest` is shown. Old entries are removed in
     /// bulk, because each removal shifts the whole array.
     private var entries = [[AuditEntry]](repeating: [], count: AuditActor.allCases.count)
+    /// The number of the newest entry.
     private(set) var count: UInt64 = 0
-    /// The last batch of each node, without its entries.
+    /// The last batch of each node, without its entries. It serves to recognise a retry.
     private var batches: SortedMap<NodeID, AuditBatch> = SortedMap()
 
     init() {}

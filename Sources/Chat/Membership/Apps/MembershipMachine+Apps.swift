@@ -2,7 +2,11 @@ public import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Commands and queries of apps; accounts and chats under the app's own ids.
+// Commands and queries of apps' servers. An app can name a user or a chat by an id of its own, the
+// external id. An assertion is a signed token with which such a user logs in.
+//
+// Each external id hashes to a partition. `decides` says whether that partition is in this
+// membership group.
 extension MembershipMachine {
     mutating func carryOut(
         _ command: AppCommand, into effects: inout [MembershipEffect]
@@ -92,7 +96,8 @@ extension MembershipMachine {
         }
     }
 
-    /// The index in `users` of the account that has a name like `~17`.
+    /// The index in `users` of the account that has a name like `~17`. An account without a name of
+    /// its own is called `~` and its id.
     func index(unnamed name: String) -> Int? {
         guard let index = AppState.user(named: name).flatMap(index(of:)),
             users[index].name.utf8.elementsEqual(name.utf8)
@@ -120,6 +125,8 @@ extension MembershipMachine {
                 revokedAt: opened.revokedAt))
     }
 
+    /// Creates an account with this external id, or returns the one that has it. `name` and the
+    /// password's `hash` are both empty for an account without a password.
     mutating func create(_ new: AppUser, name: String, hash: Bytes) -> MembershipReply {
         guard Self.isValid(external: new.external) else {
             return .refused(.invalidField("external"))
@@ -177,6 +184,8 @@ extension MembershipMachine {
         guard let known = apps.externalChats.id(of: external), let index = index(of: known) else {
             return name(createUnnamed(new, into: &effects), external)
         }
+        // A chat has this external id already. It is returned, unless it has no members and the
+        // command asks to replace such a chat.
         guard chats[index].members.isEmpty, let group = new.replacement else {
             let isSame = chats[index].isSealed == (new.plain.creation?.isSealed ?? false)
             return isSame
@@ -191,6 +200,7 @@ extension MembershipMachine {
         return name(reply, external)
     }
 
+    /// Creates or finds the chat, without giving it an external id.
     private mutating func createUnnamed(
         _ new: AppChat, into effects: inout [MembershipEffect]
     ) -> MembershipReply {

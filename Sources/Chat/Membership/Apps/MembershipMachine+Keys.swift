@@ -2,7 +2,12 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Server keys. Each is a device of its bot, so whatever revokes tokens revokes keys as well.
+// Server keys. Each is a device of its bot, so whatever revokes tokens revokes keys as well. An
+// `index` is a user's position in `users`.
+//
+// With several membership groups, a command may be "referred": redirected to the partition that
+// must go on with it. `pointers` records the names and server keys whose owners are in other
+// groups.
 extension MembershipMachine {
     var validKeys: [AppState.Key] { apps.keys.filter { isValid($0.key) } }
 

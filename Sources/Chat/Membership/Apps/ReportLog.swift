@@ -2,10 +2,12 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-/// The latest reports, and how far each hook has accepted them.
+/// The latest reports, in which users tell the operator about other users or their messages. Hooks
+/// send the reports to the operator's servers, so this also records how far each hook has got.
 struct ReportLog: Sendable {
     private struct Position: Sendable {
         let hook: Bytes
+        /// The last report that the hook's server has accepted.
         let accepted: ReportID
     }
 
@@ -22,7 +24,8 @@ struct ReportLog: Sendable {
     /// Stores a report. If the user has made the same report within a day, it returns that report
     /// instead.
     ///
-    /// - Parameter skipped: a new report gets an id above this number.
+    /// - Parameter skipped: a new report gets an id above this number, which skips the ids that a
+    ///   recovery or a restore may have lost.
     mutating func add(
         _ report: Report, above skipped: UInt64, at now: WallTime, in format: ClusterFormat
     ) -> MembershipReply {
@@ -69,7 +72,8 @@ struct ReportLog: Sendable {
         }
     }
 
-    /// Positions only move forward.
+    /// Records that the hook's server has accepted all reports up to `report`. Positions only move
+    /// forward.
     mutating func move(_ hook: Bytes, through report: ReportID) -> MembershipReply {
         guard hook.count <= AppBounds.hookNameBytesMaximum, report <= newest else {
             return .refused(.invalidField("hook"))

@@ -4,6 +4,7 @@ internal import Base
 /// take no memory here.
 struct TextTable<ID: Identifier & ByteCodable>: Sendable {
     private var rows = ChunkedArray<(id: ID, text: Bytes)>()
+    /// An index from ids to rows.
     private var ids = LookupTable<ID>()
     /// An index from texts to rows. Nil unless the table is `unique`.
     private var texts: LookupTable<Bytes>?
@@ -76,6 +77,7 @@ struct TextTable<ID: Identifier & ByteCodable>: Sendable {
     /// - Parameter next: the first id that is not given yet.
     mutating func restore(from reader: inout ByteReader, below next: ID) throws(DecodeFailure) {
         let rowsCount = try reader.read(UInt32.self)
+        // A row has at least 12 bytes, so a damaged count cannot reserve too much memory.
         ids.reserve(min(Int(rowsCount), reader.left / 12))
         texts?.reserve(min(Int(rowsCount), reader.left / 12))
         for _ in 0..<rowsCount {

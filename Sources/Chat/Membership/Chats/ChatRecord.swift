@@ -3,15 +3,16 @@ internal import ChatTypes
 internal import MembershipWire
 internal import Settings
 
-/// The decided state of one chat: its members, and the changes that its message group has not
-/// applied yet.
+/// One chat as its membership group has decided it: its members, and the changes that its message
+/// group has not applied yet. The changes of a chat are numbered 1, 2, 3 and so on, and these
+/// numbers are its versions.
 struct ChatRecord: Sendable {
     struct Member: Sendable {
         let user: UserID
         var role: ChatRole
-        /// A copy of what the chat must know from an account in another membership group: the
-        /// member's own account or, in a direct chat, the other member's. If that account is in
-        /// this group, it is read instead.
+        /// Flags that the chat needs, such as "bot" or "may not write", copied from an account in
+        /// another membership group: the member's own account or, in a direct chat, the other
+        /// member's. If that account is in this group, it is read instead.
         var marks: MemberMarks = []
         /// The version of the change that added the member.
         let joinVersion: UInt64
@@ -48,8 +49,9 @@ struct ChatRecord: Sendable {
         self.title = title
     }
 
-    /// Writing this property creates the extras. Commands of format 1 must not do that, because
-    /// nodes of that format cannot read them.
+    /// Settings, bans, silences and invites, which many chats never use. Writing this property
+    /// creates the extras. Commands of format 1 must not do that, because nodes of that format
+    /// cannot read them.
     var extras: GroupExtras {
         get { storedExtras?.read { $0 } ?? GroupExtras() }
         _modify {
@@ -184,9 +186,9 @@ struct ChatRecord: Sendable {
         extras.endInvites(of: user)
     }
 
-    /// The member who becomes owner when the owner has left. Only the members with the highest
-    /// `standing` are candidates. Among them it is the admin who joined first or, without admins,
-    /// the member who joined first.
+    /// The member who becomes owner when the owner has left. `standing` rates how well a member can
+    /// act as owner, and only the members with the highest rating are candidates. Among them it is
+    /// the admin who joined first or, without admins, the member who joined first.
     func successorIndex(by standing: (Member) -> Int) -> Int? {
         let ranks = members.map { (-standing($0), -Int($0.role.rawValue), $0.joinVersion) }
         return members.indices.min { ranks[$0] < ranks[$1] }

@@ -2,6 +2,12 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
+// Creates direct chats and group chats. In this file, `asking` says whether the new chat is a chat
+// request to members who are not the actor's friends.
+//
+// With several membership groups, a command may be "referred": redirected to the partition that
+// must go on with it. `context.referral` is set if that has happened, and the reply `again` tells
+// the caller to start anew. `holds` says whether this group stores a user or chat.
 extension MembershipMachine {
     /// Creates the direct chat of two users, or returns the one that they have.
     ///
@@ -23,6 +29,7 @@ extension MembershipMachine {
         chat.addMember(pair.smaller, role: .member)
         chat.addMember(pair.larger, role: .member)
         guard isLiving(other) else { return .refused(.notFound) }
+        // The other user may have blocked the actor since the call read that user's account.
         guard !mayMissBlock(in: pair) else { return .partition(.again) }
         // The blocker cannot start a chat either, because the blocked user could write in it before
         // the right to write is withdrawn.
@@ -53,8 +60,8 @@ extension MembershipMachine {
         return chat.map { .partition(.referred(Referral(id: $0.rawValue))) }
     }
 
-    /// Creates a group chat, or returns the one that an earlier attempt created or that `reuses`
-    /// finds.
+    /// Creates a group chat, or returns the one that an earlier attempt created or, with `reuses`,
+    /// an existing one with exactly the same members.
     mutating func createGroup(
         _ group: CreateGroup, for app: AppChat? = nil, asking: Bool = false,
         into effects: inout [MembershipEffect]
@@ -103,6 +110,7 @@ extension MembershipMachine {
         return hasRoom ? nil : .refused(.limitReached)
     }
 
+    /// The reply to a creation whose chat `first` was found or made before.
     private func reply(with first: FoundChat, to group: CreateGroup) -> MembershipReply {
         guard holds(first.chat) else { return .partition(.referred(Referral(first))) }
         guard let index = living(first.chat) else { return .refused(.notFound) }
@@ -110,6 +118,7 @@ extension MembershipMachine {
         return chats[index].reply(version: first.version, isNew: first.isNew)
     }
 
+    /// Records which chat to return for a retry with this idempotency key.
     mutating func remember(_ found: FoundChat, under key: Bytes, for user: UserID) {
         guard let index = index(of: user), users[index].creation(under: key) == nil,
             !holds(found.chat) || self.index(of: found.chat) != nil
@@ -162,6 +171,7 @@ extension MembershipMachine {
         guard let smallest = index(of: members[0]) else {
             return .referred(to: .inAccounts(members[0]))
         }
+        // The chat is in the chat list of every member, so the shortest list suffices.
         let own = members.compactMap(index(of:))
         let shortest = own.min { users[$0].chats.count < users[$1].chats.count } ?? smallest
         oldest = group(among: users[shortest].chats, of: members, isSealed: wanted.isSealed).map(
@@ -216,6 +226,7 @@ extension MembershipMachine {
         restores.chats.advance()
         chats.append(chat)
         if let data = app?.storedData { chats[index].extras.settings.data = data }
+        // The action has its own field for `isSealed`, so its settings leave that out.
         var settings = chats[index].extras.settings
         settings.isSealed = false
         let action = MembershipChange.Action.create(

@@ -2,6 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
+// Deletes chats. An `index` is a chat's position in `chats`. The cross-partition command `unlist`
+// removes a chat from a member's chat list.
 extension MembershipMachine {
     /// The chat's index in `chats`; nil if this group does not have it, or it is deleted.
     func living(_ chat: ChatID) -> Int? {

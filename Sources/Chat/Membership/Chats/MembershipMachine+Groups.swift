@@ -2,7 +2,9 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Settings of group chats, silences and bans.
+// Settings of group chats, bans, and silences, which forbid a member to write until some time.
+//
+// An `index` is a chat's position in `chats`. `decide` puts a change into the chat's outbox.
 extension MembershipMachine {
     mutating func change(
         _ command: GroupCommand, into effects: inout [MembershipEffect]
@@ -49,14 +51,15 @@ extension MembershipMachine {
     private func maySetExpiry(_ user: UserID, inDirect index: Int) -> Bool {
         let chat = chats[index]
         guard chat.kind == .direct, chat.memberIndex(of: user) != nil else { return false }
+        // The mark `unheard` says that the other member does not accept this member's messages.
         return !chat.members.contains {
             ($0.user == user || format.has(.mutualExpiry))
                 && marks(of: $0, in: chat).contains(.unheard)
         }
     }
 
-    /// Values that stay the same add no change to the outbox. The reply names the chat's latest
-    /// change.
+    /// Changes the title or the settings. Values that stay the same add no change to the outbox.
+    /// The reply names the chat's latest change.
     private mutating func edit(
         _ index: Int, _ edit: GroupEdit, by actor: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -105,6 +108,7 @@ extension MembershipMachine {
         return chats[index].reply(version: chats[index].members[member].roleVersion, isNew: false)
     }
 
+    /// Returns whether the chat can store a silence for this user.
     private mutating func makeRoomForSilence(of user: UserID, in index: Int) -> Bool {
         guard chats[index].extras.silences.count >= GroupExtras.silencesMaximum else { return true }
         let (record, now) = (chats[index], applied.time)

@@ -2,7 +2,9 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
+// Creates, revokes and uses the invites of group chats. An `index` is a chat's position in `chats`.
 extension MembershipMachine {
+    /// - Parameter key: the caller's idempotency key; empty for none.
     mutating func create(
         _ invite: Invite, under key: Bytes, in index: Int, by actor: ChatActor
     ) -> MembershipReply {
@@ -16,12 +18,15 @@ extension MembershipMachine {
             guard first.invite.terms == invite.terms else { return .refused(.keyConflict) }
             return .invited(first.invite.secret)
         }
+        // An invite that is used up or has expired already is refused.
         guard invite.terms.hold(at: now) else {
             return .refused(.invalidField(invite.terms.uses == 0 ? "uses" : "expires"))
         }
         guard extras.invites.count < GroupExtras.invitesMaximum,
             key.isEmpty || extras.creations.count < MembershipBounds.idempotencyKeysMaximum
         else { return .refused(.limitReached) }
+        // The author is recorded so that the invite ends when the author is banned, removed or
+        // demoted. Format 2 records none.
         chats[index].extras.add(
             invite,
             by: actor.isKey ? GroupExtras.keyAuthor : format.has(.inviteAuthors) ? user : nil)
@@ -63,6 +68,8 @@ extension MembershipMachine {
         return reply
     }
 
+    /// Answers with all working invites, for an admin. If the query has a secret, it answers with a
+    /// preview of the group chat instead.
     func invites(_ query: InviteQuery) -> MembershipAnswer {
         guard let index = living(query.chat) else { return .refused(.notFound) }
         let (record, now) = (chats[index], max(applied.time, query.time))

@@ -4,11 +4,16 @@ internal import MembershipWire
 
 // A chat's partition decides who its members are. Cross-partition commands then update the members'
 // chat lists.
+//
+// `enqueue` queues a cross-partition command if its receiver is in another membership group. `send`
+// does so too, and otherwise applies the command at once. `tell` sends an update to the user's
+// devices. `directsElsewhere` has a user's direct chats that other groups store.
 extension MembershipMachine {
     /// Adds a chat to a user's chat list.
     /// - Parameters:
     ///   - peer: the other member of a direct chat.
-    ///   - sender: if it is set and `needsConsent` holds for it, the chat becomes a chat request.
+    ///   - sender: if it is set, the chat becomes a chat request, unless the user is the sender,
+    ///     the sender's friend or a bot.
     mutating func list(
         _ chat: ChatID, for user: UserID, peer: UserID?, sender: UserID?,
         into effects: inout [MembershipEffect]
@@ -116,6 +121,7 @@ extension MembershipMachine {
 
     // MARK: Marks: whether a member is a bot, is disabled or may not write
 
+    /// The marks of the user at this position in `users`.
     func marks(of index: Int) -> MemberMarks {
         let disabled: MemberMarks = users[index].isDisabled ? .disabled : []
         return apps.isBot(user(at: index)) ? disabled.union(.bot) : disabled
@@ -129,9 +135,11 @@ extension MembershipMachine {
             return index(of: member.user).map(marks(of:)) ?? member.marks
         }
         guard let giver = index(of: peer) else { return member.marks }
+        // `unheard` means that the other member does not accept this member's messages.
         return takesMessages(giver, of: member.user, in: record.chat) ? [] : .unheard
     }
 
+    /// Sends the user's marks to the user's chats in other membership groups.
     mutating func tellChatsElsewhere(of index: Int) {
         guard isDivided else { return }
         let (user, marks) = (user(at: index), marks(of: index))

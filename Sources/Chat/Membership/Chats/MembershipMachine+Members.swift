@@ -3,6 +3,10 @@ internal import ChatTypes
 internal import MembershipWire
 internal import Settings
 
+// Adds and removes the members of group chats, and changes their roles.
+//
+// An `index` is a chat's position in `chats`. `decide` puts a change into the chat's outbox. The
+// cross-partition commands `list` and `unlist` add the chat to a member's chat list, and remove it.
 extension MembershipMachine {
     /// How a user who is not a member yet is added: directly, as a chat request, or not at all.
     enum Adding { case atOnce, asking, never }
@@ -47,6 +51,7 @@ extension MembershipMachine {
     ) -> MembershipReply {
         switch (chats[index].role(of: actor), role) {
         case (.owner, .member), (.owner, .admin), (.admin, .member): break
+        // Only somebody who is a member already can become the owner.
         case (.owner, .owner): return .refused(.notMember)
         case (.admin, _), (.member, _), (nil, _): return .refused(.notAllowed)
         }
@@ -60,7 +65,8 @@ extension MembershipMachine {
         return admit(joining, to: index, by: actor.user, asking: asking, into: &effects)
     }
 
-    /// Adds a user who may join, if there is room.
+    /// Adds a user who may join, if there is room. With `asking`, the chat becomes a chat request
+    /// to a user who is not the actor's friend.
     mutating func admit(
         _ joining: ChatMember, to index: Int, by actor: UserID, asking: Bool = false,
         into effects: inout [MembershipEffect]

@@ -3,10 +3,14 @@ internal import MembershipWire
 
 // How the log-ins of a device begin, are refreshed and end.
 //
-// Commands from before format 4 have no `LogInTerms`. On a device without a `LogInList`, they
-// follow the old rules, because nodes of earlier releases apply them too. On a device with a list,
-// they use the list. That happens when a node sends such a command before it has heard that the
-// upgrade is finished.
+// Tokens name their log-in by a number, its generation. Since format 4 each log-in has its own
+// generation, and is in the device's `LogInList`. Earlier log-ins share `generation`, and only the
+// `chain` of their refresh tokens tells them apart.
+//
+// Commands from before format 4 have no `LogInTerms` (the client's address and the age limit). On a
+// device without a `LogInList`, they follow the old rules, because nodes of earlier releases apply
+// them too. On a device with a list, they use the list. That happens when a node sends such a
+// command before it has heard that the upgrade is finished.
 
 extension Device {
     enum Outcome: Sendable {
@@ -17,11 +21,13 @@ extension Device {
         case ended([UInt32])
     }
 
+    /// - Parameter isNew: whether this log-in has created the device.
     mutating func logIn(isNew: Bool, _ terms: LogInTerms?, at now: WallTime) -> Outcome {
         guard terms != nil || logIns != nil else {
             return .opened(generation: generation, serial: 0, hasEvicted: false)
         }
         var list = isNew ? LogInList(from: 0, hasShared: false) : listedLogIns
+        // Generations keep up with the clock, so that none is given again after a recovery.
         if !isNew { list.catchUp(with: now) }
         var logIn = LogIn(generation: list.next, began: now)
         logIn.authenticated = min(now, terms?.authenticated ?? now)
@@ -97,6 +103,8 @@ extension Device {
     mutating func end(_ generations: [UInt32], at now: WallTime) {
         if generations.contains(generation), hasSharedLogIns { endSharedLogIns() }
         logIns?.all.removeAll { generations.contains($0.generation) }
+        // Generations follow the clock in seconds. Move the next one past the present second, so
+        // that the revocation also covers log-ins that a recovery has lost.
         logIns?.catchUp(with: WallTime(milliseconds: now.milliseconds &+ 1_000))
     }
 

@@ -26,8 +26,8 @@ struct Device: Sendable {
     let id: DeviceID
     /// A name given by an operator, or empty.
     var label: String
-    /// The generation that all log-ins from before format 4 share. Tokens of earlier generations
-    /// are revoked.
+    /// Tokens name their log-in by a number, its generation. This is the generation that all
+    /// log-ins from before format 4 share. Tokens of earlier generations are revoked.
     private(set) var generation: UInt32 = 0
     /// The day of the last log-in or refresh, in days since 1970; 0 if it is not known.
     var lastSeenDay: UInt32 = 0

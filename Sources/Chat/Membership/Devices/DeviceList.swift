@@ -37,6 +37,7 @@ struct DeviceList: Sendable {
         move(place)
     }
 
+    /// Moves the device to the end, as the most recently used.
     private mutating func move(_ place: Int) { all.append(all.remove(at: place)) }
 
     mutating func update<Result>(_ place: Int, _ body: (inout Device) -> Result) -> Result {
@@ -58,8 +59,8 @@ struct DeviceList: Sendable {
         }
     }
 
-    /// The generations of the device's log-ins that have not ended. Empty if the user has no such
-    /// device.
+    /// The generations (the numbers by which tokens name a log-in) of the device's log-ins that
+    /// have not ended. Empty if the user has no such device.
     func generations(of device: DeviceID) -> [UInt32] {
         index(of: device).map { all[$0].generations } ?? []
     }
@@ -79,9 +80,9 @@ struct DeviceList: Sendable {
         }
     }
 
-    /// Ends all log-ins after `voidTokens`, so that lists no longer show them. Devices without a
-    /// `LogInList` stay as they are, because nodes of earlier releases apply that command too, and
-    /// must reach the same state.
+    /// Ends all log-ins after the command `voidTokens` has invalidated all tokens, so that lists no
+    /// longer show them. Devices without a `LogInList` stay as they are, because nodes of earlier
+    /// releases apply that command too, and must reach the same state.
     mutating func endListedLogIns() {
         for place in all.indices where all[place].logIns != nil {
             all[place].endSharedLogIns()
@@ -121,6 +122,7 @@ struct DeviceList: Sendable {
 }
 
 extension DeviceList {
+    /// Writes the fields that format 1 has. `encodeRest` writes the others.
     func encodeFirst(into writer: inout ByteWriter) {
         writer.write(UInt32(all.count))
         for device in all { device.encodeFirst(into: &writer) }
@@ -146,6 +148,8 @@ extension DeviceList {
 extension DeviceList {
     /// Whether the device, or the log-in that registered its push token, has expired.
     func hasPushExpired(of device: Device, at now: WallTime) -> Bool {
+        // The registrar is another device of the user that has registered the token for this
+        // device.
         let registrar = device.registrar.flatMap(index(of:)).map { all[$0] }
         let owner = device.logIns?.pushGeneration.flatMap {
             logIn(LogInID(device: device.registrar ?? device.id, generation: $0))

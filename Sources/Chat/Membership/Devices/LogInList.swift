@@ -15,7 +15,8 @@ struct LogIn: Sendable {
     private(set) var ends: WallTime?
     /// The serial number of the refresh token that is valid now. 0 until the first refresh.
     var serial: UInt32 = 0
-    /// The `RefreshChain` that this log-in continues, if it began before format 4.
+    /// The id of the series of refresh tokens (`RefreshChain`) that this log-in continues, if it
+    /// began before format 4.
     var chain: UInt64?
 
     init(generation: UInt32, began: WallTime) {
@@ -32,8 +33,10 @@ struct LogIn: Sendable {
 
     func hasEnded(at now: WallTime) -> Bool { ends.map { $0 <= now } ?? false }
 
-    /// - Parameter terms: nil for a command of an earlier format, which changes neither `ip` nor
-    ///   `ends`.
+    /// Records a log-in or a refresh.
+    ///
+    /// - Parameter terms: the client's address and the age limit; nil for a command of an earlier
+    ///   format, which changes neither `ip` nor `ends`.
     mutating func use(on terms: LogInTerms?, at now: WallTime) {
         used = now
         guard let terms else { return }
@@ -59,9 +62,11 @@ struct LogInList: Sendable {
     /// Whether the log-ins from before format 4, which share `Device.generation`, are still valid.
     var hasShared: Bool
     /// The generation of the log-in that has registered this device's push token. That log-in is on
-    /// `Device.registrar`, if it is set. Nil for a log-in from before format 4.
+    /// this device or, if `Device.registrar` is set, on that other device. Nil for a log-in from
+    /// before format 4.
     var pushGeneration: UInt32?
-    /// The log-in that has stored all of the device's key packages; nil if several may have.
+    /// The generation of the log-in that has stored all of the device's MLS key packages; nil if
+    /// several may have.
     var packagesGeneration: UInt32?
 
     init(from next: UInt32, hasShared: Bool) { (self.next, self.hasShared) = (next, hasShared) }

@@ -1,7 +1,8 @@
 internal import Base
 internal import MembershipWire
 
-// Devices, and the revocation of tokens.
+// Describes and removes devices, sets passwords, and revokes tokens. An `index` is a user's
+// position in `users`.
 extension MembershipMachine {
     mutating func describe(
         _ device: DeviceID, _ client: ClientDescription, of index: Int
@@ -14,6 +15,8 @@ extension MembershipMachine {
         return .recorded
     }
 
+    /// Stores the new password's hash, and removes all devices except `kept`. If `replacing` is
+    /// given, it must identify the present hash.
     mutating func setPassword(
         _ index: Int, _ hash: Bytes, _ replacing: PasswordMark?, _ kept: DeviceID?,
         into effects: inout [MembershipEffect]
@@ -56,7 +59,8 @@ extension MembershipMachine {
         return .revoked(at: applied.index)
     }
 
-    /// Drops revocations of tokens that have expired.
+    /// Drops revocations of tokens that have expired. Both log time and `accountsAge`, a clock that
+    /// leaves out large jumps, must say so.
     mutating func forgetRevocations() {
         let (age, now, users, ids) = (accountsAge, applied.time, users, restores.users)
         revocations.removeFirst { logIndex, user in
@@ -85,6 +89,8 @@ extension MembershipMachine {
                 return .revocations(through: entry.index, isDone: false, found)
             }
         }
+        // The last page also carries the token epoch, unless that is `first`. Each token's
+        // signature covers the epoch, so a new one invalidates all tokens.
         return restores.tokenEpoch == .first
             ? .revocations(through: applied.index, isDone: true, found)
             : .lastRevocations(through: applied.index, restores.tokenEpoch, found)

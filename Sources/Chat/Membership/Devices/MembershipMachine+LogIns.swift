@@ -4,8 +4,15 @@ internal import Settings
 
 // Carries out what a `Device` decides about its log-ins.
 
+// Opens, refreshes and ends log-ins, as the `Device` decides.
+//
+// An `index` is a user's position in `users`, and a `place` is a position among that user's
+// devices. Tokens name their log-in by a number, its generation. `terms` has the client's address
+// and the age limit, and is nil in commands from before format 4.
 extension MembershipMachine {
-    /// The command of formats 2 and 3. It has no room for a one-time code.
+    /// A log-in with a password, as formats 2 and 3 send it. `mark` identifies the hash that the
+    /// node has checked. The command cannot carry a one-time code, so it is refused if the second
+    /// factor is on.
     mutating func logIn(
         _ index: Int, _ device: DeviceID?, _ mark: PasswordMark,
         into effects: inout [MembershipEffect]
@@ -68,6 +75,8 @@ extension MembershipMachine {
 
     /// Completes a log-in or a refresh, and marks the device as the most recently used. Nil unless
     /// `outcome` is `opened`.
+    ///
+    /// - Parameter isRevoking: whether another device was evicted, whose tokens must be revoked.
     private mutating func use(
         _ place: Int, of index: Int, for outcome: Device.Outcome, isRevoking: Bool,
         into effects: inout [MembershipEffect]
@@ -103,6 +112,7 @@ extension MembershipMachine {
         let kept = own.flatMap { users[index].devices.logIn($0) == nil ? nil : $0 }
         removeDevices(of: index, except: kept?.device)
         if let kept {
+            // The kept device is the only one left, so its place is 0.
             let others = users[index].devices.generations(of: kept.device)
             end(others.filter { $0 != kept.generation }, at: 0, of: index)
         }

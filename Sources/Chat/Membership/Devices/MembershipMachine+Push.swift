@@ -4,6 +4,14 @@ internal import MembershipWire
 
 // Push tokens. From format 3 on, each token belongs to one device, and is removed when the log-in
 // that registered it ends.
+//
+// An `index` is a user's position in `users`, and a `place` is a position among that user's
+// devices. A token's `identity` is its normal form.
+//
+// With several membership groups (`isDivided`), each token hashes to a partition, which keeps a
+// pointer to an owner in another group. The pointer's `ticket` is the log index of the
+// registration. `enqueue` queues a cross-partition command only if its receiver is in another
+// membership group.
 extension MembershipMachine {
     /// - Parameter logIn: the caller's log-in; nil for a server key that acts on behalf of the
     ///   user.
@@ -19,6 +27,7 @@ extension MembershipMachine {
         // The log-in may have ended since a node checked its token.
         if let logIn, !users[index].devices.accepts(logIn) { return .refused(.tokenRevoked) }
         if let target { takeFromOwner(target.identity) }
+        // The registrar is recorded only if one device registers a token for another.
         let registrar = logIn?.device == device ? nil : logIn?.device
         // A server key has no log-in, so the push token is tied to the device's most recently used
         // log-in.
@@ -36,6 +45,8 @@ extension MembershipMachine {
         return .recorded
     }
 
+    /// Removes a token that the push service has rejected, unless the device has registered another
+    /// token or other options since.
     mutating func dropPush(
         _ device: DeviceID, _ target: PushTarget, of index: Int
     ) -> MembershipReply {
@@ -78,6 +89,7 @@ extension MembershipMachine {
 
     /// The device's push token, unless its log-in has expired.
     func push(of device: Device, among devices: DeviceList, at now: WallTime) -> PushTarget? {
+        // Before the upgrade to format 3, push tokens did not expire.
         guard restores.isUpgraded else { return device.push }
         return devices.hasPushExpired(of: device, at: now) ? nil : device.push
     }
@@ -177,6 +189,8 @@ extension MembershipMachine {
         changeDevices(of: index) { $0.update(place) { $0.setPush(nil, by: nil) } }
     }
 
+    /// The user and the device that have this token. `counts` gets an index and a place, and can
+    /// rule devices out.
     func owner(
         of identity: PushIdentity, where counts: (Int, Int) -> Bool = { _, _ in true }
     ) -> (index: Int, place: Int)? {

@@ -1,7 +1,10 @@
 internal import Base
 internal import MembershipWire
 
+// Tells the senders of push notifications how users want to be notified.
 extension MembershipMachine {
+    /// For each of these users who has push notifications: the devices and settings, and what must
+    /// not notify or count as unread, such as blocked senders.
     func filteringRecipients(among wanted: [UserID], at now: WallTime) -> [FilteringRecipient] {
         wanted.prefix(PushRecipient.usersMaximum).compactMap { user in
             guard let recipient = pushRecipient(user, at: now), let index = index(of: user) else {
@@ -15,7 +18,7 @@ extension MembershipMachine {
     }
 
     /// Asks for the unread badge on the user's devices to be recalculated, if any of them has push
-    /// notifications.
+    /// notifications. `index` is the user's position in `users`.
     func recount(
         _ subject: CountingChange.Subject, for index: Int, into effects: inout [MembershipEffect]
     ) {

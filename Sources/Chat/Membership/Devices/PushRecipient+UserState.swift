@@ -45,6 +45,7 @@ extension RequestedChats {
         }
         for (chat, own) in user.settings {
             guard let request = own.request, !request.isDeclined else { continue }
+            // `ringing` lists the chat requests that cause a notification.
             if request.isSilent { silent.append(chat) } else { ringing.append(chat) }
         }
     }

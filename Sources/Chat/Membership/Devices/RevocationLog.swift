@@ -4,6 +4,8 @@ internal import Base
 /// so snapshots do not contain it.
 struct RevocationLog: Sendable {
     private var entries: [(index: LogIndex, user: UserID)] = []
+    /// The entries before this position count as removed. They are dropped in bulk, because each
+    /// removal would shift the whole array.
     private var front = 0
 
     /// The log index of the last revocation; 0 if there is none.

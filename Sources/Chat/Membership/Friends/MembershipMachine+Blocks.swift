@@ -7,6 +7,9 @@ internal import MembershipWire
 // the smaller id, and from there to their direct chat. The pair's partition also creates direct
 // chats. So a block and a new chat are ordered by one log, and the later of the two sees the
 // earlier.
+//
+// An `index` is a user's position in `users`. `send` applies a cross-partition command at once, or
+// queues it for another membership group. `tell` sends an update to the user's devices.
 extension MembershipMachine {
     /// Blocks `other`, who can then no longer write in the direct chat of the two. That takes
     /// effect when the chat's message group has applied the change.
@@ -58,6 +61,7 @@ extension MembershipMachine {
                 && (format.has(.closedChatsOfDeletedAccounts) || restores.isUpgraded))
     }
 
+    /// Whether `writer` may write in the direct chat with the user at `index`.
     func right(of writer: UserID, inChatWith index: Int, isNew: Bool) -> WritingRight {
         let mayWrite = takesMessages(index, of: writer, in: directChat(of: index, with: writer))
         return WritingRight(
@@ -73,6 +77,7 @@ extension MembershipMachine {
         send(.right(right(of: user, inChatWith: index, isNew: isNew)), into: &effects)
     }
 
+    /// Runs in the pair's partition: forwards the right to the pair's direct chat, if there is one.
     mutating func passOn(
         _ right: WritingRight, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -82,12 +87,14 @@ extension MembershipMachine {
         return send(.mayWrite(chat, right), into: &effects)
     }
 
+    /// Runs in the chat's partition: puts a changed right into the chat's outbox.
     mutating func enforce(
         _ right: WritingRight, in chat: ChatID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard let place = index(of: chat), chats[place].kind == .direct,
             let member = chats[place].memberIndex(of: right.writer)
         else { return .recorded }
+        // The mark `unheard` records that the member may not write.
         let marks: MemberMarks = right.mayWrite ? [] : .unheard
         if right.isNew || isDivided && chats[place].members[member].marks != marks {
             chats[place].setMarks(marks, at: member)
@@ -103,6 +110,8 @@ extension MembershipMachine {
 }
 
 extension MembershipMachine {
+    /// Whether the block exists. For a blocker in another membership group, this relies on the
+    /// facts that the command carries.
     func has(_ block: UserBlock) -> Bool {
         guard let index = index(of: block.by) else { return isTold(.blocking, of: block.by) }
         return users[index].friends.hasBlocked(block.user)

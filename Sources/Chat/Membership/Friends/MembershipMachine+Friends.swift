@@ -4,6 +4,9 @@ internal import MembershipWire
 
 // Friendships. For each pair of users, the partition of the user with the smaller id decides, in
 // that user's account. Cross-partition commands tell both users.
+//
+// `facts` reads what a user's account says about another user, such as a block or a reached limit.
+// For a user of another membership group, the command carries these facts.
 extension MembershipMachine {
     mutating func change(
         _ change: AccountCommand.Change, of user: UserID, with other: UserID,
@@ -38,6 +41,7 @@ extension MembershipMachine {
     private mutating func request(
         _ other: UserID, by user: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
+        // If a block may have come since the facts were read, the call must read them again.
         guard !mayMissBlock(in: DirectPair(user, other)) else { return .partition(.again) }
         let recipient = facts(of: other, about: user)
         let (own, theirs) = (facts(of: user, about: other).marks, recipient.marks)

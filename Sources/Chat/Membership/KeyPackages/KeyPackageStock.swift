@@ -3,7 +3,9 @@ internal import ChatTypes
 internal import MembershipWire
 internal import Settings
 
-/// The MLS key packages of one device in one cipher suite.
+/// The MLS key packages of one device in one cipher suite. Another user claims a package to add the
+/// device to an end-to-end encrypted chat. A one-time package is given out once, and the package of
+/// last resort whenever no one-time package can be.
 ///
 /// An expired package is skipped, but not deleted. So a clock that is ahead for a while destroys no
 /// packages.
@@ -28,8 +30,8 @@ struct KeyPackageStock: Hashable, Sendable {
     /// The oldest is the first.
     private var oneTime: [Package] = []
     private var lastResort: Package?
-    /// Claims by strangers must leave this many packages for contacts. It is half of what the
-    /// device had when it last added packages.
+    /// Claims by strangers must leave this many packages for contacts, who are friends or share an
+    /// accepted chat. It is half of what the device had when it last added packages.
     private var reservedCount: UInt8 = 0
     /// Hashes of the packages that have left `oneTime`, so that a retried upload cannot bring them
     /// back.

@@ -5,8 +5,12 @@ internal import Settings
 
 // MLS key packages: who may store and claim them, when they are dropped, and which end-to-end
 // encrypted chats are told that a device has come or gone.
+//
+// A user claims a package of a device to add that device to such a chat. An `index` is a user's
+// position in `users`.
 extension MembershipMachine {
     mutating func carryOut(_ command: KeyPackageCommand) -> MembershipReply {
+        // Snapshots of format 1 cannot hold key packages.
         version = MembershipSnapshot.accountsVersion
         switch command {
         case .store(let user, let logIn, let oneTime, let lastResort, let label):
@@ -55,7 +59,8 @@ extension MembershipMachine {
         return users[index].giveKeyPackages(of: owner, for: claim, as: standing, at: now)
     }
 
-    /// Nil if the claimant may not reach the user.
+    /// Whether the claimant is a contact or a stranger to the user; nil if the claimant may not
+    /// have the user's packages.
     private func standing(of claim: KeyPackageClaim, with index: Int) -> ClaimantStanding? {
         let claimant = claim.claimant.user
         guard claimant != user(at: index) else { return .contact }
@@ -103,6 +108,7 @@ extension MembershipMachine {
             }
             for chat in told { send(.devices(chat, of: user(at: index), change), into: &effects) }
             var all = users[index].keyPackages ?? UserKeyPackages()
+            // The notices are counted, because a user may cause only so many in an hour.
             all.addNotices(told.count, at: applied.time)
             users[index].keyPackages = all.isUnused ? nil : all
         }

@@ -2,8 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-/// How the user who claims key packages is related to their owner. Each standing has its own rate
-/// limit.
+/// How the user who claims (asks for) MLS key packages is related to their owner. Each standing has
+/// its own rate limit.
 enum ClaimantStanding: UInt8, Hashable, Sendable, ByteCodable {
     case stranger = 0
     /// The owner of the packages, a friend, or a member of a chat that the owner has accepted.
@@ -31,7 +31,8 @@ struct UserKeyPackages: Hashable, Sendable {
     /// The most claims in one hour by one claimant.
     private static let claimsMaximum = 5
 
-    /// The stocks of the devices that have stored packages, ascending by device and then by suite.
+    /// A stock has the packages of one device in one cipher suite. These are the stocks of the
+    /// devices that have stored packages, ascending by device and then by suite.
     private var stocks: [KeyPackageStock] = []
     private var claims: [Claim] = []
     private var notices: Notices?
@@ -87,6 +88,8 @@ struct UserKeyPackages: Hashable, Sendable {
         let others = stocks.filter { $0.device == device && $0.suite != label.suite }
         guard others.count < KeyPackageBounds.suitesMaximum else { return .invalidField("suite") }
         var stock = stock(of: device, in: label.suite)
+        // Filling an empty stock causes notices to the user's chats, so it is refused beyond their
+        // hourly limit.
         guard stock.canGive(at: now) || noticesCount(at: now) < KeyPackageBounds.noticesMaximum
         else { return .limitReached }
         // A package that is stored again under another suite must not be given twice.

@@ -2,7 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Key packages together with the devices that they belong to.
+// Stores and gives out the MLS key packages of a user's devices. Another user, the claimant, asks
+// for them to add these devices to an end-to-end encrypted chat.
 extension UserState {
     func canGiveKeyPackage(of device: DeviceID, in suite: UInt16?, at now: WallTime) -> Bool {
         self.keyPackages?.canGive(of: device, in: suite, at: now) == true
@@ -22,6 +23,8 @@ extension UserState {
             return .refused(refusal)
         }
         self.keyPackages = all
+        // Record whether this log-in has stored all of the device's packages. If so, they stay when
+        // another log-in of the device ends.
         if let place = devices.index(of: device) {
             devices.update(place) {
                 let isAlone = wasEmpty || $0.logIns?.packagesGeneration == logIn.generation
@@ -32,7 +35,9 @@ extension UserState {
     }
 
     /// How the claimant, who is a member of `chats`, is related to this user. Nil if the claimant
-    /// may not reach this user.
+    /// may not have this user's packages.
+    ///
+    /// - Parameter needsConsent: whether the user's privacy settings can refuse a stranger.
     func standing(
         of claim: KeyPackageClaim, in chats: [ChatID], needsConsent: Bool, at now: WallTime
     ) -> ClaimantStanding? {

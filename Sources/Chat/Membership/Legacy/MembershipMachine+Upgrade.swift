@@ -1,9 +1,11 @@
 internal import Base
 internal import MembershipWire
 
+// Converts the state of a group that was written before format 3.
 extension MembershipMachine {
     /// Applies the rules of format 3 to the earlier state, once.
     mutating func upgradeIfDue(into effects: inout [MembershipEffect]) {
+        // A group has a timeline from format 3 on.
         guard restores.timeline != nil, !restores.isUpgraded else { return }
         restores.isUpgraded = true
         closeDeleted(into: &effects)

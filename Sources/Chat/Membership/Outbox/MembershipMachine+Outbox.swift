@@ -3,6 +3,8 @@ public import ChatTypes
 internal import MembershipWire
 internal import Settings
 
+// The outbox. The changes of a chat are numbered by its version, and the leader sends them to the
+// chat's message group one at a time. An `index` is a chat's position in `chats`.
 extension MembershipMachine {
     /// The chats that have changes in the outbox, ascending.
     public var chatsInOutbox: [ChatID] { pendingChats.chats(after: ChatID(0), limit: .max) }
@@ -21,6 +23,7 @@ extension MembershipMachine {
         let isFirst = chats[index].pending.isEmpty
         let version = chats[index].decide(action, by: actor, importTime: importTime)
         outboxCount += 1
+        // With several membership groups, the caller is told to wait for this change.
         if isDivided { consequences.append(.change(chats[index].chat, version: version)) }
         if isFirst {
             pendingChats.insert(chats[index].chat)
@@ -55,7 +58,8 @@ extension MembershipMachine {
         return .recorded
     }
 
-    /// The reply to `awaitChanges`.
+    /// The reply to `awaitChanges`. Among the chats in this range, it finds the last one with a
+    /// pending change by this user, and names that chat's latest change.
     func lastPendingChange(by user: UserID, after first: ChatID, through last: ChatID)
         -> MembershipReply
     {

@@ -18,24 +18,28 @@ enum CrossPartitionCommand: Hashable, Sendable {
     /// Adds the chat to the user's chat list. `peer` is the other member of a direct chat. If
     /// `sender` is set, the chat may be a chat request.
     case list(ChatID, for: UserID, peer: UserID?, sender: UserID?)
+    /// Removes the chat from the user's chat list.
     case unlist(ChatID, for: UserID)
     /// The message group has applied the member's removal.
     case left(ChatID, by: UserID)
     /// The member has written or read, which accepts a chat request.
     case answered(ChatID, by: UserID)
+    /// The sender opens a direct chat that the user has declined, which is a new chat request.
     case askAgain(ChatID, of: UserID, sender: UserID)
 
     // From a user to a chat.
 
+    /// The user leaves a group chat, after declining it or because the account is deleted.
     case leave(ChatID, by: UserID)
-    /// Reports that the chat is in the user's chat list. The chat's group stores the marks, or
-    /// answers with `unlist` if the user is not a member.
+    /// Reports that the chat is in the user's chat list. The chat's group stores the marks (whether
+    /// the user is a bot or disabled), or answers with `unlist` if the user is not a member.
     case listed(ChatID, by: UserID, MemberMarks)
     /// The user's devices have changed. Chats that are not end-to-end encrypted ignore it.
     case devices(ChatID, of: UserID, DeviceChange)
 
     // From a user to a pair.
 
+    /// Says whether the other user may write in the pair's direct chat.
     case right(WritingRight)
     /// Ends a friendship or a friend request. With `declined`, it ends only a friend request that
     /// the second user has sent to the first.
@@ -45,8 +49,11 @@ enum CrossPartitionCommand: Hashable, Sendable {
 
     // From a pair to its direct chat, or to one of its users.
 
+    /// Forwards `right` to the direct chat.
     case mayWrite(ChatID, WritingRight)
+    /// Tells the user `of` the state of the friendship; nil if there is none.
     case relation(of: UserID, with: UserID, FriendRelation?, FriendChange)
+    /// The user has declined a friend request of the sender.
     case declined(by: UserID, sender: UserID)
 
     // From the user or chat that has a key to the key's partition.
@@ -55,6 +62,7 @@ enum CrossPartitionCommand: Hashable, Sendable {
     case point(UniqueKey, Pointer)
     /// Takes a push token from its previous owner.
     case take(UniqueKey, Pointer)
+    /// The user or chat with this id gives up the key.
     case release(UniqueKey, by: UInt64)
     /// Moves an external id to a new chat in one step, so that no other creation finds it free in
     /// between. The old chat's partition sends it, so it arrives before any later `release` by that
@@ -62,7 +70,7 @@ enum CrossPartitionCommand: Hashable, Sendable {
     case move(UniqueKey, from: ChatID, to: ChatID)
     /// Frees a key that was reserved for a command, because that command has created nothing.
     case dropClaim(UniqueKey)
-    /// The account was deleted, see `EndedIdentities`.
+    /// The account that had this external id was deleted, see `EndedIdentities`.
     case identityEnded(UniqueKey, of: UserID)
 
     // From the partition of a key.
@@ -223,7 +231,7 @@ extension CrossPartitionCommand: ByteCodable {
         case 24: self = try reader.readCase(Self.peerDeleted)
         case 32: self = try reader.readCase(Self.devices)
         case 170: self = try reader.readCase(Self.move)
-        case let tag: throw reader.unknown("note", tag: tag)
+        case let tag: throw reader.unknown("cross-partition command", tag: tag)
         }
     }
 }

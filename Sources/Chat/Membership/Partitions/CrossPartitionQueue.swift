@@ -16,8 +16,8 @@ internal import MembershipWire
 /// continue their parent's numbers, and a split only divides the queues.
 struct CrossPartitionQueue: Sendable {
     private static let batchCommandsMaximum = 1_024
-    /// The size limit of a batch. A batch of a single command may be larger, because `claimed`
-    /// forwards a whole `MembershipCommand`.
+    /// The size limit of a batch. A batch of a single command may be larger, because
+    /// `CrossPartitionCommand.claimed` forwards a whole `MembershipCommand`.
     private static let batchBytes = 128 << 10
 
     /// One queue for each receiving partition. Each queue is ascending by number, and none is
@@ -97,11 +97,12 @@ struct CrossPartitionQueue: Sendable {
     /// What a successor with these partitions takes over: the waiting commands that its partitions
     /// have sent, the parent's last number, and all applied numbers.
     ///
-    /// A call may read facts from the parent, and bring its command to a successor. A block between
-    /// two of the parent's users may have come in between. Its cross-partition command was applied
-    /// at once and got no number, so `mayMissBlock` would not notice it. Therefore each successor
-    /// uses up one number, and records it as applied for each partition of its sibling. All facts
-    /// from the parent have a lower number, so the call reads them again.
+    /// A call may read facts about users, such as their blocks, from the parent, and bring its
+    /// command to a successor. A block between two of the parent's users may have come in between.
+    /// Its cross-partition command was applied at once and got no number, so `mayMissBlock` would
+    /// not notice it. Therefore each successor uses up one number, and records it as applied for
+    /// each partition of its sibling. All facts from the parent have a lower number, so the call
+    /// reads them again.
     func kept(by partitions: PartitionRange, of parent: PartitionRange) -> CrossPartitionQueue {
         var kept = CrossPartitionQueue()
         (kept.lastNumber, kept.applied) = (lastNumber &+ 1, applied)
@@ -166,12 +167,12 @@ extension CrossPartitionQueue: ByteCodable {
 extension CrossPartitionQueue {
     func checkInvariants() {
         let waiting = queues.values.reduce(0) { $0 + $1.count }
-        invariant(count == waiting, "the queue counts \(count) of \(waiting) notes")
+        invariant(count == waiting, "the queue counts \(count) of \(waiting) commands")
         for (receiver, queue) in queues {
             let numbers = queue.map(\.number)
             invariant(
                 numbers.isAscending && numbers.last.map { $0 <= lastNumber } == true,
-                "notes \(numbers) wait for \(receiver), and the last one was \(lastNumber)")
+                "commands \(numbers) wait for \(receiver), and the last one was \(lastNumber)")
         }
     }
 }

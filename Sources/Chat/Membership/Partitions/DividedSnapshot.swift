@@ -5,8 +5,10 @@ internal import Base
 struct DividedSnapshot: MachineSnapshot {
     private let partitions: PartitionRange
     private let ids: (users: Numbering, chats: Numbering)
+    /// The owners of unique keys, such as names, who are in other groups.
     private let pointers: ChunkedArray<(key: UniqueKey, pointer: Pointer)>
     private let crossPartitionQueue: CrossPartitionQueue
+    /// What the commands from other groups have caused lately.
     private let trails: Trails
     private let hasErased: Bool
     private let users: ChunkedArray<UserState>
@@ -29,6 +31,8 @@ struct DividedSnapshot: MachineSnapshot {
         PointerTable.encode(pointers, into: &writer)
         writer.write(crossPartitionQueue, trails, hasErased)
         state.encode(into: &writer)
+        // Copies of what other groups decide: each user's chat list, and each member's flags, such
+        // as "bot".
         users.readEach { $0.encodeCopies(into: &writer) }
         chats.readEach { chat in
             let members = chat.members

@@ -1,7 +1,9 @@
 public import Base
 public import MembershipWire
 
-// To which partition a call sends a command first, and about which users it must read facts.
+// Says to which partition a call sends a command first, and about which users it must first read
+// facts, such as their blocks and limits. A state machine cannot ask another membership group, so
+// the command carries these facts. `moderation` is partition 0.
 extension MembershipCommand {
     /// The partition to which the command goes first. Nil for a command that goes to several
     /// groups, or to a group that its sender names.
@@ -15,6 +17,8 @@ extension MembershipCommand {
         case .access(.assertion): uniqueKey?.partition
         case .openDevice(let user, _, _): .inAccounts(user)
         case .createDirect(let actor, let other): DirectPair(actor, other).partition
+        // The member with the smallest id finds a chat to reuse. But an idempotency key must first
+        // be looked up in the actor's account.
         case .createGroup(let group):
             .inAccounts(
                 group.reuses && group.key.isEmpty
@@ -35,6 +39,7 @@ extension MembershipCommand {
             .privacy(.declineAll(_, let user)), .privacy(.choose(_, let user)):
             .inAccounts(user)
         case .privacy(let command): command.withoutRequest?.partition
+        // A range of a single chat goes to that chat's partition.
         case .awaitChanges(let user, let first, let last):
             first.rawValue &+ 1 == last.rawValue ? .inAccounts(last) : .inAccounts(user)
         case .partition(.awaitChange(let change)): .inAccounts(change.chat)
@@ -130,6 +135,7 @@ extension AccountCommand.Change {
         }
     }
 
+    /// The other user, if this is a change of a block or a friendship.
     fileprivate var other: UserID? {
         switch self {
         case .block(let other), .unblock(let other): other

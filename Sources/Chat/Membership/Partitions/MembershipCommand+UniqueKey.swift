@@ -3,6 +3,9 @@ internal import MembershipWire
 
 // The unique key, such as an external id, that a command must reserve before it runs.
 
+// The unique key that a command must reserve before it runs, so that no two membership groups give
+// it away. It is an external id (a user's or chat's id at an app or an identity provider), an
+// e-mail address or the hash of a server key.
 extension MembershipCommand {
     var uniqueKey: UniqueKey? {
         switch self {
@@ -16,7 +19,7 @@ extension MembershipCommand {
 }
 
 extension AccessChange {
-    /// The identity or address that the account gains.
+    /// The external id or address that the account gains.
     var uniqueKey: UniqueKey? {
         switch self {
         case .link(let external, _, _): UniqueKey(.externalUser, external)

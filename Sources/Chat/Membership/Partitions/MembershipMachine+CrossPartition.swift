@@ -4,10 +4,14 @@ internal import Settings
 
 // Sends and applies cross-partition commands. A group that has all partitions applies each at once,
 // and queues none.
+//
+// A command's `consequences` are the work that it has started and that its caller waits for: queued
+// cross-partition commands, and changes in the outbox.
 extension MembershipMachine {
     /// Whether other groups have some of the partitions.
     var isDivided: Bool { partitions.count < Limits.partitionsCount }
 
+    /// Whether the user's account belongs in this group.
     public func holds(_ user: UserID) -> Bool {
         !isDivided || partitions.contains(.inAccounts(user))
     }
@@ -98,7 +102,8 @@ extension MembershipMachine {
         return begun.isEmpty ? reply : .partition(.after(begun, reply))
     }
 
-    /// Turns a refusal into `again` unless the command had all the facts that it can need. A user
+    /// A command carries facts about the users of other groups. This turns a refusal into `again`,
+    /// which restarts the call, unless the command had all the facts that it can need. A user
     /// without facts looks like a missing one, so such a refusal may be wrong.
     func checkingFacts(of command: MembershipCommand, _ reply: MembershipReply) -> MembershipReply {
         guard case .refused = reply else { return reply }
@@ -161,6 +166,8 @@ extension MembershipMachine {
         return merged
     }
 
+    /// Applies the commands of a batch that are new. For each, it records a trail: the further work
+    /// that the command has caused, so that a caller can wait for that too.
     private mutating func receive(
         _ batch: CrossPartitionBatch, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -185,6 +192,8 @@ extension MembershipMachine {
                 consequences.append(.change(chat, version: version))
             }
             let begun = takeConsequences(into: &effects)
+            // `claimed` carries a caller's command. Its result is kept too, unless it was forwarded
+            // again.
             let isCarrier =
                 if case .claimed = command { reply != .partition(.claimed) } else { false }
             guard isNew, isCarrier || !begun.isEmpty else { continue }
@@ -196,6 +205,7 @@ extension MembershipMachine {
         return .recorded
     }
 
+    /// Applies a cross-partition command whose receiver is in this group.
     private mutating func take(
         _ command: CrossPartitionCommand, into effects: inout [MembershipEffect]
     ) -> MembershipReply {

@@ -4,8 +4,8 @@ internal import MembershipWire
 
 // Makes the state of a successor in a split (see `GroupEnd`). A group with all partitions can look
 // up every user and chat. A successor cannot, so it stores copies of what it needs from other
-// groups: the owners of unique keys (`PointerTable`), the other members of direct chats, and
-// `MemberMarks`.
+// groups: the owners of unique keys such as names (`PointerTable`), the other members of direct
+// chats, and flags of members such as "bot" (`MemberMarks`).
 extension MembershipMachine {
     /// The successor shares the records of users and chats with its parent, without copying them.
     /// Only the lookup tables are built anew.
@@ -40,6 +40,8 @@ extension MembershipMachine {
         return next
     }
 
+    /// Gives the successor this account if it is in its partitions, and otherwise pointers for
+    /// those of the account's keys that are.
     private func pass(user index: Int, to next: inout MembershipMachine) {
         let user = user(at: index)
         guard next.partitions.contains(.inAccounts(user)) else {
@@ -52,6 +54,8 @@ extension MembershipMachine {
         invariant(hasOwnName, "\(user) has the name of another account")
     }
 
+    /// Gives the successor this chat if it is in its partitions, and otherwise what it must know
+    /// about the chat. `marked` are the users who are bots or disabled.
     private func pass(chat index: Int, marked: Set<UserID>, to next: inout MembershipMachine) {
         let chat = chats[index].chat
         guard next.partitions.contains(.inAccounts(chat)) else {

@@ -3,8 +3,8 @@ internal import MembershipWire
 
 // A command cannot ask another membership group while it is applied. So it reads the users of this
 // group from the state, and all others from the `UserFacts` that it carries. A user without facts
-// counts as missing, so the command is refused. `apply` turns that refusal into `again`, and the
-// call then reads the facts.
+// counts as missing, so the command is refused. `apply` turns that refusal into the reply `again`,
+// and the call then reads the facts.
 extension MembershipMachine {
     func facts(for question: UserQuestion) -> UserFacts {
         var facts = UserFacts(question.user, lastCommandNumber: crossPartitionQueue.lastNumber)
@@ -39,6 +39,7 @@ extension MembershipMachine {
 
     func exists(_ user: UserID) -> Bool { index(of: user) != nil || isTold(.exists, of: user) }
 
+    /// Whether the account exists and is not deleted.
     func isLiving(_ user: UserID) -> Bool { living(user) != nil || isTold(.living, of: user) }
 
     /// Whether the command's facts have this mark for a user of another group.
@@ -49,11 +50,12 @@ extension MembershipMachine {
     /// Whether the user with the larger id may have blocked the other user since the facts were
     /// read.
     ///
-    /// Each block sends a cross-partition command to the pair's partition. If it arrives after a
-    /// direct chat was created, it finds the chat and ends the right to write. But if it arrives
-    /// between the reading of the facts and the creation, it finds no chat, and the facts do not
-    /// show the block. So the facts are read again whenever a newer command from the larger user's
-    /// partition has been applied here. That needs no copy of the block in this group.
+    /// Each block sends a cross-partition command to the partition of the user with the smaller id,
+    /// which creates the pair's direct chat. If it arrives after a direct chat was created, it
+    /// finds the chat and ends the right to write. But if it arrives between the reading of the
+    /// facts and the creation, it finds no chat, and the facts do not show the block. So the facts
+    /// are read again whenever a newer command from the larger user's partition has been applied
+    /// here. That needs no copy of the block in this group.
     func mayMissBlock(in pair: DirectPair) -> Bool {
         guard !holds(pair.larger), let facts = context.facts(of: pair.larger) else { return false }
         return crossPartitionQueue.applied[.inAccounts(pair.larger)] ?? 0 > facts.lastCommandNumber

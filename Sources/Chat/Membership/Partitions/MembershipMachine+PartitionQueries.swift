@@ -1,6 +1,7 @@
 internal import Base
 internal import MembershipWire
 
+// Answers the queries that a call needs if there are several membership groups.
 extension MembershipMachine {
     func answer(partition query: PartitionQuery) -> MembershipAnswer {
         switch query {
@@ -20,8 +21,9 @@ extension MembershipMachine {
         }
     }
 
-    /// Returns the consequences that are not done yet. A cross-partition command that was applied
-    /// here is replaced by the further work that it has caused.
+    /// Consequences are the work that a command has started: cross-partition commands, and changes
+    /// in the outbox. This returns those that are not done yet. A cross-partition command that was
+    /// applied here is replaced by the further work that it has caused, which its trail records.
     private func progress(of consequences: [Consequence]) -> PartitionAnswer {
         var (open, left) = (consequences, [Consequence]())
         var reply: MembershipReply?

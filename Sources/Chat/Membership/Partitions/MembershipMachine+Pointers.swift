@@ -5,6 +5,9 @@ internal import Settings
 // Keeps names, external ids, addresses, push tokens and server keys unique across membership
 // groups. Each such key hashes to one partition, which decides who has it. If that user or chat is
 // in another group, the key's partition stores a `Pointer` to it.
+//
+// `enqueue` queues a cross-partition command only if its receiver is in another membership group.
+// The reply `referred` redirects a call to another partition, and `again` restarts it.
 extension MembershipMachine {
     /// Whether this group decides who has the key.
     func decides(_ key: UniqueKey) -> Bool { !isDivided || partitions.contains(key.partition) }

@@ -9,6 +9,8 @@ internal import MembershipWire
 // asks about every copy that it has from the other. A command that says nothing new changes
 // nothing.
 extension MembershipMachine {
+    /// What a resynchronisation reads, in this order. `pointers` are the unique keys, such as
+    /// names, whose owners are in other groups.
     private enum Table: UInt64 { case users = 1, chats, pointers }
 
     /// One step stops when it has queued this many cross-partition commands or read this many rows.
@@ -27,8 +29,9 @@ extension MembershipMachine {
     }
 
     /// Does one step, and returns the next position; nil at the end. A position names a `Table`,
-    /// and the number of its rows that are left. Rows are read backwards, because removing a
-    /// pointer moves the last row into the gap, where a forward scan would miss it.
+    /// and the number of its rows that are left, in its upper and lower 32 bits. Rows are read
+    /// backwards, because removing a pointer moves the last row into the gap, where a forward scan
+    /// would miss it.
     mutating func resynchronise(towards receivers: PartitionRange, from position: UInt64) -> UInt64?
     {
         let waiting = crossPartitionQueue.queues.reduce(0) {
@@ -71,6 +74,7 @@ extension MembershipMachine {
         enqueue(partitions.contains(right.pair.partition) ? .mayWrite(chat, right) : .right(right))
     }
 
+    /// The commands that tell other partitions what this row decides, or ask about its copies.
     private mutating func statements(of table: Table, at place: Int) -> [CrossPartitionCommand] {
         switch table {
         case .users: return statements(ofUser: place)

@@ -5,6 +5,7 @@ public import MembershipWire
 // Which groups answer a query, and how their answers become one.
 extension MembershipQuery {
     public enum Reach: Sendable {
+        /// The group of this partition.
         case one(PartitionID)
         /// The groups of these users.
         case users([UserID])
@@ -54,6 +55,7 @@ extension MembershipQuery {
         case .privacy(.directoryByWords(let text, let position, _)):
             .one(
                 DirectoryPosition(position)?.partition ?? MembershipCommand.partition(ofName: text))
+        // `moderation` is partition 0, which has the reports and the audit log.
         case .app, .outbox, .counts, .revocations, .partition, .privacy(.directory):
             .one(.moderation)
         }

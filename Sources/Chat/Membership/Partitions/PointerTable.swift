@@ -85,6 +85,7 @@ extension PointerTable: ByteCodable {
 
     init(from reader: inout ByteReader) throws(DecodeFailure) {
         let count = try reader.read(UInt32.self)
+        // A row has at least 21 bytes, so a damaged count cannot reserve too much memory.
         places.reserve(min(Int(count), reader.left / 21))
         for _ in 0..<count {
             let (key, pointer): (UniqueKey, Pointer) = try reader.readFields()

@@ -5,18 +5,20 @@ internal import MembershipWire
 /// commands, and changes in the outbox. This record is the command's "trail".
 ///
 /// A caller must wait for the whole chain, but learns only of its first command. For example, a
-/// block goes from the blocker's partition to the pair's, and from there to their direct chat. When
-/// the caller asks the receiver about the first command, the trail tells it what to wait for next.
-/// Trails belong to the receiver's replicated state, so a new leader or a successor gives the same
-/// answer.
+/// block goes from the blocker's partition to the partition that decides for both users, and from
+/// there to their direct chat. When the caller asks the receiver about the first command, the trail
+/// tells it what to wait for next. Trails belong to the receiver's replicated state, so a new
+/// leader or a successor gives the same answer.
 struct Trails: Sendable {
     struct Trail: Hashable, Sendable {
         let receiver: PartitionID
         let number: UInt64
-        /// The group's `accountsAge` when it applied the command.
+        /// When the group applied the command, by its clock `accountsAge`, in milliseconds.
         let age: UInt64
+        /// The further work that the command has caused.
         let consequences: [Consequence]
-        /// The result of the `MembershipCommand` that a `claimed` has forwarded; otherwise nil.
+        /// If the command has forwarded a caller's `MembershipCommand`, the result of that;
+        /// otherwise nil.
         var reply: MembershipReply?
     }
 
@@ -32,6 +34,7 @@ struct Trails: Sendable {
         trails[sender, default: []].append(trail)
     }
 
+    /// The trails of the commands with the numbers `first` to `last` between two partitions.
     func of(_ sender: PartitionID, _ receiver: PartitionID, first: UInt64, last: UInt64) -> [Trail]
     {
         let all = trails[sender] ?? []

@@ -7,7 +7,9 @@ internal import MembershipWire
 struct UniqueKey: Hashable, Sendable {
     enum Kind: UInt8, Hashable, Sendable, ByteCodable {
         case name = 0
+        /// A user's id at an app or an identity provider.
         case externalUser = 1
+        /// An app's own id for a chat.
         case externalChat = 2
         case pushToken = 3
         /// The hash of a server key. It belongs to the key's bot.

@@ -10,6 +10,7 @@ struct DirectoryPosition {
     /// after its last, or 0 if that is not known yet.
     let partition: PartitionID
     let end: UInt16
+    /// The index of the next account in that group.
     let place: UInt32
 
     init(startOf partition: UInt16) {
@@ -28,6 +29,7 @@ struct DirectoryPosition {
         place = UInt32(truncatingIfNeeded: rawValue)
     }
 
+    /// From the highest bit: `mark`, 15 bits of `partition`, 16 of `end` and 32 of `place`.
     var rawValue: UInt64 {
         Self.mark | UInt64(partition.rawValue) << 48 | UInt64(end) << 32 | UInt64(place)
     }

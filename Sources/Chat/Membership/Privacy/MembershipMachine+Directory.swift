@@ -2,8 +2,9 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Finds people by their names. It reads the candidates of `NameIndex`, and all accounts that the
-// index does not cover yet.
+// The directory, in which users search for others by name. A search reads the candidates of
+// `NameIndex`, and all accounts that the index does not cover yet. An `index` or a `place` is a
+// position in `users`.
 extension MembershipMachine {
     /// The most work of one query, in the steps that `NameWords` counts. It takes about a
     /// millisecond, so that other requests do not wait long.
@@ -26,7 +27,8 @@ extension MembershipMachine {
         nameIndex.update(index, in: users)
     }
 
-    /// The account with exactly this name comes first. Then each group is read in turn.
+    /// One page of a search. The account with exactly this name comes first. Then each membership
+    /// group is read in turn.
     func directory(_ text: String, from position: UInt64, for viewer: Viewer) -> MembershipAnswer {
         var matcher = NameWords(text)
         let name = AccountName(text)
@@ -115,6 +117,7 @@ extension MembershipMachine {
         return next < Limits.partitionsCount ? DirectoryPosition(startOf: next).rawValue : nil
     }
 
+    /// The profile that the directory shows to the viewer; nil if it hides the account.
     private func listed(_ index: Int, for viewer: Viewer) -> Profile? {
         guard !users[index].isDeleted, !users[index].isDisabled,
             users[index].privacy.choices.isInDirectory,

@@ -6,6 +6,10 @@ internal import Settings
 // Chat requests. A chat that a stranger begins with a user, or adds the user to, is a request until
 // the user accepts it. Until then the stranger cannot see the user's presence, and the chat does
 // not count towards the user's limit.
+//
+// An `index` is a user's position in `users`, and a `place` is a chat's position in `chats`.
+// `asking` says that a new chat may be a request. `send` applies a cross-partition command at once,
+// or queues it for another membership group. `tell` sends an update to the user's devices.
 extension MembershipMachine {
     mutating func carryOut(
         _ command: PrivacyCommand, into effects: inout [MembershipEffect]
@@ -114,6 +118,7 @@ extension MembershipMachine {
         let isDeclined = index(of: user).map {
             users[$0].settings[chat]?.request?.isDeclined == true
         }
+        // For a user of another membership group, the command carries the facts.
         guard isDeclined ?? isTold(.declinedChat, of: user) else { return known }
         let facts = facts(of: user, about: sender)
         guard !facts.marks.contains(.blocking) else { return .refused(.notAllowed) }
@@ -122,6 +127,7 @@ extension MembershipMachine {
         return reply == .recorded ? known : reply
     }
 
+    /// Turns a declined direct chat into an open chat request again, if the user still allows it.
     mutating func takeRequest(
         again chat: ChatID, to user: UserID, from sender: UserID,
         into effects: inout [MembershipEffect]
@@ -148,6 +154,7 @@ extension MembershipMachine {
             return awaitDirect(chat, of: index, into: &effects)
         }
         guard hasRoom(index, toAccept: chat) else { return .refused(.limitReached) }
+        // Forget the decline, so that the sender may ask again.
         if request.isDeclined { users[index].privacy.admit(request.from) }
         return set(nil, for: chat, of: index, into: &effects)
     }

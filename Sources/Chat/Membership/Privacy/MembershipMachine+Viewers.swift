@@ -2,7 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// What one user may learn of others: profiles, receipts and signals.
+// What one user may learn of others: profiles, receipts and signals. A signal is a typing
+// indicator, or a value that one member's app sends to the others without storing it.
 extension MembershipMachine {
     func answer(privacy query: PrivacyQuery) -> MembershipAnswer {
         switch query {
@@ -68,6 +69,8 @@ extension MembershipMachine {
         has(UserBlock(by: user, user: viewer))
     }
 
+    /// Whether the viewer may find the user. Some viewers find only those who share a chat with
+    /// them.
     func finds(_ user: UserID, _ viewer: Viewer) -> Bool {
         guard viewer.needsSharedChat, user != viewer.user else { return true }
         guard let one = index(of: user) else { return false }
@@ -81,6 +84,7 @@ extension MembershipMachine {
 
     // MARK: Receipts and signals
 
+    /// Those of the users who neither send nor get read receipts.
     func privateReaders(among wanted: [UserID]) -> [UserID] {
         wanted.filter { readsPrivately($0) }
     }

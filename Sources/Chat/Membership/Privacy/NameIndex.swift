@@ -75,7 +75,8 @@ struct NameIndex: Sendable {
         }
     }
 
-    /// Adds a row for each word of the name. Returns the cost, as `NameWords.fold` does.
+    /// Adds a row for each word of the name. `folded` is a buffer for the name without case and
+    /// accents. Returns the cost, as `NameWords.fold` does.
     private static func add(
         _ name: String, at place: Int, to rows: inout [Row], _ folded: inout FoldedText
     ) -> Int {
@@ -92,7 +93,7 @@ struct NameIndex: Sendable {
     ) {
         var (key, freeBits): (Row, Row) = (0, 64)
         // The lead byte of a multi-byte UTF-8 character is the same for many letters, so it is left
-        // out.
+        // out. Of each other byte, the key takes the lowest 5 bits.
         for byte in folded where byte < 0xC0 {
             if byte == FoldedText.space {
                 if freeBits < 64 { body(key...key | (1 &<< freeBits - 1)) }
@@ -108,7 +109,7 @@ struct NameIndex: Sendable {
 
     /// An account that matches has a row in each of these ranges.
     ///
-    /// - Parameter folded: words, each between spaces.
+    /// - Parameter folded: words without case and accents, each between spaces.
     static func ranges(of folded: [UInt8]) -> [ClosedRange<Row>] {
         var ranges: [ClosedRange<Row>] = []
         forEachWord(in: folded[...]) { if ranges.count < wordsMaximum { ranges.append($0) } }

@@ -8,8 +8,8 @@ internal import ChatTypes
 /// search of messages, what is typed without a space stays together, such as "anna-le" or two
 /// Chinese characters.
 struct NameWords {
-    /// A search has a budget of steps. Folding or comparing this many bytes of ASCII counts as one
-    /// step.
+    /// A search has a budget of steps. Folding (removing case and accents) or comparing this many
+    /// bytes of ASCII counts as one step.
     static let stepBytes = 64
 
     /// Each word begins with a space, so it matches only at the start of a word.
@@ -26,7 +26,7 @@ struct NameWords {
         }
     }
 
-    /// What to ask `NameIndex`.
+    /// The ranges of rows in which `NameIndex` has the accounts that may match.
     var indexRanges: [ClosedRange<NameIndex.Row>] {
         NameIndex.ranges(of: words.flatMap { $0 } + [FoldedText.space])
     }

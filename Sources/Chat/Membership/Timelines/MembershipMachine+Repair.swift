@@ -25,6 +25,8 @@ extension MembershipMachine {
         return restores.agreements[group] != Restores.Agreement(own: own.id, other: other.id)
     }
 
+    /// - Parameter digest: the chat's version and a hash of its members and settings, as its
+    ///   message group has them. A version counts the chat's changes.
     public func compare(_ digest: ChatDigest) -> Finding {
         guard let index = index(of: digest.chat) else {
             // An id from `nextChat` on is not lost: this replica may only be behind.
@@ -32,6 +34,7 @@ extension MembershipMachine {
             return isLost && digest.membersCount > 0 ? .orphan : .agrees
         }
         let record = chats[index]
+        // The chat is new, and its creation has not reached the message group yet.
         if digest.version == 0, record.delivered.isEmpty { return .agrees }
         let isSame =
             record.pending.isEmpty && digest.version == record.version
@@ -57,7 +60,8 @@ extension MembershipMachine {
         if !versions.contains(digest.version) {
             // The message group would refuse or ignore the pending changes, so they are dropped;
             // the repair includes their results. Pending notices about devices are lost, but
-            // clients begin a new MLS group after a `reset`.
+            // clients begin a new MLS group when they are told to load their data anew after a
+            // loss.
             let seq = chats[index].delivered.last ?? SequenceNumber(1)
             var told: [MembershipEffect] = []
             for version in versions.dropFirst() {
@@ -70,6 +74,7 @@ extension MembershipMachine {
         _ = decide(.repair(image(of: chats[index])), by: actor, in: index, into: &effects)
     }
 
+    /// The chat's members and settings, in the form in which the two groups compare them.
     func image(of record: ChatRecord) -> ChatImage {
         guard !record.isDeleted else { return .deleted }
         var image = ChatImage(
@@ -79,6 +84,7 @@ extension MembershipMachine {
         image.silences = record.extras.silences
         image.silences.removeAll { user, _ in record.memberIndex(of: user) == nil }
         if record.kind == .direct {
+            // `unheard` marks a member whose messages the other member does not accept.
             image.blocked = record.members.filter { marks(of: $0, in: record).contains(.unheard) }
                 .map(\.user)
         }

@@ -10,10 +10,12 @@ extension MembershipMachine {
 
     public static var followsTimelines: Bool { true }
 
+    /// Takes over the timeline of these rules, if it is a new one.
     public mutating func follow(_ rules: MachineRules) {
         guard let timeline = rules.timelines.current, timeline != restores.timeline else { return }
         // A group that has never had a command counts its ids from 1. An earlier cluster with the
-        // same secrets may have issued tokens for these ids, so the group begins a token epoch.
+        // same secrets may have issued tokens for these ids, so the group begins a new token epoch.
+        // Each token's signature covers that number, so the earlier tokens become invalid.
         let isBlank = restores.timeline == nil && applied.index == .zero
         let latest = max(applied.time, restores.timeline?.time ?? applied.time)
         restores.timeline = timeline
@@ -42,6 +44,7 @@ extension MembershipMachine {
             return .revoked(at: applied.index)
         case .repair(let digests):
             for digest in digests { repair(digest, into: &effects) }
+        // The repair after a loss is done between this group and `group`.
         case .agree(let group, let other):
             // After a split, the successors report their parent's timeline. That does not count as
             // a new recovery.
@@ -79,6 +82,8 @@ extension MembershipMachine {
         // The fewer partitions a group has, the further apart its ids lie.
         let least = Self.skippedIDsMinimum * UInt64(Int(Limits.partitionsCount) / partitions.count)
         func jump(from id: UInt64) -> UInt64 { max(min(id, 1 << 61) + least, then) + passed }
+        // The numbers of cross-partition commands jump too, by about a million for each
+        // millisecond.
         if isDivided { crossPartitionQueue.skip(to: (then + passed) << 20) }
         restores.users.jump(to: jump(from: restores.users.id(at: users.count)), at: users.count)
         restores.chats.jump(to: jump(from: restores.chats.id(at: chats.count)), at: chats.count)

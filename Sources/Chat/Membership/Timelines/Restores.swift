@@ -1,7 +1,8 @@
 internal import Base
 
 /// What restores and recoveries have left in the state: jumps of the ids, the token epoch, and the
-/// reconciliations that are done. In a snapshot it comes before the version byte.
+/// reconciliations, in which this group and another repair their differences after a loss. In a
+/// snapshot it comes before the version byte.
 struct Restores: Sendable {
     /// Records that this group was reconciled with another group while the two were in these
     /// timelines.
@@ -18,11 +19,13 @@ struct Restores: Sendable {
     /// The log index to which a restore of format 2 has jumped, or 0. Lower indexes may belong to
     /// log entries that were lost.
     var index = LogIndex.zero
+    /// Maps indexes to ids. So does `chats`.
     var users = Numbering()
     var chats = Numbering()
 
     /// The last timeline that the state has followed. While it is nil, no field below changes.
     var timeline: Timeline?
+    /// Each token's signature covers this number, so a new one invalidates all tokens.
     var tokenEpoch = TokenEpoch.first
     /// New reports get ids above this one.
     var reportsSkipped: UInt64 = 0
@@ -54,6 +57,8 @@ struct Restores: Sendable {
         reader = rest
     }
 
+    /// Wraps the snapshot, so that this prefix comes first. A state that has had no restore and no
+    /// timeline gets no prefix.
     func prefixing(_ state: some MachineSnapshot) -> any MachineSnapshot {
         guard index > .zero || timeline != nil else { return state }
         var writer = ByteWriter()
