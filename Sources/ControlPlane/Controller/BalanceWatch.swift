@@ -22,23 +22,23 @@ struct BalanceWatch: Sendable {
         changedAt = startedAt
     }
 
-    mutating func update(_ picture: DecodedTables, after earlier: DecodedTables?, at now: Instant) {
-        if picture.roster != earlier?.roster || picture.groups.keys != earlier?.groups.keys
-            || picture.members.keys != earlier?.members.keys
+    mutating func update(_ tables: DecodedTables, after earlier: DecodedTables?, at now: Instant) {
+        if tables.roster != earlier?.roster || tables.groups.keys != earlier?.groups.keys
+            || tables.members.keys != earlier?.members.keys
         {
             changedAt = now
         }
         let wasRipe = ripeSince
         ripeSince = SortedMap()
-        for (id, size) in picture.sizes where size.isRipe && size.callsForSplit(of: id, settings) {
+        for (id, size) in tables.sizes where size.isRipe && size.callsForSplit(of: id, settings) {
             ripeSince[id] = wasRipe[id] ?? now
         }
-        for node in picture.roster.keys {
-            lowSince[node] = picture.isDiskLow(on: node) ? lowSince[node] ?? now : nil
+        for node in tables.roster.keys {
+            lowSince[node] = tables.isDiskLow(on: node) ? lowSince[node] ?? now : nil
         }
         let (known, wasAvoided) = (orders, avoided)
         (orders, avoided) = (SortedMap(), SortedMap())
-        for (id, assignment) in picture.groups {
+        for (id, assignment) in tables.groups {
             if !assignment.avoided.isEmpty {
                 let isSame = wasAvoided[id]?.nodes == assignment.avoided
                 avoided[id] = isSame ? wasAvoided[id] : (assignment.avoided, now)
@@ -47,7 +47,7 @@ struct BalanceWatch: Sendable {
             if let order = known[id], order.epoch == epoch {
                 // A change of `replicas` ends all orders. `set replicas` does that itself, but a
                 // ZooKeeper client with the permission can also write the settings directly.
-                let isCountNew = picture.settings?.replicas != earlier?.settings?.replicas
+                let isCountNew = tables.settings?.replicas != earlier?.settings?.replicas
                 orders[id] = isCountNew ? (epoch, now) : order
             } else {
                 orders[id] = (epoch, now + settings.orderedVotersInterval)

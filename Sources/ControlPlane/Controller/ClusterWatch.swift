@@ -12,7 +12,7 @@ import Settings
 /// outdated. No node can register while the group has no leader, so that time must not count
 /// against an absent node.
 struct ClusterWatch: Sendable {
-    private(set) var picture: DecodedTables?
+    private(set) var tables: DecodedTables?
     private(set) var nodes: NodeWatch
     private(set) var balance: BalanceWatch
     private(set) var pausedAt: Instant?
@@ -36,9 +36,9 @@ struct ClusterWatch: Sendable {
 
     /// - Returns: the nodes that began to flap.
     mutating func update(_ facts: ControllerFacts, at now: Instant) -> [NodeID] {
-        let next = DecodedTables(facts, after: picture)
-        balance.update(next, after: picture, at: time(at: now))
-        picture = next
+        let next = DecodedTables(facts, after: tables)
+        balance.update(next, after: tables, at: time(at: now))
+        tables = next
         let voters = next.groups.values.flatMap(\.voters)
         let listed = next.roster.filter { $0.value.state != .gone }.map(\.key)
         let named = Set(voters + listed + (next.ring?.nodes ?? []))

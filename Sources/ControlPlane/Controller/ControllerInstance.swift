@@ -88,11 +88,11 @@ public struct ControllerInstance: Sendable {
         _ facts: ControllerFacts, at now: Instant, into directives: inout [ControllerDirective]
     ) {
         guard isWatching, let flapping = watch?.update(facts, at: now), isLeading,
-            let picture = watch?.picture
+            let tables = watch?.tables
         else { return }
-        epochSeen = max(epochSeen, picture.ring?.epoch ?? epochSeen)
+        epochSeen = max(epochSeen, tables.ring?.epoch ?? epochSeen)
         directives += flapping.map { .observe(.flapping($0)) }
-        report(picture, at: now, into: &directives)
+        report(tables, at: now, into: &directives)
         plan(at: now, into: &directives)
     }
 
@@ -118,7 +118,7 @@ public struct ControllerInstance: Sendable {
         to now: Instant, into directives: inout [ControllerDirective]
     ) {
         guard let deadline = nextDeadline, now >= deadline else { return }
-        if let picture = watch?.picture { report(picture, at: now, into: &directives) }
+        if let tables = watch?.tables { report(tables, at: now, into: &directives) }
         plan(at: now, into: &directives)
     }
 
@@ -139,7 +139,7 @@ public struct ControllerInstance: Sendable {
     // MARK: Planning
 
     private mutating func plan(at now: Instant, into directives: inout [ControllerDirective]) {
-        guard isLeading, let picture = watch?.picture else { return }
+        guard isLeading, let tables = watch?.tables else { return }
         var deadlines: [Instant] = []
         if let underWay = leading?.underWay {
             let due = underWay.since + settings.changeTimeout
@@ -154,10 +154,10 @@ public struct ControllerInstance: Sendable {
             return
         }
         let change =
-            tableChange(picture)
-            ?? ringChange(picture, at: now, &deadlines)
-            ?? planner.record(picture)
-            ?? groupChange(picture, at: now, &deadlines)
+            tableChange(tables)
+            ?? ringChange(tables, at: now, &deadlines)
+            ?? planner.record(tables)
+            ?? groupChange(tables, at: now, &deadlines)
         if let change {
             changesCount += 1
             let id = ControllerChangeID(changesCount)
@@ -171,19 +171,19 @@ public struct ControllerInstance: Sendable {
     }
 
     /// The next change that depends only on the tree, and not on a grace period or a rate limit.
-    private func tableChange(_ picture: DecodedTables) -> ControllerChange? {
-        if let change = planner.bootstrap(picture, epochSeen: epochSeen) { return change }
-        if let change = planner.identification(picture) { return change }
-        return planner.publication(picture) ?? planner.retirement(picture)
-            ?? planner.removal(picture)
+    private func tableChange(_ tables: DecodedTables) -> ControllerChange? {
+        if let change = planner.bootstrap(tables, epochSeen: epochSeen) { return change }
+        if let change = planner.identification(tables) { return change }
+        return planner.publication(tables) ?? planner.retirement(tables)
+            ?? planner.removal(tables)
     }
 
     /// The next change of the ring, if it is due. It waits for `coalesceDelay`, so that events
     /// close together make one epoch. Steps of voluntary moves are `stepInterval` apart.
     private mutating func ringChange(
-        _ picture: DecodedTables, at now: Instant, _ deadlines: inout [Instant]
+        _ tables: DecodedTables, at now: Instant, _ deadlines: inout [Instant]
     ) -> ControllerChange? {
-        guard let state = leading, let watch, let owners = picture.ring?.nodes else { return nil }
+        guard let state = leading, let watch, let owners = tables.ring?.nodes else { return nil }
         var voluntaryArcsMaximum = settings.arcsPerStepMaximum
         let nextStep = state.voluntaryMovedAt + settings.stepInterval
         if now < nextStep {
@@ -191,7 +191,7 @@ public struct ControllerInstance: Sendable {
             deadlines.append(nextStep)
         }
         let change = planner.ring(
-            picture, nodes: watch.nodes.ringNodes(owners: owners, at: watch.time(at: now)),
+            tables, nodes: watch.nodes.ringNodes(owners: owners, at: watch.time(at: now)),
             voluntaryArcsMaximum: voluntaryArcsMaximum)
         guard let change else {
             leading?.ringWantedSince = nil
@@ -208,18 +208,18 @@ public struct ControllerInstance: Sendable {
     }
 
     private func groupChange(
-        _ picture: DecodedTables, at now: Instant, _ deadlines: inout [Instant]
+        _ tables: DecodedTables, at now: Instant, _ deadlines: inout [Instant]
     ) -> ControllerChange? {
         guard let state = leading, let watch else { return nil }
         // While the cluster waits for its upgrade, no leader could carry a change out.
-        guard picture.format ?? picture.facts.formatInUse >= .oldestServed else { return nil }
+        guard tables.format ?? tables.facts.formatInUse >= .oldestServed else { return nil }
         let due = state.groupChangedAt + settings.groupChangeInterval
         guard now >= due else {
             deadlines.append(due)
             return nil
         }
         return GroupPlanner(
-            picture, watch: watch.nodes, balance: watch.balance, settings: settings,
+            tables, watch: watch.nodes, balance: watch.balance, settings: settings,
             at: watch.time(at: now)
         ).next()
     }
@@ -229,14 +229,14 @@ public struct ControllerInstance: Sendable {
     /// Reports undecodable znodes and groups without a quorum, each once when the problem begins.
     /// Also reports when a znode can be decoded again.
     private mutating func report(
-        _ picture: DecodedTables, at now: Instant, into directives: inout [ControllerDirective]
+        _ tables: DecodedTables, at now: Instant, into directives: inout [ControllerDirective]
     ) {
         guard let state = leading, let watch else { return }
-        var troubles: [ControllerObservation] = picture.undecodable.map {
+        var troubles: [ControllerObservation] = tables.undecodable.map {
             .undecodable($0.key, $0.value)
         }
-        for (id, assignment) in picture.groups {
-            let voters = picture.facts.votersInForce[id] ?? assignment.voters
+        for (id, assignment) in tables.groups {
+            let voters = tables.facts.votersInForce[id] ?? assignment.voters
             guard watch.nodes.hasLostQuorum(voters, at: watch.time(at: now)) else { continue }
             troubles.append(.withoutQuorum(id))
         }
@@ -245,7 +245,7 @@ public struct ControllerInstance: Sendable {
         }
         let repaired = state.reported.compactMap { observation -> ZnodePath? in
             guard case .undecodable(let path, _) = observation else { return nil }
-            return picture.undecodable[path] == nil ? path : nil
+            return tables.undecodable[path] == nil ? path : nil
         }
         for path in repaired.sorted() { directives.append(.observe(.readable(path))) }
         leading?.reported = Set(troubles)

@@ -10,30 +10,30 @@ extension ControllerPlanner {
     /// that it could create.
     ///
     /// - Parameter epochSeen: the highest ring epoch that this controller knows.
-    func bootstrap(_ picture: DecodedTables, epochSeen: RingEpoch) -> ControllerChange? {
+    func bootstrap(_ tables: DecodedTables, epochSeen: RingEpoch) -> ControllerChange? {
         var operations: [MultiOperation] = []
         for path in [RookeryPaths.root, RookeryPaths.nodes] {
-            found(path, nil, picture, into: &operations)
+            found(path, nil, tables, into: &operations)
         }
-        if picture.isVacant(RookeryPaths.ring) {
-            let ring = firstRing(picture, epochSeen)
-            found(RookeryPaths.ring, ring.encoded(), picture, into: &operations)
+        if tables.isVacant(RookeryPaths.ring) {
+            let ring = firstRing(tables, epochSeen)
+            found(RookeryPaths.ring, ring.encoded(), tables, into: &operations)
         }
-        var format = picture.format ?? .first
-        if picture.isVacant(RookeryPaths.format), let missing = missingFormat(picture) {
-            found(RookeryPaths.format, table(of: missing, picture), picture, into: &operations)
+        var format = tables.format ?? .first
+        if tables.isVacant(RookeryPaths.format), let missing = missingFormat(tables) {
+            found(RookeryPaths.format, table(of: missing, tables), tables, into: &operations)
             format = missing
         }
-        foundSettings(picture, in: format, into: &operations)
-        found(RookeryPaths.deltas, nil, picture, into: &operations)
-        var map = picture.partitions
-        if picture.isVacant(RookeryPaths.partitions), let derived = derivedMap(picture) {
-            found(RookeryPaths.partitions, derived.encoded(), picture, into: &operations)
+        foundSettings(tables, in: format, into: &operations)
+        found(RookeryPaths.deltas, nil, tables, into: &operations)
+        var map = tables.partitions
+        if tables.isVacant(RookeryPaths.partitions), let derived = derivedMap(tables) {
+            found(RookeryPaths.partitions, derived.encoded(), tables, into: &operations)
             map = derived
         }
-        if format.has(.roster) { foundRoster(picture, into: &operations) }
-        found(RookeryPaths.groups, nil, picture, into: &operations)
-        foundGroups(picture, by: map, in: format, into: &operations)
+        if format.has(.roster) { foundRoster(tables, into: &operations) }
+        found(RookeryPaths.groups, nil, tables, into: &operations)
+        foundGroups(tables, by: map, in: format, into: &operations)
         guard !operations.isEmpty else { return nil }
         return ControllerChange(
             reason: .bootstrap(znodesCount: operations.count), operations: operations)
@@ -42,133 +42,133 @@ extension ControllerPlanner {
     /// Writes the cluster's id after an upgrade from a format without one. A tree that was
     /// recovered from an old replica may lack the id or an upgrade, although the nodes have them.
     /// The groups never go back to older rules, so the tree must catch up.
-    func identification(_ picture: DecodedTables) -> ControllerChange? {
-        guard let written = picture.formatTable, let id = picture.facts.clusterID,
-            written.format.has(.clusterID) || picture.facts.isClusterIDInUse
+    func identification(_ tables: DecodedTables) -> ControllerChange? {
+        guard let written = tables.formatTable, let id = tables.facts.clusterID,
+            written.format.has(.clusterID) || tables.facts.isClusterIDInUse
         else { return nil }
-        let format = max(written.format, picture.facts.formatInUse, Feature.clusterID.format)
+        let format = max(written.format, tables.facts.formatInUse, Feature.clusterID.format)
         guard written != FormatTable(format, clusterID: id) else { return nil }
         return ControllerChange(
             reason: written.clusterID == id ? .format(format) : .clusterID(id),
-            operations: [picture.writing(table(of: format, picture), to: RookeryPaths.format)])
+            operations: [tables.writing(table(of: format, tables), to: RookeryPaths.format)])
     }
 
-    private func table(of format: ClusterFormat, _ picture: DecodedTables) -> Bytes {
-        FormatTable(format, clusterID: format.has(.clusterID) ? picture.facts.clusterID : nil)
+    private func table(of format: ClusterFormat, _ tables: DecodedTables) -> Bytes {
+        FormatTable(format, clusterID: format.has(.clusterID) ? tables.facts.clusterID : nil)
             .encoded()
     }
 
     /// Creates a missing settings table from the limits in the coordination group's log, or from
     /// the configuration file if the log has none yet. Adds `replicas` to a table that lacks it.
     private func foundSettings(
-        _ picture: DecodedTables, in format: ClusterFormat, into operations: inout [MultiOperation]
+        _ tables: DecodedTables, in format: ClusterFormat, into operations: inout [MultiOperation]
     ) {
         guard format.has(.loggedRules) else { return }
-        let rules = picture.facts.rules
+        let rules = tables.facts.rules
         var table = SettingsTable(
             revision: (rules?.revision ?? 0) + 1, limits: rules?.limits ?? foundation.limits)
         table.limits = table.limits.known(in: format)
         // The configuration file's retention applies only to a new cluster, because an upgrade must
         // never destroy messages.
-        if rules == nil && picture.version(of: RookeryPaths.ring) != nil {
+        if rules == nil && tables.version(of: RookeryPaths.ring) != nil {
             table.limits.retentionSeconds = 0
         }
-        if !picture.isVacant(RookeryPaths.settings) {
-            guard let old = picture.settings, old.replicas == nil, format.has(.roster),
+        if !tables.isVacant(RookeryPaths.settings) {
+            guard let old = tables.settings, old.replicas == nil, format.has(.roster),
                 old.revision < UInt64(Int64.max)
             else { return }
             table = SettingsTable(revision: old.revision + 1, limits: old.limits)
         }
-        if format.has(.roster) { table.replicas = firstReplicas(picture) }
-        operations.append(picture.writing(table.encoded(), to: RookeryPaths.settings))
+        if format.has(.roster) { table.replicas = firstReplicas(tables) }
+        operations.append(tables.writing(table.encoded(), to: RookeryPaths.settings))
     }
 
     /// The first value of `replicas`: that of the configuration file if the file names all nodes of
     /// this cluster, or else the median of the groups' numbers of voters.
-    private func firstReplicas(_ picture: DecodedTables) -> Int {
-        if let replicas = foundation.replicas, fileNamesAllNodes(picture) { return replicas }
-        let groups = picture.groups.isEmpty ? foundation.groups : picture.groups
+    private func firstReplicas(_ tables: DecodedTables) -> Int {
+        if let replicas = foundation.replicas, fileNamesAllNodes(tables) { return replicas }
+        let groups = tables.groups.isEmpty ? foundation.groups : tables.groups
         let counts = groups.filter { $0.key != GroupNumbers.coordination }.map(\.value.voters.count)
         return counts.isEmpty ? 1 : counts.sorted()[counts.count / 2]
     }
 
     /// Whether the configuration file agrees with the node list. It does not on a node that joined
     /// through seeds, or if the file was written before other nodes joined.
-    private func fileNamesAllNodes(_ picture: DecodedTables) -> Bool {
-        picture.roster.allSatisfy { ($0.value.state == .gone) == (foundation.nodes[$0.key] == nil) }
+    private func fileNamesAllNodes(_ tables: DecodedTables) -> Bool {
+        tables.roster.allSatisfy { ($0.value.state == .gone) == (foundation.nodes[$0.key] == nil) }
     }
 
     /// Creates the node list with a record for each configured or registered node. From then on,
     /// records are updated only from registrations, and never from the configuration file.
-    private func foundRoster(_ picture: DecodedTables, into operations: inout [MultiOperation]) {
-        guard picture.version(of: RookeryPaths.roster) == nil else { return }
-        found(RookeryPaths.roster, nil, picture, into: &operations)
+    private func foundRoster(_ tables: DecodedTables, into operations: inout [MultiOperation]) {
+        guard tables.version(of: RookeryPaths.roster) == nil else { return }
+        found(RookeryPaths.roster, nil, tables, into: &operations)
         var nodes = foundation.nodes
-        for (id, member) in picture.members { nodes[id] = member.registration ?? nodes[id] }
+        for (id, member) in tables.members { nodes[id] = member.registration ?? nodes[id] }
         for (id, node) in nodes {
             found(
-                RookeryPaths.record(of: id), NodeRecord(node).encoded(), picture, into: &operations)
+                RookeryPaths.record(of: id), NodeRecord(node).encoded(), tables, into: &operations)
         }
     }
 
     /// Creates the missing assignments, but only of the groups that the partition maps name, so
     /// that a retired group never returns.
     private func foundGroups(
-        _ picture: DecodedTables, by map: PartitionMap?, in format: ClusterFormat,
+        _ tables: DecodedTables, by map: PartitionMap?, in format: ClusterFormat,
         into operations: inout [MultiOperation]
     ) {
         var ranges = SortedMap<ReplicaGroupID, PartitionRange>()
         for share in map?.shares ?? [] { ranges[share.group] = share.partitions }
-        for share in Self.servingAccounts(picture) { ranges[share.group] = share.partitions }
+        for share in Self.servingAccounts(tables) { ranges[share.group] = share.partitions }
         for id in [GroupNumbers.coordination] + ranges.keys
         where operations.count < settings.creationsPerChangeMaximum {
             let range = format.has(.splits) && id != GroupNumbers.membership ? ranges[id] : nil
             var assignment: GroupAssignment?
-            if picture.isVacant(RookeryPaths.group(id)) {
-                assignment = firstAssignment(of: id, picture, in: format)
-            } else if let old = picture.groups[id], old.partitions == nil, range != nil {
+            if tables.isVacant(RookeryPaths.group(id)) {
+                assignment = firstAssignment(of: id, tables, in: format)
+            } else if let old = tables.groups[id], old.partitions == nil, range != nil {
                 assignment = old.led(by: old.preferredLeader)
             }
             assignment?.partitions = range
             guard let assignment else { continue }
-            operations.append(picture.writing(assignment.encoded(), to: RookeryPaths.group(id)))
+            operations.append(tables.writing(assignment.encoded(), to: RookeryPaths.group(id)))
         }
     }
 
     /// The membership groups whose assignments must exist. A missing map normally means that `g1`
     /// has all partitions. Once a successor of `g1` has had a leader, it means that the map was
     /// lost, and `g1` must not be created again.
-    private static func servingAccounts(_ picture: DecodedTables) -> [GroupShare] {
-        let hasSplit = picture.facts.votersInForce.keys.contains {
+    private static func servingAccounts(_ tables: DecodedTables) -> [GroupShare] {
+        let hasSplit = tables.facts.votersInForce.keys.contains {
             GroupNumbers.storesAccounts($0) && GroupNumbers.isSuccessor($0)
         }
-        return hasSplit && picture.isVacant(RookeryPaths.accounts)
-            ? [] : picture.accounts?.shares ?? []
+        return hasSplit && tables.isVacant(RookeryPaths.accounts)
+            ? [] : tables.accounts?.shares ?? []
     }
 
     /// The assignment for a group that has none; nil if this node does not know which nodes have
     /// the group's replicas. A guess would be harmful, because other nodes would create the group
     /// empty.
     private func firstAssignment(
-        of id: ReplicaGroupID, _ picture: DecodedTables, in format: ClusterFormat
+        of id: ReplicaGroupID, _ tables: DecodedTables, in format: ClusterFormat
     ) -> GroupAssignment? {
         guard format.has(.roster) else { return foundation.groups[id] }
-        if let voters = picture.facts.votersInForce[id], voters.count <= Limits.votersMaximum,
+        if let voters = tables.facts.votersInForce[id], voters.count <= Limits.votersMaximum,
             let first = voters.first
         {
             return GroupAssignment(epoch: 1, voters: voters, preferredLeader: first)
         }
-        return fileNamesAllNodes(picture) ? foundation.groups[id] : nil
+        return fileNamesAllNodes(tables) ? foundation.groups[id] : nil
     }
 
     /// Rebuilds the partition map from the cluster's first map and the splits since then.
-    private func derivedMap(_ picture: DecodedTables) -> PartitionMap? {
-        let count = Int(picture.facts.rules?.shardsCount ?? 0)
+    private func derivedMap(_ tables: DecodedTables) -> PartitionMap? {
+        let count = Int(tables.facts.rules?.shardsCount ?? 0)
         let isKnown = (1...Int(Limits.partitionsCount)).contains(count)
         let first = isKnown ? PartitionMap.balanced(shardsCount: count) : foundation.partitions
-        let groups = picture.groups.keys.filter(GroupNumbers.storesMessages)
+        let groups = tables.groups.keys.filter(GroupNumbers.storesMessages)
         guard groups.contains(where: GroupNumbers.isSuccessor) else { return first }
-        return Self.map(after: first, picture)
+        return Self.map(after: first, tables)
     }
 
     /// The format to write if the tree has no format table; nil for the first format, which has no
@@ -176,30 +176,30 @@ extension ControllerPlanner {
     ///
     /// A new cluster begins with the newest format that its registered nodes read. Any other
     /// cluster has lost the table, and continues in the format that it uses.
-    private func missingFormat(_ picture: DecodedTables) -> ClusterFormat? {
-        var format: ClusterFormat = picture.facts.formatInUse
-        if picture.version(of: RookeryPaths.ring) == nil {
-            format = picture.members.values.compactMap { $0.registration?.formats.upperBound }
+    private func missingFormat(_ tables: DecodedTables) -> ClusterFormat? {
+        var format: ClusterFormat = tables.facts.formatInUse
+        if tables.version(of: RookeryPaths.ring) == nil {
+            format = tables.members.values.compactMap { $0.registration?.formats.upperBound }
                 .reduce(foundation.formats.upperBound, min)
         }
         return format > .first ? format : nil
     }
 
     private func found(
-        _ path: ZnodePath, _ data: Bytes?, _ picture: DecodedTables,
+        _ path: ZnodePath, _ data: Bytes?, _ tables: DecodedTables,
         into operations: inout [MultiOperation]
     ) {
         // An operator empties a table to have it created again.
-        guard picture.version(of: path) == nil || data != nil && picture.isVacant(path) else {
+        guard tables.version(of: path) == nil || data != nil && tables.isVacant(path) else {
             return
         }
-        operations.append(picture.writing(data ?? Bytes(), to: path))
+        operations.append(tables.writing(data ?? Bytes(), to: path))
     }
 
     /// The ring of the configuration file, with an epoch that no ring of this cluster has had.
-    private func firstRing(_ picture: DecodedTables, _ epochSeen: RingEpoch) -> Ring {
+    private func firstRing(_ tables: DecodedTables, _ epochSeen: RingEpoch) -> Ring {
         let ring = foundation.ring
-        let before = max(epochSeen, picture.deltas.last ?? epochSeen)
+        let before = max(epochSeen, tables.deltas.last ?? epochSeen)
         guard before >= ring.epoch, before.rawValue < UInt64(Int64.max) else { return ring }
         return Ring(epoch: RingEpoch(before.rawValue + 1), owners: ring.owners)
     }

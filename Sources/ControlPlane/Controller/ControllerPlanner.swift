@@ -14,16 +14,16 @@ struct ControllerPlanner: Sendable {
     /// Returns the change that writes the ring's next epoch and its delta. The change fails if the
     /// registration of a node that receives arcs has changed since the planning.
     func ring(
-        _ picture: DecodedTables, nodes: [RingNode], voluntaryArcsMaximum: Int
+        _ tables: DecodedTables, nodes: [RingNode], voluntaryArcsMaximum: Int
     ) -> ControllerChange? {
-        guard let ring = picture.ring, ring.epoch.rawValue < UInt64(Int64.max),
-            let version = picture.version(of: RookeryPaths.ring),
+        guard let ring = tables.ring, ring.epoch.rawValue < UInt64(Int64.max),
+            let version = tables.version(of: RookeryPaths.ring),
             let plan = RingPlan(
                 from: ring, nodes: nodes, voluntaryArcsMaximum: voluntaryArcsMaximum)
         else { return nil }
         var operations: [MultiOperation] = []
         for id in plan.receivers {
-            guard let member = picture.members[id] else { return nil }
+            guard let member = tables.members[id] else { return nil }
             operations.append(
                 .check(CheckRequest(path: RookeryPaths.node(id), version: member.version)))
         }
@@ -31,7 +31,7 @@ struct ControllerPlanner: Sendable {
             .setData(
                 SetDataRequest(
                     path: RookeryPaths.ring, data: plan.next.encoded(), version: version)))
-        operations += deltas(picture, RingDelta(from: ring, to: plan.next))
+        operations += deltas(tables, RingDelta(from: ring, to: plan.next))
         return ControllerChange(
             reason: .ring(
                 plan.next.epoch, forcedArcsCount: plan.forcedArcsCount,
@@ -40,14 +40,14 @@ struct ControllerPlanner: Sendable {
             operations: operations)
     }
 
-    private func deltas(_ picture: DecodedTables, _ delta: RingDelta) -> [MultiOperation] {
+    private func deltas(_ tables: DecodedTables, _ delta: RingDelta) -> [MultiOperation] {
         let path = RookeryPaths.delta(delta.epoch)
         var operations: [MultiOperation] = []
         // A delta that is longer than the largest possible ring is not stored.
         if delta.encodedBytes < Ring.encodedBytesMaximum {
-            operations.append(picture.writing(delta.encoded(), to: path))
+            operations.append(tables.writing(delta.encoded(), to: path))
         }
-        let old = picture.deltas.filter { $0 != delta.epoch }
+        let old = tables.deltas.filter { $0 != delta.epoch }
         for epoch in old.prefix(max(0, old.count + 1 - settings.deltasMaximum)) {
             operations.append(.delete(DeleteRequest(path: RookeryPaths.delta(epoch))))
         }

@@ -3,7 +3,7 @@ import Base
 import ZooKeeperWire
 
 /// The znodes of `ControllerFacts`, decoded into tables. Znodes that cannot be decoded are listed
-/// in `undecodable`. The planners call a value of this type a `picture` of the cluster.
+/// in `undecodable`.
 struct DecodedTables: Sendable {
     struct Member: Hashable, Sendable {
         /// Nil if it does not decode: the node is there, with unknown properties.

@@ -38,9 +38,9 @@ extension GroupPlanner {
         return ControllerChange(
             reason: .wayBack(group, because: cause.node, cause.obstacle),
             operations: [
-                picture.checking(RookeryPaths.voters(of: group)),
-                picture.version(of: stall).map { .delete(DeleteRequest(path: stall, version: $0)) },
-                picture.assigning(next, to: group),
+                tables.checking(RookeryPaths.voters(of: group)),
+                tables.version(of: stall).map { .delete(DeleteRequest(path: stall, version: $0)) },
+                tables.assigning(next, to: group),
             ].compactMap(\.self))
     }
 
@@ -48,11 +48,11 @@ extension GroupPlanner {
         on node: NodeID, asTargetOf group: ReplicaGroupID
     ) -> ControllerChange.Obstacle? {
         if isAway(node) { return .away }
-        if picture.isLeaving(node) { return .leaving }
-        if picture.isDiskLow(on: node) { return .diskLow }
+        if tables.isLeaving(node) { return .leaving }
+        if tables.isDiskLow(on: node) { return .diskLow }
         if isPlanted(.stalledMoveStays) { return nil }
         guard let epoch = groups[group]?.epoch else { return nil }
-        return picture.stalls[group] == StalledMove(to: node, epoch: epoch) ? .stalled : nil
+        return tables.stalls[group] == StalledMove(to: node, epoch: epoch) ? .stalled : nil
     }
 
     private func isAway(_ node: NodeID) -> Bool {
@@ -79,7 +79,7 @@ extension GroupPlanner {
     /// group, which exists if a controller runs, or to a successor, which begins with its parent's
     /// state.
     private func mayBeUncreated(_ group: ReplicaGroupID) -> Bool {
-        picture.facts.votersInForce[group] == nil
+        tables.facts.votersInForce[group] == nil
             && group != GroupNumbers.coordination && !GroupNumbers.isSuccessor(group)
     }
 
@@ -107,8 +107,8 @@ extension GroupPlanner {
     /// operator ends the group's wait for it.
     func evacuation(of group: ReplicaGroupID) -> ControllerChange? {
         let leaving = assigned(group).filter {
-            picture.isLeaving($0)
-                || picture.roster[$0]?.has(NodeRole(votingIn: group)) == false
+            tables.isLeaving($0)
+                || tables.roster[$0]?.has(NodeRole(votingIn: group)) == false
         }
         let away = leaving.first { !watch.isPresent($0) }
         guard let node = away ?? (mayBeUncreated(group) ? nil : leaving.first) else { return nil }
@@ -143,7 +143,7 @@ extension GroupPlanner {
             }
             guard !isGiving, watch.isPresent(node) else { return nil }
             let bytes = { (group: ReplicaGroupID) in
-                NodeSpace.bytesNeeded(for: picture.sizes[group])
+                NodeSpace.bytesNeeded(for: tables.sizes[group])
             }
             let held = free.filter {
                 $0 != GroupNumbers.coordination && groups[$0]?.parent == nil
@@ -152,7 +152,7 @@ extension GroupPlanner {
             return held.sorted { (bytes($1), $0) < (bytes($0), $1) }.firstResult { group in
                 let receivers = preferredReceivers(for: group).filter(budget.isFree)
                 guard let target = moves.newcomer(to: group, replacing: node, among: receivers),
-                    picture.spaces[node]?.isFull == true
+                    tables.spaces[node]?.isFull == true
                         || moves.colocatedPairs(of: group, after: (group, node, target))
                             <= moves.colocatedPairs(of: group)
                 else { return nil }
@@ -170,7 +170,7 @@ extension GroupPlanner {
         let voters = assigned(group)
         let choices = [
             voters.filter { !watch.isPresent($0) }, voters.filter { !canStore($0) },
-            voters.filter(picture.isDiskLow), voters.filter { !isUsable($0) }, voters,
+            voters.filter(tables.isDiskLow), voters.filter { !isUsable($0) }, voters,
         ]
         return choices.firstResult { moves.mostDispensable(in: group, among: $0) }
             .flatMap { dropping($0, from: group) }
@@ -190,7 +190,7 @@ extension GroupPlanner {
     /// may be full soon, so a voter with a sound disk is dropped only if a majority of the staying
     /// voters has sound disks.
     private func canSpare(_ node: NodeID, beside staying: [NodeID]) -> Bool {
-        let mayReturn = !watch.isPresent(node) && !isLost(node) && !picture.isLeaving(node)
+        let mayReturn = !watch.isPresent(node) && !isLost(node) && !tables.isLeaving(node)
         return (staying.hasMajority(where: canStore) || !canStore(node) && !mayReturn)
             && (staying.hasMajority(where: hasSoundDisk) || !hasSoundDisk(node))
     }
@@ -210,33 +210,33 @@ extension GroupPlanner {
         next.orderedEpoch = nil
         return ControllerChange(
             reason: .wayBack(
-                group, because: node, picture.spaces[node]?.isFull == true ? .diskLow : .stalled),
+                group, because: node, tables.spaces[node]?.isFull == true ? .diskLow : .stalled),
             operations: [
-                picture.checking(RookeryPaths.voters(of: group)),
-                picture.assigning(next, to: group),
+                tables.checking(RookeryPaths.voters(of: group)),
+                tables.assigning(next, to: group),
             ].compactMap(\.self))
     }
 
     /// The number of voters that the group should have. Nil while the settings are unreadable, and
     /// groups then keep their present number.
     private func wantedCount(of group: ReplicaGroupID) -> Int? {
-        guard let replicas = picture.settings?.replicas else { return nil }
+        guard let replicas = tables.settings?.replicas else { return nil }
         guard group == GroupNumbers.coordination else { return replicas }
         let able = assigned(group) + receivers(for: group)
         let count = VoterSpread.coordinationVotersCount(
-            among: picture.roster.staying(with: .coordination), replicas: replicas
+            among: tables.roster.staying(with: .coordination), replicas: replicas
         ) { node in
             // Once the group has more than three voters, a node's short absence must not shrink it
             // to three again.
             able.contains(node)
-                || assigned(group).count > 3 && picture.state(of: node) == .active && !isLost(node)
-                    && !picture.isDiskLow(on: node)
+                || assigned(group).count > 3 && tables.state(of: node) == .active && !isLost(node)
+                    && !tables.isDiskLow(on: node)
         }
         return count > 0 ? count : nil
     }
 
     private func mayChangeCount(of group: ReplicaGroupID) -> Bool {
-        picture.facts.votersInForce[group] != nil && groups[group]?.parent == nil
+        tables.facts.votersInForce[group] != nil && groups[group]?.parent == nil
             && groups[group]?.orderedEpoch == nil
     }
 }

@@ -8,7 +8,7 @@ import ZooKeeperWire
 /// The steps are in `next`, the most urgent first. Those that change voters are in
 /// `GroupPlanner+Voters.swift`.
 struct GroupPlanner {
-    let picture: DecodedTables
+    let tables: DecodedTables
     let watch: NodeWatch
     let balance: BalanceWatch
     let settings: ControllerSettings
@@ -28,14 +28,14 @@ struct GroupPlanner {
     private(set) var repairBudget = MoveBudget()
 
     init(
-        _ picture: DecodedTables, watch: NodeWatch, balance: BalanceWatch,
+        _ tables: DecodedTables, watch: NodeWatch, balance: BalanceWatch,
         settings: ControllerSettings, at now: Instant
     ) {
-        (self.picture, self.watch, self.balance) = (picture, watch, balance)
+        (self.tables, self.watch, self.balance) = (tables, watch, balance)
         (self.settings, self.now) = (settings, now)
-        for (id, assignment) in picture.groups where assignment.successors.isEmpty {
+        for (id, assignment) in tables.groups where assignment.successors.isEmpty {
             groups[id] = assignment
-            let voters = picture.facts.votersInForce[id] ?? assignment.voters
+            let voters = tables.facts.votersInForce[id] ?? assignment.voters
             let targets = assignment.voters.filter { !voters.contains($0) }
             // If a group only lacks assigned voters that are away, no data is being copied, so it
             // does not count as moving. It needs other voters.
@@ -43,11 +43,11 @@ struct GroupPlanner {
                 !voters.allSatisfy(assignment.voters.contains)
                 || targets.contains(where: watch.isPresent)
             if isMoving { moving.append(id) } else { settled.append(id) }
-            for node in targets.flatMap({ Self.nodes(onHostOf: $0, in: picture, watch) }) {
-                incomingBytes[node, default: 0] += NodeSpace.bytesNeeded(for: picture.sizes[id])
+            for node in targets.flatMap({ Self.nodes(onHostOf: $0, in: tables, watch) }) {
+                incomingBytes[node, default: 0] += NodeSpace.bytesNeeded(for: tables.sizes[id])
             }
         }
-        let named = Set(groups.values.flatMap(\.voters) + picture.members.keys).sorted()
+        let named = Set(groups.values.flatMap(\.voters) + tables.members.keys).sorted()
         moves = ReplicaMoves(groups: groups, places: named.compactMap(watch.place))
         let repairs = moving.filter { inForce($0).contains(where: isLost) }
         budget = makeBudget(beside: moving)
@@ -57,16 +57,16 @@ struct GroupPlanner {
     /// The nodes on the host of `node` that have reported their free space. Other nodes are assumed
     /// to have room.
     private static func nodes(
-        onHostOf node: NodeID, in picture: DecodedTables, _ watch: NodeWatch
+        onHostOf node: NodeID, in tables: DecodedTables, _ watch: NodeWatch
     ) -> [NodeID] {
         guard let host = watch.place(of: node)?.host else { return [node] }
-        return picture.spaces.keys.filter { watch.place(of: $0)?.host == host }
+        return tables.spaces.keys.filter { watch.place(of: $0)?.host == host }
     }
 
     private func makeBudget(beside running: [ReplicaGroupID]) -> MoveBudget {
         MoveBudget(
             moves: running.map { Set(inForce($0) + assigned($0)).filter(watch.isPresent) },
-            nodesCount: picture.members.count, settings)
+            nodesCount: tables.members.count, settings)
     }
 
     /// The most urgent change; nil if all groups are as they should be, or must wait.
@@ -95,13 +95,13 @@ struct GroupPlanner {
 
     private func leader() -> ControllerChange? {
         let unable = groups.values.map(\.preferredLeader).filter {
-            watch.isAway($0, for: settings.leaderGrace, at: now) || picture.state(of: $0) != .active
+            watch.isAway($0, for: settings.leaderGrace, at: now) || tables.state(of: $0) != .active
         }
         // A node that only restarts hands its leaderships over by itself, and is back within
         // `leaderGrace`. So only nodes that drain for longer lose them in the assignments.
         let stopping = watch.draining(for: settings.leaderGrace, at: now)
         let better = moves.betterLeader(
-            able: Set(picture.members.keys.filter(isUsable)), unable: stopping.union(unable),
+            able: Set(tables.members.keys.filter(isUsable)), unable: stopping.union(unable),
             among: settled)
         return better.map {
             let leader = $0.assignment.preferredLeader
@@ -115,16 +115,16 @@ struct GroupPlanner {
     /// checks. Only the leader knows whether the voters' logs are up to date, and it reports that
     /// with `GroupSize.isRipe`.
     private func split(of group: ReplicaGroupID) -> ControllerChange? {
-        guard groups.count == picture.groups.count,
+        guard groups.count == tables.groups.count,
             balance.isCalm(at: now), let assignment = groups[group], assignment.parent == nil,
-            picture.facts.votersInForce[group] == assignment.voters,
+            tables.facts.votersInForce[group] == assignment.voters,
             assignment.formerVoters.isEmpty, assignment.voters.allSatisfy(canSplit),
-            let share = picture.share(of: group), share.partitions.count > 1
+            let share = tables.share(of: group), share.partitions.count > 1
         else { return nil }
         // A tree that was recovered from an old replica may lack the newest groups. A split would
         // then use their numbers a second time.
         let isAccounts = GroupNumbers.storesAccounts(group)
-        let known = picture.facts.votersInForce.keys + groups.keys
+        let known = tables.facts.votersInForce.keys + groups.keys
         guard let newest = known.filter({ GroupNumbers.storesAccounts($0) == isAccounts }).max(),
             groups[newest] != nil
         else { return nil }
@@ -134,16 +134,16 @@ struct GroupPlanner {
         let relied =
             [RookeryPaths.voters(of: group), RookeryPaths.size(of: group)]
             + assignment.voters.map(RookeryPaths.node)
-        let write = picture.writing(plan.parent.encoded(), to: RookeryPaths.group(group))
+        let write = tables.writing(plan.parent.encoded(), to: RookeryPaths.group(group))
         return ControllerChange(
             reason: .split(group),
-            operations: relied.compactMap(picture.checking) + [write] + plan.creations)
+            operations: relied.compactMap(tables.checking) + [write] + plan.creations)
     }
 
     private func canSplit(on node: NodeID) -> Bool {
-        picture.members[node]?.registration?.isDraining == false && watch.isSteady(node, at: now)
-            && !picture.isDiskLow(on: node)
-            && picture.version(of: RookeryPaths.lacksHistory(of: node)) == nil
+        tables.members[node]?.registration?.isDraining == false && watch.isSteady(node, at: now)
+            && !tables.isDiskLow(on: node)
+            && tables.version(of: RookeryPaths.lacksHistory(of: node)) == nil
     }
 
     // MARK: Placement and balance
@@ -167,14 +167,14 @@ struct GroupPlanner {
     /// the cluster is at rest, since a node that joins or returns may make them needless.
     private var movable: [ReplicaGroupID] {
         let isAwaited = { (node: NodeID) in
-            !picture.isLeaving(node) && !watch.isPresent(node) && !isLost(node)
+            !tables.isLeaving(node) && !watch.isPresent(node) && !isLost(node)
         }
-        guard !picture.roster.isEmpty, budget.allowsBalance, balance.isCalm(at: now),
-            groups.count == picture.groups.count, !picture.roster.keys.contains(where: isAwaited)
+        guard !tables.roster.isEmpty, budget.allowsBalance, balance.isCalm(at: now),
+            groups.count == tables.groups.count, !tables.roster.keys.contains(where: isAwaited)
         else { return [] }
         return groups.filter { id, assignment in
             assignment.orderedEpoch == nil && assignment.parent == nil
-                && picture.facts.votersInForce[id] == assignment.voters
+                && tables.facts.votersInForce[id] == assignment.voters
                 && assignment.voters.allSatisfy { watch.isPresent($0) && budget.isFree($0) }
         }.map(\.key)
     }
@@ -192,12 +192,12 @@ struct GroupPlanner {
     private func balancingMove() -> ControllerChange? {
         let groups = movable.filter {
             $0 != GroupNumbers.coordination
-                && picture.version(of: RookeryPaths.sharedRuns(of: $0)) == nil
+                && tables.version(of: RookeryPaths.sharedRuns(of: $0)) == nil
         }
         // If the best target is busy, balance waits for it. A replica that went to the second
         // emptiest node instead might have to move again later.
         return moves.balancingMove(
-            among: groups, from: picture.members.keys.filter(isUsable), to: soundNodes(.storage),
+            among: groups, from: tables.members.keys.filter(isUsable), to: soundNodes(.storage),
             where: { hasRoom($0, for: $1) && !isAvoided($0, by: $1) }
         ).flatMap { budget.isFree($0.to) ? change($0) : nil }
     }
@@ -208,7 +208,7 @@ struct GroupPlanner {
 
     /// The group's present voters, or its assigned voters if no leader has reported any yet.
     func inForce(_ group: ReplicaGroupID) -> [NodeID] {
-        picture.facts.votersInForce[group] ?? assigned(group)
+        tables.facts.votersInForce[group] ?? assigned(group)
     }
 
     private func hasQuorum(_ group: ReplicaGroupID) -> Bool { watch.hasQuorum(inForce(group)) }
@@ -218,20 +218,20 @@ struct GroupPlanner {
     }
 
     func isUsable(_ node: NodeID) -> Bool {
-        picture.members[node]?.registration?.isDraining == false && watch.isSteady(node, at: now)
-            && picture.state(of: node) == .active
+        tables.members[node]?.registration?.isDraining == false && watch.isSteady(node, at: now)
+            && tables.state(of: node) == .active
     }
 
     /// A node whose disk is full or hangs stays registered, but is of no use to a majority.
     func canStore(_ node: NodeID) -> Bool {
-        watch.isPresent(node) && picture.spaces[node]?.isFull != true
-            && !picture.facts.stalledNodes.contains(node)
+        watch.isPresent(node) && tables.spaces[node]?.isFull != true
+            && !tables.facts.stalledNodes.contains(node)
     }
 
-    func hasSoundDisk(_ node: NodeID) -> Bool { canStore(node) && !picture.isDiskLow(on: node) }
+    func hasSoundDisk(_ node: NodeID) -> Bool { canStore(node) && !tables.isDiskLow(on: node) }
 
     private func soundNodes(_ role: NodeRole) -> [NodeID] {
-        picture.members.filter { id, member in
+        tables.members.filter { id, member in
             member.registration?.has(role) == true && isUsable(id) && hasSoundDisk(id)
         }.map(\.key)
     }
@@ -239,10 +239,10 @@ struct GroupPlanner {
     /// Whether the node's disk has room for a replica of the group. The coordination group needs
     /// none, because every node has a replica of it already.
     private func hasRoom(_ node: NodeID, for group: ReplicaGroupID) -> Bool {
-        guard group != GroupNumbers.coordination, let space = picture.spaces[node] else {
+        guard group != GroupNumbers.coordination, let space = tables.spaces[node] else {
             return true
         }
-        let needed = NodeSpace.bytesNeeded(for: picture.sizes[group])
+        let needed = NodeSpace.bytesNeeded(for: tables.sizes[group])
         return needed + (incomingBytes[node] ?? 0) <= space.roomBytes
     }
 
@@ -279,9 +279,9 @@ struct GroupPlanner {
         _ change: ReplicaMoves.Change, _ reason: ControllerChange.Reason, given: NodeID?
     ) -> ControllerChange {
         let checked = given.map { [RookeryPaths.node($0), RookeryPaths.record(of: $0)] } ?? []
-        let write = picture.assigning(change.assignment, to: change.group)
+        let write = tables.assigning(change.assignment, to: change.group)
         return ControllerChange(
-            reason: reason, operations: checked.compactMap(picture.checking) + [write])
+            reason: reason, operations: checked.compactMap(tables.checking) + [write])
     }
 }
 
