@@ -12,9 +12,12 @@ import Settings
 struct BalanceWatch: Sendable {
     private let settings: ControllerSettings
     private var changedAt: Instant
+    /// For each operator's choice of voters: the version of the group's assignment that has made
+    /// it, and when it expires.
     private var orders = SortedMap<ReplicaGroupID, (epoch: UInt64, end: Instant)>()
     private var avoided = SortedMap<ReplicaGroupID, (nodes: [NodeID], since: Instant)>()
     private var lowSince = SortedMap<NodeID, Instant>()
+    /// Since when each group has been ready to split.
     private var ripeSince = SortedMap<ReplicaGroupID, Instant>()
 
     init(settings: ControllerSettings, startedAt: Instant) {
@@ -55,6 +58,7 @@ struct BalanceWatch: Sendable {
         }
     }
 
+    /// Whether the cluster's nodes and groups have stayed the same for `balanceDelay`.
     func isCalm(at now: Instant) -> Bool { now >= changedAt + settings.balanceDelay }
 
     /// The groups that should split, the longest waiting first. The delay gives their followers

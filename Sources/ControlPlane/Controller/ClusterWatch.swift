@@ -13,7 +13,9 @@ import Settings
 /// against an absent node.
 struct ClusterWatch: Sendable {
     private(set) var tables: DecodedTables?
+    /// Since when each node has been registered or absent.
     private(set) var nodes: NodeWatch
+    /// The delays of moves and splits.
     private(set) var balance: BalanceWatch
     private(set) var pausedAt: Instant?
     /// How far the watch's clock is behind that of the node.
@@ -34,7 +36,7 @@ struct ClusterWatch: Sendable {
         pausedAt = nil
     }
 
-    /// - Returns: the nodes that began to flap.
+    /// - Returns: the nodes that began to flap, that is, to disconnect too often.
     mutating func update(_ facts: ControllerFacts, at now: Instant) -> [NodeID] {
         let next = DecodedTables(facts, after: tables)
         balance.update(next, after: tables, at: time(at: now))

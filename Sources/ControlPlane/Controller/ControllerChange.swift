@@ -13,16 +13,22 @@ public struct ControllerChangeID: Identifier {
 /// from which it was planned, so a change that was planned from outdated data is refused.
 public struct ControllerChange: Hashable, Sendable {
     public enum Reason: Hashable, Sendable {
+        /// Creates the tables that the tree lacks.
         case bootstrap(znodesCount: Int)
+        /// The ring's next epoch. Forced arcs move because their owners have left, voluntary arcs
+        /// for any other reason. The remaining arcs move in later epochs.
         case ring(RingEpoch, forcedArcsCount: Int, voluntaryArcsCount: Int, remainingArcsCount: Int)
+        /// Another node replaces a voter that is absent.
         case replica(ReplicaGroupID, lost: NodeID, substitute: NodeID)
+        /// The group gets another preferred leader.
         case leader(ReplicaGroupID, NodeID)
         /// The tree gets a cluster format that the nodes use already, for example after a recovery
         /// from an old replica.
         case format(ClusterFormat)
         /// The tree gets the cluster's id.
         case clusterID(ClusterID)
-        /// The node's record is updated to match its registration.
+        /// The node's record in the node list is updated to match what the running node has
+        /// registered.
         case record(NodeID)
         /// The removal of a node ends, because the node has no arcs and no replicas left.
         case gone(NodeID)
@@ -44,8 +50,7 @@ public struct ControllerChange: Hashable, Sendable {
         case accounts(epoch: UInt64, groupsCount: Int)
         /// The group has outgrown a limit.
         case split(ReplicaGroupID)
-        /// The assignment of a split group is deleted, because no successor needs that group any
-        /// more.
+        /// The znode of a split group is deleted, because no successor needs that group any more.
         case retirement(ReplicaGroupID)
     }
 
@@ -75,7 +80,7 @@ public enum ControllerDirective: Hashable, Sendable {
 }
 
 extension SplitPlan {
-    /// Creates the assignments of the successors.
+    /// Creates the znodes that assign voters and a leader to the successors.
     public var creations: [MultiOperation] {
         successors.map { group, assignment in
             .create(

@@ -7,8 +7,8 @@ public struct ControllerFacts: Equatable, Sendable {
     public struct Znode: Hashable, Sendable {
         public var data: Bytes
         public var version: Int32
-        /// The transaction that created the znode. In a registration, it changes whenever the node
-        /// registers again.
+        /// The transaction that created the znode. In a running node's ephemeral znode, it changes
+        /// whenever the node registers again.
         public var created: Zxid
 
         public init(data: Bytes, version: Int32, created: Zxid) {
@@ -51,6 +51,7 @@ public struct ControllerFacts: Equatable, Sendable {
 public struct ControllerFoundation: Sendable {
     public var ring: Ring
     public var partitions: PartitionMap
+    /// The voters and the preferred leader of each replica group.
     public var groups: SortedMap<ReplicaGroupID, GroupAssignment>
     /// What the configuration file says of each node. A node's own registration takes precedence.
     public var nodes: SortedMap<NodeID, NodeRegistration>
@@ -58,8 +59,8 @@ public struct ControllerFoundation: Sendable {
     public var limits: MachineLimits
     /// The cluster formats that this program can read.
     public var formats: ClosedRange<ClusterFormat>
-    /// `replicas` of the configuration file. If it is nil, the number of voters that the groups
-    /// have is used.
+    /// The number of voters of each group, as the setting `replicas` of the configuration file
+    /// gives it. If it is nil, the number of voters that the groups have is used.
     public var replicas: Int?
 
     public init(

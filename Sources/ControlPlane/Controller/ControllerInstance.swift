@@ -3,8 +3,9 @@ public import Settings
 public import ZooKeeperWire
 import Placement
 
-/// Plans the changes to the ring and to the groups' assignments. It acts only on the leader of the
-/// coordination group, reads the tree, and proposes one change to the tree at a time.
+/// Plans the changes to the ring and to the groups' assignments, which say which nodes should vote
+/// and lead. It acts only on the leader of the coordination group, reads the tree, and proposes one
+/// change to the tree at a time.
 ///
 /// idle ──leadershipDidBegin──▶ leading ──commit──▶ change under way ──changeDidFinish──▶ leading
 ///
@@ -13,8 +14,8 @@ import Placement
 ///
 /// - Each change is one multi that checks the versions of the znodes from which it was planned. A
 ///   late change of a former controller is refused if those znodes have changed.
-/// - Only the times of `ClusterWatch` are not in the tree, so the other voters of the coordination
-///   group measure them too.
+/// - Only the times that `ClusterWatch` measures, such as how long a node has been absent, are not
+///   in the tree. So the other voters of the coordination group measure them too.
 public struct ControllerInstance: Sendable {
     private struct Leading: Sendable {
         var underWay: (id: ControllerChangeID, change: ControllerChange, since: Instant)?
@@ -22,8 +23,10 @@ public struct ControllerInstance: Sendable {
         /// Since when a change of the ring has been pending.
         var ringWantedSince: Instant?
         var ringChangedAt: Instant
+        /// When arcs of the ring last moved although their owners had not left.
         var voluntaryMovedAt: Instant
         var groupChangedAt: Instant
+        /// The problems that were logged and still hold.
         var reported: Set<ControllerObservation> = []
     }
 
@@ -179,7 +182,8 @@ public struct ControllerInstance: Sendable {
     }
 
     /// The next change of the ring, if it is due. It waits for `coalesceDelay`, so that events
-    /// close together make one epoch. Steps of voluntary moves are `stepInterval` apart.
+    /// close together make one epoch. Steps that move arcs whose owners have not left are
+    /// `stepInterval` apart.
     private mutating func ringChange(
         _ tables: DecodedTables, at now: Instant, _ deadlines: inout [Instant]
     ) -> ControllerChange? {
@@ -211,7 +215,8 @@ public struct ControllerInstance: Sendable {
         _ tables: DecodedTables, at now: Instant, _ deadlines: inout [Instant]
     ) -> ControllerChange? {
         guard let state = leading, let watch else { return nil }
-        // While the cluster waits for its upgrade, no leader could carry a change out.
+        // Nodes do not serve a format below `oldestServed`, so no leader could carry a change out
+        // until the cluster has upgraded.
         guard tables.format ?? tables.facts.formatInUse >= .oldestServed else { return nil }
         let due = state.groupChangedAt + settings.groupChangeInterval
         guard now >= due else {

@@ -5,6 +5,7 @@ public import ZooKeeperWire
 public enum ControllerObservation: Hashable, Sendable {
     /// A znode that cannot be decoded. It is left alone; everything else goes on.
     case undecodable(ZnodePath, DecodeFailure)
+    /// A znode that was `undecodable` can be decoded again.
     case readable(ZnodePath)
     case refused(ControllerChange.Reason, ZooKeeperError)
     /// The node connected and disconnected too often. It gets no more arcs or replicas until it has

@@ -4,7 +4,11 @@ import Settings
 import ZooKeeperWire
 
 /// Creates the tables that the tree lacks, in a new cluster or after a table was lost. To "found" a
-/// table means to create it if it is missing.
+/// table means to create it if it is missing, and `foundation` has the initial tables from the
+/// configuration file. A "vacant" znode is missing or empty.
+///
+/// A group's assignment is the znode that says which nodes should vote in it, and which should
+/// lead.
 extension ControllerPlanner {
     /// Returns a change that creates the missing znodes, parents first; nil if there is nothing
     /// that it could create.
@@ -83,8 +87,9 @@ extension ControllerPlanner {
         operations.append(tables.writing(table.encoded(), to: RookeryPaths.settings))
     }
 
-    /// The first value of `replicas`: that of the configuration file if the file names all nodes of
-    /// this cluster, or else the median of the groups' numbers of voters.
+    /// The first value of `replicas`, the wanted number of voters in each group: that of the
+    /// configuration file if the file names all nodes of this cluster, or else the median of the
+    /// groups' numbers of voters.
     private func firstReplicas(_ tables: DecodedTables) -> Int {
         if let replicas = foundation.replicas, fileNamesAllNodes(tables) { return replicas }
         let groups = tables.groups.isEmpty ? foundation.groups : tables.groups
@@ -93,7 +98,7 @@ extension ControllerPlanner {
     }
 
     /// Whether the configuration file agrees with the node list. It does not on a node that joined
-    /// through seeds, or if the file was written before other nodes joined.
+    /// by calling an existing node (a seed), or if the file was written before other nodes joined.
     private func fileNamesAllNodes(_ tables: DecodedTables) -> Bool {
         tables.roster.allSatisfy { ($0.value.state == .gone) == (foundation.nodes[$0.key] == nil) }
     }
@@ -122,11 +127,14 @@ extension ControllerPlanner {
         for share in Self.servingAccounts(tables) { ranges[share.group] = share.partitions }
         for id in [GroupNumbers.coordination] + ranges.keys
         where operations.count < settings.creationsPerChangeMaximum {
+            // `g1` gets no range of partitions here: without one, it has all of them.
             let range = format.has(.splits) && id != GroupNumbers.membership ? ranges[id] : nil
             var assignment: GroupAssignment?
             if tables.isVacant(RookeryPaths.group(id)) {
                 assignment = firstAssignment(of: id, tables, in: format)
             } else if let old = tables.groups[id], old.partitions == nil, range != nil {
+                // The assignment lacks its partitions. `led` makes the next version, with the same
+                // leader.
                 assignment = old.led(by: old.preferredLeader)
             }
             assignment?.partitions = range

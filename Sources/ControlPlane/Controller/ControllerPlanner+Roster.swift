@@ -4,8 +4,8 @@ import ZooKeeperWire
 
 /// Keeps the node list up to date, and finishes the removal of nodes.
 extension ControllerPlanner {
-    /// Updates the record of a node whose registration differs from it. The record's `state` is
-    /// kept.
+    /// Updates a node's record in the node list if it differs from what the running node has
+    /// registered. The record's `state` is kept.
     func record(_ tables: DecodedTables) -> ControllerChange? {
         guard tables.format?.has(.roster) == true, tables.version(of: RookeryPaths.roster) != nil
         else { return nil }
@@ -30,6 +30,8 @@ extension ControllerPlanner {
     /// removal waits for that. An absent node holds up its removal only while another node reports
     /// lost history.
     private func mayHaveLastCopy(_ node: NodeID, _ tables: DecodedTables) -> Bool {
+        // Each of these znodes is a flag that holds while it exists. With `lossAccepted`, an
+        // operator has let the node go regardless.
         guard tables.version(of: RookeryPaths.hasHistory(of: node)) != nil,
             tables.version(of: RookeryPaths.lossAccepted(of: node)) == nil
         else { return false }

@@ -4,6 +4,9 @@ import ZooKeeperWire
 
 /// The controller's steps of a split. They read what the groups have done, not what was planned, so
 /// they also repair a tree that has lost the plan.
+///
+/// A group's assignment is the znode that says which nodes should vote in it, and which should
+/// lead. A share is a group with its range of partitions.
 extension ControllerPlanner {
     /// Updates a partition map, so that the successors of a split get their partitions once they
     /// have had a leader.
@@ -25,6 +28,7 @@ extension ControllerPlanner {
     /// that changes nothing, or if a parent would keep some of its partitions.
     static func map(after old: PartitionMap, _ tables: DecodedTables) -> PartitionMap? {
         let isAccounts = old.messageGroups.contains(where: GroupNumbers.storesAccounts)
+        // Only a leader reports `votersInForce`, so a successor that has them has had a leader.
         let begun = tables.groups.keys.filter { id in
             GroupNumbers.isSuccessor(id) && GroupNumbers.storesAccounts(id) == isAccounts
                 && tables.facts.votersInForce[id] != nil
@@ -52,6 +56,8 @@ extension ControllerPlanner {
                 !tables.groups.values.contains(where: { $0.parent == id })
             else { continue }
             var operations = heirs.compactMap { tables.checking(RookeryPaths.group($0)) }
+            // Before format 7, the controller copies the parent's recovery to the successors. Since
+            // then their leaders store it themselves.
             if tables.format?.has(.successorsStoreRecoveries) != true,
                 let recovery = Self.recovery(of: id, tables)
             {

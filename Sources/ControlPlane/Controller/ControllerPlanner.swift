@@ -6,13 +6,18 @@ import ZooKeeperWire
 /// Compares the tree with the desired state, and returns the next change to the ring or to the
 /// cluster's other tables. It has no state of its own. `GroupPlanner` moves replicas and leaders.
 struct ControllerPlanner: Sendable {
+    /// The initial tables, from the configuration file.
     let foundation: ControllerFoundation
     let settings: ControllerSettings
 
     // MARK: The ring
 
-    /// Returns the change that writes the ring's next epoch and its delta. The change fails if the
-    /// registration of a node that receives arcs has changed since the planning.
+    /// Returns the change that writes the ring's next epoch and its delta, which lists the arcs
+    /// that have moved. The change fails if the registration of a node that receives arcs has
+    /// changed since the planning.
+    ///
+    /// - Parameter voluntaryArcsMaximum: how many arcs may move although their owners have not
+    ///   left.
     func ring(
         _ tables: DecodedTables, nodes: [RingNode], voluntaryArcsMaximum: Int
     ) -> ControllerChange? {
@@ -40,6 +45,7 @@ struct ControllerPlanner: Sendable {
             operations: operations)
     }
 
+    /// The operations that store the new delta, and delete the oldest ones beyond `deltasMaximum`.
     private func deltas(_ tables: DecodedTables, _ delta: RingDelta) -> [MultiOperation] {
         let path = RookeryPaths.delta(delta.epoch)
         var operations: [MultiOperation] = []

@@ -5,6 +5,7 @@ import ZooKeeperWire
 /// The znodes of `ControllerFacts`, decoded into tables. Znodes that cannot be decoded are listed
 /// in `undecodable`.
 struct DecodedTables: Sendable {
+    /// A running node, as its ephemeral znode below `/rookery/nodes` shows it.
     struct Member: Hashable, Sendable {
         /// Nil if it does not decode: the node is there, with unknown properties.
         let registration: NodeRegistration?
@@ -15,19 +16,23 @@ struct DecodedTables: Sendable {
     private(set) var facts: ControllerFacts
     /// Nil if the znode is missing, is empty, or cannot be decoded.
     private(set) var ring: Ring?
+    /// The message group of each partition.
     private(set) var partitions: PartitionMap?
-    /// If the znode is missing or empty, this map gives all partitions to `g1`. Nil if the znode
-    /// cannot be decoded.
+    /// The membership group of each partition. If the znode is missing or empty, this map gives all
+    /// partitions to `g1`. Nil if the znode cannot be decoded.
     private(set) var accounts: PartitionMap?
     private(set) var formatTable: FormatTable?
     private(set) var settings: SettingsTable?
-    /// Empty in a format without `Feature.roster`.
+    /// The node list. Empty in a format without `Feature.roster`.
     private(set) var roster = SortedMap<NodeID, NodeRecord>()
     private(set) var members = SortedMap<NodeID, Member>()
+    /// The assignments: which nodes should vote in each group, and which should lead.
     private(set) var groups = SortedMap<ReplicaGroupID, GroupAssignment>()
     private(set) var sizes = SortedMap<ReplicaGroupID, GroupSize>()
     private(set) var spaces = SortedMap<NodeID, NodeSpace>()
+    /// The moves of replicas whose targets have reported that they receive nothing.
     private(set) var stalls = SortedMap<ReplicaGroupID, StalledMove>()
+    /// The ring epochs whose changes the tree stores, ascending.
     private(set) var deltas: [RingEpoch] = []
     private(set) var undecodable = SortedMap<ZnodePath, DecodeFailure>()
 
@@ -129,6 +134,8 @@ struct DecodedTables: Sendable {
         version(of: path).map { .check(CheckRequest(path: path, version: $0)) }
     }
 
+    /// Decodes a znode, or returns `known` if its data has not changed. Nil if it is missing, empty
+    /// or cannot be decoded; a failure is recorded in `undecodable`.
     private mutating func take<Value>(
         _ path: ZnodePath, _ known: Value?, from earlier: DecodedTables?,
         _ read: (Bytes) throws(DecodeFailure) -> Value

@@ -5,6 +5,11 @@ import ZooKeeperWire
 
 /// Plans the changes of voters that a group needs because it has lost a voter, has too few or too
 /// many, or has a voter that must go.
+///
+/// The `assigned` voters are those that the tree asks for, and those `inForce` vote now. A node is
+/// "lost" after it has been away for `replicaGrace`. A disk is "low" if it has little space, and
+/// "sound" if it is not low, full or hanging. A group "avoids" a node to which one of its moves has
+/// failed lately. A `budget` limits the moves that run at once.
 extension GroupPlanner {
     // MARK: Cancelling a change
 
@@ -31,8 +36,8 @@ extension GroupPlanner {
             return nil
         }
         var next = assignment.goingBack(to: voters, avoiding: failed.map(\.node))
-        // `orderedEpoch` would freeze the number of voters, but the operator did not choose the
-        // number to which the group returns.
+        // `orderedEpoch` marks an operator's choice of voters. It would freeze their number, but
+        // the operator did not choose the number to which the group returns.
         if voters.count != assignment.voters.count { next.orderedEpoch = nil }
         let stall = RookeryPaths.stalled(group)
         return ControllerChange(
@@ -83,6 +88,7 @@ extension GroupPlanner {
             && group != GroupNumbers.coordination && !GroupNumbers.isSuccessor(group)
     }
 
+    /// Adds a voter to a group that has too few.
     func addition(to group: ReplicaGroupID) -> ControllerChange? {
         guard mayChangeCount(of: group), let wanted = wantedCount(of: group),
             assigned(group).count < wanted, let assignment = groups[group],
@@ -135,7 +141,7 @@ extension GroupPlanner {
     /// Moves the largest replica that fits elsewhere away from a low disk. Only one replica leaves
     /// a node at a time, since that may free enough space. The move may put more of the group's
     /// voters into one zone or onto one host only if the disk is full, because the voter is useless
-    /// there.
+    /// there. `free` are the groups that may begin a move.
     func relief(among free: [ReplicaGroupID]) -> ControllerChange? {
         return balance.lowDisks(at: now).firstResult { node in
             let isGiving = moving.contains {
@@ -176,6 +182,7 @@ extension GroupPlanner {
             .flatMap { dropping($0, from: group) }
     }
 
+    /// The change that drops this voter without a replacement; nil unless the group can spare it.
     private func dropping(_ node: NodeID, from group: ReplicaGroupID) -> ControllerChange? {
         let staying = assigned(group).filter { $0 != node }
         guard let assignment = groups[group], let wanted = wantedCount(of: group),
@@ -235,6 +242,8 @@ extension GroupPlanner {
         return count > 0 ? count : nil
     }
 
+    /// The number of voters changes only if the group has had a leader, no longer needs its parent
+    /// from a split, and has no operator's choice of voters.
     private func mayChangeCount(of group: ReplicaGroupID) -> Bool {
         tables.facts.votersInForce[group] != nil && groups[group]?.parent == nil
             && groups[group]?.orderedEpoch == nil

@@ -3,13 +3,16 @@ import Placement
 import Settings
 import ZooKeeperWire
 
-/// Decides the next change of one group's assignment, from what is known at one moment.
+/// Decides the next change of one group's assignment, from what is known at one moment. The
+/// assignment is the znode that says which nodes should vote in the group, and which should lead.
 ///
 /// The steps are in `next`, the most urgent first. Those that change voters are in
 /// `GroupPlanner+Voters.swift`.
 struct GroupPlanner {
     let tables: DecodedTables
+    /// Since when each node has been registered or absent.
     let watch: NodeWatch
+    /// The delays of moves and splits.
     let balance: BalanceWatch
     let settings: ControllerSettings
     let now: Instant
@@ -23,6 +26,7 @@ struct GroupPlanner {
     /// space.
     private var incomingBytes = SortedMap<NodeID, Int>()
     let moves: ReplicaMoves
+    /// Limits the moves that run at once.
     private(set) var budget = MoveBudget()
     /// A separate budget for the replacement of lost voters, so that other moves never delay it.
     private(set) var repairBudget = MoveBudget()
@@ -71,13 +75,17 @@ struct GroupPlanner {
 
     /// The most urgent change; nil if all groups are as they should be, or must wait.
     func next() -> ControllerChange? {
+        // First cancel the changes of voters that cannot finish, and replace lost voters.
         if let change = groups.keys.firstResult(wayBack) { return change }
         if let change = moving.firstResult(cancelledReduction) { return change }
         let repairable = moving.filter(hasQuorum) + startable(within: repairBudget)
         if let change = repairable.firstResult(repair) { return change }
         let free = startable(within: budget)
+        // Add missing voters, and replace those on nodes that are leaving.
         if let change = free.firstResult(addition) ?? free.firstResult(evacuation) { return change }
+        // Move replicas off disks with little space, and choose better leaders.
         if let change = relief(among: free) ?? leader() { return change }
+        // Spread voters over zones and hosts, and drop surplus voters.
         if let change = spreadingMove() ?? free.firstResult(reduction) { return change }
         if let change = release() ?? balance.ripeGroups(at: now).firstResult(split) {
             return change
@@ -148,8 +156,9 @@ struct GroupPlanner {
 
     // MARK: Placement and balance
 
-    /// Removes an expired `orderedEpoch` or `avoided` list from an assignment, so that the next
-    /// controller does not wait for its expiry again.
+    /// Removes from an assignment an operator's choice of voters (`orderedEpoch`) or the targets of
+    /// failed moves (`avoided`) once they have expired, so that the next controller does not wait
+    /// for its expiry again.
     private func release() -> ControllerChange? {
         let (orders, avoidances) = (
             balance.expiredOrders(at: now), balance.expiredAvoidances(at: now)
@@ -191,6 +200,7 @@ struct GroupPlanner {
 
     private func balancingMove() -> ControllerChange? {
         let groups = movable.filter {
+            // A group that still shares history files with another after a split stays where it is.
             $0 != GroupNumbers.coordination
                 && tables.version(of: RookeryPaths.sharedRuns(of: $0)) == nil
         }
@@ -213,10 +223,13 @@ struct GroupPlanner {
 
     private func hasQuorum(_ group: ReplicaGroupID) -> Bool { watch.hasQuorum(inForce(group)) }
 
+    /// Whether the node has been away for so long that its replicas are replaced.
     func isLost(_ node: NodeID) -> Bool {
         watch.isAway(node, for: settings.replicaGrace, at: now)
     }
 
+    /// Whether the node is registered and active, is not about to stop, and does not disconnect too
+    /// often.
     func isUsable(_ node: NodeID) -> Bool {
         tables.members[node]?.registration?.isDraining == false && watch.isSteady(node, at: now)
             && tables.state(of: node) == .active

@@ -9,7 +9,8 @@ public struct NodeSpace: Hashable, Sendable {
     private static let stepBytesMinimum = 1 << 20
 
     public let freeBytes: Int
-    /// The bytes that can still be written before the disk counts as low.
+    /// The bytes that can still be written before the disk counts as low on space, so that replicas
+    /// move away from it.
     public let roomBytes: Int
     /// Whether the node rejects writes.
     public let isFull: Bool

@@ -3,8 +3,8 @@ import Base
 import Settings
 import ZooKeeperWire
 
-/// Tracks since when each node has been registered or absent, and which nodes are flapping. The
-/// tree shows only which nodes are registered now.
+/// Tracks since when each node has been registered or absent, and which nodes are flapping, that
+/// is, disconnect too often. The tree shows only which nodes are registered now.
 struct NodeWatch: Sendable {
     fileprivate struct Record {
         /// The node's last registration that could be decoded.
@@ -22,9 +22,11 @@ struct NodeWatch: Sendable {
         var departures: [Instant] = []
     }
 
+    /// One more than the highest value that `departuresMaximum` can have.
     fileprivate static let departuresKept = 65
 
     private let settings: ControllerSettings
+    /// What the configuration file says of each node.
     private let configured: SortedMap<NodeID, NodeRegistration>
     private let startedAt: Instant
     private var records = SortedMap<NodeID, Record>()
@@ -103,6 +105,7 @@ struct NodeWatch: Sendable {
         records[id]?.registration ?? configured[id]
     }
 
+    /// The node's host and zone.
     func place(of id: NodeID) -> PlacementNode? {
         roster[id].map { PlacementNode(id: id, host: $0.host, zone: $0.zone) }
             ?? registration(of: id).map { PlacementNode(id: id, host: $0.host, zone: $0.zone) }
@@ -183,13 +186,15 @@ struct NodeWatch: Sendable {
         return deadlines.filter { $0 > now }.min()
     }
 
+    /// How long an absent node keeps its arcs of the ring.
     private func ringGrace(_ record: Record) -> Duration {
         // A node that announced its stop is not waited for.
         if record.created != nil, record.registration?.isDraining == true { return .zero }
         return graceOnceSeen(record, settings.crashGrace)
     }
 
-    /// A node that was never seen may still be starting.
+    /// Returns `grace`, or a longer time for a node that was never seen, which may still be
+    /// starting.
     private func graceOnceSeen(_ record: Record, _ grace: Duration) -> Duration {
         record.created == nil ? max(grace, settings.firstSightGrace) : grace
     }

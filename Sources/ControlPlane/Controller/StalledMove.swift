@@ -1,11 +1,12 @@
 public import Base
 import Placement
 
-/// What the target of a move writes into `/rookery/groups/<id>/stalled` when it has received
-/// nothing for a long time, as `{"node":4,"epoch":7}`.
+/// What the node to which a replica is moving writes into `/rookery/groups/<id>/stalled` when it
+/// has received nothing for a long time, as `{"node":4,"epoch":7}`.
 public struct StalledMove: Hashable, Sendable {
     public let target: NodeID
-    /// The epoch of the group's assignment, so that the report is not applied to a later move.
+    /// The version (`GroupAssignment.epoch`) of the choice of voters that has asked for the move,
+    /// so that the report is not applied to a later move.
     public let epoch: UInt64
 
     public init(to target: NodeID, epoch: UInt64) { (self.target, self.epoch) = (target, epoch) }
