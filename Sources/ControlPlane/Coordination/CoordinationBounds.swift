@@ -8,7 +8,8 @@ public enum CoordinationBounds {
     public static let ephemeralsDeletedPerEntryMaximum = 5_000
     /// Sessions expired by one entry. Further ones in its list are ignored.
     public static let sessionsExpiredPerEntryMaximum = 1_000
-    /// Paths reaped by one entry. Further ones in its list are ignored.
+    /// Empty containers and expired znodes that one entry deletes ("reaps"). Further ones in its
+    /// list are ignored.
     public static let pathsReapedPerEntryMaximum = 1_000
     /// Bytes of the paths reaped by one entry. The last one may exceed it.
     public static let reapedPathBytesPerEntryMaximum = 1 << 20

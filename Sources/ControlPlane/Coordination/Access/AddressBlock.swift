@@ -2,8 +2,9 @@ internal import Base
 
 /// An IPv4 or IPv6 address, or a block of addresses with a common prefix: `10.0.0.0/8`, `fe80::1`.
 struct AddressBlock: Hashable, Sendable {
-    /// 4 for IPv4, 16 for IPv6.
+    /// The address: 4 bytes for IPv4, 16 for IPv6.
     let octets: [UInt8]
+    /// The length of the prefix.
     let bits: Int
 
     /// Returns nil if `text` is neither an address nor a block.
@@ -48,6 +49,7 @@ struct AddressBlock: Hashable, Sendable {
 
     private static func version6(_ text: ArraySlice<UInt8>) -> [UInt8]? {
         let colon = UInt8(ascii: ":")
+        // The position of `::`, which stands for groups of zeros.
         var gap: Int?
         var head = text
         var tail: ArraySlice<UInt8> = []
@@ -85,6 +87,7 @@ struct AddressBlock: Hashable, Sendable {
         guard !text.isEmpty, text.count <= digitsMaximum else { return nil }
         var value = 0
         for byte in text {
+            // 48 is the code of `0`. 87 and 55 are those of `a` and `A`, minus 10.
             let digit: Int
             switch byte {
             case UInt8(ascii: "0")...UInt8(ascii: "9"): digit = Int(byte) - 48

@@ -24,12 +24,14 @@ extension ZnodeAccess {
         return ZnodeAccess(kept)
     }
 
+    /// The entries to store for one requested entry. Throws if its scheme or id is invalid.
     private static func fixed(
         _ entry: AccessEntry, by identities: [AccessIdentity]
     ) throws(ZooKeeperError) -> [AccessEntry] {
         let identity = entry.identity
         switch identity.scheme {
         case AccessScheme.world where identity.id == AccessIdentity.anyone.id: return [entry]
+        // The scheme `auth` stands for all identities of the requester.
         case AccessScheme.session:
             // An address is no proof of identity, so `auth` does not include it.
             let authenticated = identities.filter {

@@ -63,10 +63,12 @@ extension AccessIdentity {
 /// The schemes that ACLs and identities may have.
 enum AccessScheme {
     static let world: Bytes = "world"
+    /// In a request's ACL, this stands for all identities that the connection has proved.
     static let session: Bytes = "auth"
     static let digest: Bytes = "digest"
     static let address: Bytes = "ip"
     static let sasl: Bytes = "sasl"
     static let superuser: Bytes = "super"
+    /// The cluster's own programs, which may write below `/rookery`.
     static let cluster: Bytes = "rookery"
 }

@@ -8,6 +8,7 @@ extension CoordinationCommand: ByteCodable {
         writer.write(Self.formatVersion)
         switch self {
         case .write(let write):
+            // A write has the tag 8 if quotas apply to it, and otherwise the older tag 0.
             writer.write(UInt8(write.obeysQuotas ? 8 : 0))
             writer.write(write)
         case .openSession(let session, let timeout, let owner):

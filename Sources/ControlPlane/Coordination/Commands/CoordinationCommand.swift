@@ -3,8 +3,8 @@ public import ZooKeeperWire
 
 /// A command in the log of the coordination group.
 public enum CoordinationCommand: Hashable, Sendable {
-    /// Opens a session. If the id is `none`, the state machine derives one from the log index; any
-    /// other id must never have been used.
+    /// Opens a session. `owner` is the client's connection. If the id is `none`, the state machine
+    /// derives one from the log index; any other id must never have been used.
     case openSession(
         CoordinationSessionID, timeoutMilliseconds: Int32, owner: CoordinationOwner)
     /// Moves a session to a new connection, perhaps on another node, because its client has
@@ -14,8 +14,8 @@ public enum CoordinationCommand: Hashable, Sendable {
     case closeSession(CoordinationRequester)
     /// Expires sessions that the leader of `term` has not heard from within their timeout.
     case expireSessions([ExpiringSession], term: Term)
-    /// Deletes more znodes of ended sessions that had too many for one entry. The leader proposes
-    /// it while `CoordinationMachine.closingSessionsCount` is not 0.
+    /// Deletes more ephemeral znodes of ended sessions that had too many for one entry. The leader
+    /// proposes it while `CoordinationMachine.closingSessionsCount` is not 0.
     case continueClosing
     /// Deletes containers that have become empty and znodes whose time to live is over. `apply`
     /// checks each path again.

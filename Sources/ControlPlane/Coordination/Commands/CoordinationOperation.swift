@@ -50,6 +50,7 @@ extension CoordinationOperation {
         of access: [AccessEntry], for identities: [AccessIdentity]
     ) -> Int {
         access.reduce(0) { bytes, entry in
+            // An entry of the scheme `auth` is replaced by all of the client's identities.
             guard entry.identity.scheme == AccessScheme.session else {
                 return bytes + entry.identity.storedBytes
             }

@@ -17,11 +17,12 @@ public struct CoordinationReply: Hashable, Sendable {
 
 public enum CoordinationOutcome: Hashable, Sendable {
     case sessionOpened(timeoutMilliseconds: Int32)
+    /// The session has moved to the requester's connection.
     case sessionAttached(timeoutMilliseconds: Int32)
     /// The session has ended, and all its ephemeral znodes are deleted.
     case sessionClosed
     /// The session has ended, but some of its ephemeral znodes are left. An effect answers the
-    /// requester once `continueClosing` has deleted the last one.
+    /// requester once the command `continueClosing` has deleted the last one.
     case sessionClosing
     /// The result of `create`.
     case created(ZnodePath)
@@ -34,6 +35,7 @@ public enum CoordinationOutcome: Hashable, Sendable {
     case multi([MultiResult])
     case sessionsExpired(count: Int)
     case closingContinued
+    /// This many empty containers and expired znodes were deleted.
     case reaped(count: Int)
     case refused(ZooKeeperError)
 }

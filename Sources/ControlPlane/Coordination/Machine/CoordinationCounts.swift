@@ -4,6 +4,7 @@ public import Base
 public struct CoordinationCounts: Hashable, Sendable {
     /// The index of the last applied command. Everything committed up to it is counted.
     public let through: LogIndex
+    /// The number of znodes.
     public let nodes: Int
     public let ephemerals: Int
     public let sessions: Int

@@ -1,6 +1,7 @@
 internal import Base
 internal import ZooKeeperWire
 
+// Creates znodes. A `slot` is a znode's index in `tree`.
 extension CoordinationMachine {
     /// Creates a znode and returns its slot.
     mutating func create(
@@ -20,6 +21,7 @@ extension CoordinationMachine {
             isSequential
             ? request.path.appending(counter: tree[parent].childrenCreated)
             : request.path.detached()
+        // The path is validated only now, with the counter of a sequential name.
         guard path.fault == nil else { throw .badArguments }
         let hash = PathIndex.hash(path.bytes)
         guard tree.slot(at: path, hash: hash) == nil else { throw .nodeExists }
@@ -40,6 +42,7 @@ extension CoordinationMachine {
         into effects: inout [CoordinationEffect]
     ) -> UInt32 {
         let slot = tree.insert(node, under: parent, hash: hash)
+        // Inside a multi, record how to undo the change.
         journal?.append(
             .created(slot: slot, parentChangedBy: tree[parent].childrenChangedBy))
         tree[parent].childrenCreated &+= 1

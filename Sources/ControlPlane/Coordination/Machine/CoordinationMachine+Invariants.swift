@@ -8,6 +8,8 @@ internal import ZooKeeperWire
 // - An ephemeral znode has no children. Its session lists it, and sessions list nothing else.
 // - Exactly the sessions that have ended and are not removed yet are in `closing`.
 // - No multi is half applied.
+//
+// A `slot` is a znode's index in `tree`.
 extension CoordinationMachine {
     /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
     public func checkInvariants() {

@@ -1,8 +1,11 @@
 internal import Base
 internal import ZooKeeperWire
 
-/// How to undo one change of the tree. Changes are undone in reverse order, so each undo finds the
-/// tree, its slots and links included, as its change left it.
+/// How to undo one change of the tree when a multi fails. Changes are undone in reverse order, so
+/// each undo finds the tree as its change left it.
+///
+/// A `slot` is a znode's index in `tree`. `parentChangedBy` is the parent's earlier `pzxid`, and
+/// `wasFirst` says whether the deleted znode was its parent's first child.
 enum TreeUndo: Sendable {
     case created(slot: UInt32, parentChangedBy: Zxid)
     case deleted(Znode, slot: UInt32, wasFirst: Bool, parentChangedBy: Zxid)
@@ -13,6 +16,7 @@ enum TreeUndo: Sendable {
 struct PreviousData: Sendable {
     let data: Bytes?
     let version: Int32
+    /// The znode's `mzxid`. `setAt` is its `mtime`.
     let setBy: Zxid
     let setAt: WallTime
 
@@ -82,6 +86,7 @@ extension CoordinationMachine {
 
     /// Adds an ephemeral znode to its session again when its deletion is undone.
     private mutating func restoreEphemeral(_ slot: UInt32, of session: CoordinationSessionID) {
+        // A session that has ended keeps its remaining znodes in descending order of path.
         guard let remaining = sessions[session]?.closing?.remaining else {
             sessions.update(session) { $0.ephemerals.insert(slot) }
             return

@@ -1,7 +1,8 @@
 internal import Base
 public import ZooKeeperWire
 
-// Quotas of subtrees, which ZooKeeper's `setquota` writes and `listquota` reads.
+// Quotas of subtrees, which ZooKeeper's `setquota` writes and `listquota` reads. A `slot` is a
+// znode's index in `tree`.
 extension CoordinationMachine {
     /// Returns `path` or its nearest ancestor whose subtree is above a soft limit.
     public func subtreeAboveSoftQuota(around path: ZnodePath) -> ZnodePath? {
@@ -23,8 +24,8 @@ extension CoordinationMachine {
         guard full == nil else { throw .quotaExceeded }
     }
 
-    /// What a read shows. The `zookeeper_stats` of a quota shows the present size of its subtree,
-    /// whatever is stored in it.
+    /// The data and the stat that a read returns. The `zookeeper_stats` of a quota shows the
+    /// present size of its subtree, whatever is stored in it.
     func shown(_ slot: UInt32) -> (data: Bytes?, stat: ZnodeStat) {
         var stat = tree[slot].stat
         guard

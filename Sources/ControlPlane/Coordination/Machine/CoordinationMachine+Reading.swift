@@ -105,9 +105,10 @@ extension CoordinationMachine {
         sessions.ids.compactMap { session($0) }
     }
 
-    /// The number of ended sessions that wait for `CoordinationCommand.continueClosing`.
+    /// The number of ended sessions whose ephemeral znodes are not all deleted yet.
     public var closingSessionsCount: Int { closing.count }
 
+    /// Returns the znode's index in `tree`, if it exists and the client has one of the permissions.
     private func readable(
         _ path: ZnodePath, _ permissions: Permissions, _ identities: [AccessIdentity]
     ) throws(ZooKeeperError) -> UInt32 {

@@ -1,6 +1,8 @@
 public import Base
 public import ZooKeeperWire
 
+// Reaping deletes empty containers, and znodes whose time to live is over. A `slot` is a znode's
+// index in `tree`.
 extension CoordinationMachine {
     /// Returns znodes that `CoordinationCommand.reap` may delete at `time`: containers that had
     /// children and have none now, and childless znodes whose data was not set for their time to

@@ -2,6 +2,12 @@ internal import Base
 import Settings
 internal import ZooKeeperWire
 
+// Opens, moves and ends ZooKeeper sessions. A session's `owner` is its client's connection, and its
+// `attachment` is the zxid at which it got that connection.
+//
+// One log entry deletes only a limited number of ephemeral znodes, and `budget` is what is left of
+// that number. An ended session is `closing` until its last znode is deleted. A `slot` is a znode's
+// index in `tree`.
 extension CoordinationMachine {
     mutating func open(
         _ requestedID: CoordinationSessionID, timeoutMilliseconds: Int32, owner: CoordinationOwner,
@@ -31,6 +37,7 @@ extension CoordinationMachine {
             into: &effects)
     }
 
+    /// Moves a session to the connection with which its client has reconnected.
     mutating func attach(
         _ id: CoordinationSessionID, timeoutMilliseconds: Int32, owner: CoordinationOwner,
         into effects: inout [CoordinationEffect]
@@ -142,7 +149,7 @@ extension CoordinationMachine {
         return sessions[id]?.closing?.remaining.isEmpty ?? true
     }
 
-    /// A unique session id, derived from the zxid of this command.
+    /// A unique session id: the byte 1, followed by the lower 56 bits of this command's zxid.
     private var derivedSessionID: CoordinationSessionID {
         CoordinationSessionID(zxid.rawValue & 0x00FF_FFFF_FFFF_FFFF | 0x0100_0000_0000_0000)
     }

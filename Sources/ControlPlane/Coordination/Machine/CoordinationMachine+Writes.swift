@@ -11,6 +11,9 @@ struct WriteContext {
     let obeysQuotas: Bool
 }
 
+// Clients' writes. A `slot` is a znode's index in `tree`. Inside a multi, `journal` records how to
+// undo each change.
+//
 // Each operation makes its checks in ZooKeeper's order and reports the first one that fails. It
 // changes nothing before the last check.
 extension CoordinationMachine {
@@ -19,6 +22,7 @@ extension CoordinationMachine {
     ) -> CoordinationOutcome {
         let requester = write.requester
         do throws(ZooKeeperError) {
+            // Invalid flags of a single create are reported before a problem with the session.
             if case .one(.create(let request)) = write.operation {
                 _ = try Self.kind(of: request, for: requester.session)
             }
@@ -41,6 +45,7 @@ extension CoordinationMachine {
     }
 
     private func checkSession(of requester: CoordinationRequester) throws(ZooKeeperError) {
+        // The cluster's own writes have no session.
         if requester.session == .none { return }
         guard let session = sessions[requester.session], session.closing == nil else {
             throw .sessionExpired
@@ -188,6 +193,8 @@ extension CoordinationMachine {
         return slot
     }
 
+    /// Throws unless the requester has this permission on the znode.
+    ///
     /// - Parameter path: the path to change, which may be reserved for the cluster.
     func require(
         _ permission: Permissions, on slot: UInt32, writing path: ZnodePath,
@@ -215,6 +222,7 @@ extension CoordinationMachine {
         else { throw .treeIsFull }
     }
 
+    /// An expected version of -1 matches any version.
     private static func require(_ expected: Int32, _ version: Int32) throws(ZooKeeperError) {
         guard expected == -1 || expected == version else { throw .badVersion }
     }

@@ -14,7 +14,8 @@ public struct CoordinationSession: Hashable, Sendable {
     /// When the session was opened, by the time that the leader gave to that log entry.
     public let openedAt: WallTime
     public let ephemeralsCount: Int
-    /// The session has ended, but some of its ephemeral znodes still wait for `continueClosing`.
+    /// The session has ended, but some of its ephemeral znodes are left for a later log entry to
+    /// delete.
     public let isClosing: Bool
 
     public init(

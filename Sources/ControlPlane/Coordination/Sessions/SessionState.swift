@@ -1,18 +1,21 @@
 internal import Base
 internal import ZooKeeperWire
 
-/// One session in the replicated state.
+/// One ZooKeeper session in the replicated state.
 struct SessionState: Sendable {
+    /// The session has ended, and its ephemeral znodes are being deleted.
     struct Closing: Sendable {
-        /// The slots of the ephemeral znodes left to delete, in descending order of path, so that
-        /// the next one is the last element.
+        /// The slots (indexes in the tree) of the ephemeral znodes left to delete, in descending
+        /// order of path, so that the next one is the last element.
         var remaining: [UInt32]
         /// The request to answer at the end, if the client closed the session.
         let requester: CoordinationRequester?
     }
 
     var timeoutMilliseconds: Int32
+    /// The connection whose requests are accepted.
     var owner: CoordinationOwner
+    /// The zxid at which the session was opened or last moved to a new connection.
     var attachment: Zxid
     var openedAt: WallTime
     /// Empty once `closing` is set.

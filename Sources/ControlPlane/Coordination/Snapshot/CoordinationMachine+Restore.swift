@@ -2,7 +2,7 @@ public import Base
 internal import ZooKeeperWire
 
 // Snapshots omit what follows from the rest: full paths, links, numbers of children, and the
-// ephemeral znodes of each session.
+// ephemeral znodes of each session. A `slot` is a znode's index in `tree`.
 extension CoordinationMachine {
     public init(group: ReplicaGroupID, restoring bytes: Bytes) throws(DecodeFailure) {
         self.init(group: group, tree: .empty)
@@ -86,6 +86,8 @@ extension CoordinationMachine {
         return slot
     }
 
+    /// Lists the ephemeral znodes that an ended session has yet to lose, in descending order of
+    /// path.
     private mutating func restoreRemaining(of id: CoordinationSessionID) {
         guard var state = sessions[id] else { return }
         var slots = state.ephemerals.slots

@@ -4,14 +4,17 @@ internal import ZooKeeperWire
 /// The coordination group's state at one moment: references to its znodes and sessions.
 ///
 /// Parents are written before their children and siblings in their order, each znode with the
-/// position of its parent. Slots differ between replicas and are not written.
+/// position of its parent. Slots, the znodes' indexes in `nodes`, differ between replicas and are
+/// not written.
 struct CoordinationSnapshot: MachineSnapshot {
     static let formatVersion: UInt8 = 1
 
     let applied: AppliedPosition
+    /// The highest term whose leader has expired sessions.
     let expiryTerm: Term
     let nodes: ChunkedArray<Znode>
     let sessions: SessionTable
+    /// The ended sessions that still have ephemeral znodes.
     let closing: [CoordinationSessionID]
 
     func encode(into writer: inout ByteWriter) {
@@ -75,6 +78,7 @@ struct CoordinationSnapshot: MachineSnapshot {
 }
 
 extension Znode {
+    /// These tags say whether a znode's ACL is open to all, equals its parent's, or follows.
     private static let openTag: UInt8 = 0
     private static let parentsTag: UInt8 = 1
     private static let ownTag: UInt8 = 2

@@ -1,7 +1,8 @@
 internal import ZooKeeperWire
 
-/// The size and the quota of the subtree at each slot. Both follow from the znodes, so snapshots
-/// omit them. A change costs one step for each ancestor.
+/// The size and the quota of the subtree below each znode. Both follow from the znodes, so
+/// snapshots omit them. A change costs one step for each ancestor. A `slot` is a znode's index in
+/// the tree.
 struct SubtreeIndex: Sendable {
     private struct Entry: Sendable {
         var size = SubtreeSize(count: 0, bytes: 0)

@@ -11,7 +11,7 @@ enum ZnodeKind: Hashable, Sendable {
     /// Until it has had no children and no change for this long.
     case timeToLive(milliseconds: Int64)
 
-    /// Whether the command `reap` may delete a znode of this kind.
+    /// Whether the command `reap` may delete a znode of this kind, once it is empty or has expired.
     var isReapable: Bool {
         switch self {
         case .container, .timeToLive: true
@@ -29,7 +29,8 @@ enum ZnodeKind: Hashable, Sendable {
 /// Siblings form a ring in the order of their creation, so that a parent with 100,000 children
 /// changes as quickly as one with two.
 struct Znode: Sendable {
-    /// No slot: the root's parent, or the first child of a znode without children.
+    /// The links are slots, which are indexes in `ZnodeTree.nodes`. This value means no slot: the
+    /// root's parent, or the first child of a znode without children.
     static let none = UInt32.max
 
     var path: ZnodePath
@@ -75,6 +76,8 @@ struct Znode: Sendable {
 
     /// The stat that clients see. Containers and znodes with a time to live look persistent.
     var stat: ZnodeStat {
+        // `cversion` counts the creations and the deletions of children. The deletions are the
+        // creations minus the present children.
         ZnodeStat(
             czxid: createdBy, mzxid: setBy, ctime: createdAt, mtime: setAt, version: version,
             cversion: childrenCreated &* 2 &- childrenCount, aversion: accessVersion,

@@ -20,7 +20,7 @@ struct ZnodeTree: Sendable {
     /// `Znode.storedBytes` of all znodes.
     private(set) var storedBytes = 0
     private(set) var ephemeralsCount = 0
-    /// Containers and nodes with a time to live.
+    /// The znodes that the cluster deletes by itself: containers, and znodes with a time to live.
     private(set) var reapable = SlotSet()
     private(set) var subtrees = SubtreeIndex()
 
@@ -178,8 +178,8 @@ struct ZnodeTree: Sendable {
         subtrees.set(quota(), at: subject, slot: slot(at: subject))
     }
 
-    /// Links the slot into the ring before `other`. Before the first child means after the last
-    /// one. With `none`, the slot becomes the only child.
+    /// Links the slot into the circular list of siblings, before `other`. Before the first child
+    /// means after the last one. With `none`, the slot becomes the only child.
     private mutating func link(_ slot: UInt32, before other: UInt32) {
         let parent = self[slot].parent
         if other == Znode.none {
