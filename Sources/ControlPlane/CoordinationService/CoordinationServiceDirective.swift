@@ -20,8 +20,8 @@ public enum CoordinationServiceDirective: Hashable, Sendable {
     /// If `term` is set, the command must reach the log in that term or not at all. Its loss need
     /// not be reported if that term is over.
     case propose(Bytes, CoordinationStream, term: Term? = nil)
-    /// Asks for an index that was committed after this directive was issued. Answer it exactly
-    /// once, with `readReached` or `readFailed`.
+    /// Asks for the leader's commit index, as of a moment after this directive was issued (Raft's
+    /// ReadIndex). Answer it exactly once, with `readReached` or `readFailed`.
     case readBarrier(CoordinationBarrier)
     /// Tells the leader which sessions were active on this node. Deliver it to `touched` there. A
     /// later `readBarrier` must not overtake this message. If the message may have been lost, call
@@ -45,7 +45,8 @@ public enum CoordinationStream: Hashable, Sendable {
     case housekeeping(Term)
 }
 
-/// A read barrier that this node requested.
+/// Numbers a read barrier: a request of this node for the leader's commit index. Reads wait until
+/// that index is applied here.
 public struct CoordinationBarrier: Identifier {
     public static let symbol = "b"
     public let rawValue: UInt64

@@ -86,8 +86,8 @@ struct ClientConnection: Sendable {
     /// alive.
     var isTouched = false
     /// Keeps this node from answering a client whose session the leader may soon expire. Nil for a
-    /// read-only connection, and for the node's own session, which the fence of `ClusterNode`
-    /// protects instead.
+    /// read-only connection, and for the node's own session, for which the node fences itself
+    /// instead.
     var lease: SessionLease?
     var counters: ConnectionCounters
 

@@ -1,7 +1,7 @@
 import Base
 import ZooKeeperWire
 
-/// The statistics of a connection that `cons` prints.
+/// The statistics of a connection that the four-letter word `cons` prints.
 struct ConnectionCounters: Sendable {
     let establishedAt: WallTime
     var received = 0

@@ -9,7 +9,9 @@ struct HostUsage: Sendable {
     /// yet.
     var slotsCount = 0
     var connectionsCount = 0
+    /// The approximate memory that the watches take.
     var watchBytes = 0
+    /// The bytes of requests that have arrived only in part.
     var unfinishedBytes = 0
 }
 
@@ -19,6 +21,7 @@ struct ConnectionTable: Sendable {
     private var slots: [ClientConnection] = []
     private var free: [Int32] = []
     private var index = HashTable<ConnectionID, Int32>()
+    /// The usage of each host. A connection's `account` is an index here.
     private var accounts: [HostUsage] = []
     private var freeAccounts: [Int] = []
     /// The index of each host in `accounts`.

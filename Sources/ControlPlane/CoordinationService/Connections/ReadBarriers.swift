@@ -17,6 +17,7 @@ struct ReadBarriers: Sendable {
     private(set) var passed = CoordinationBarrier.none
     /// The barrier that new reads wait for.
     private var open = CoordinationBarrier(1)
+    /// Whether a barrier must be requested.
     private(set) var isWanted = false
     /// When a failed barrier is requested again.
     private(set) var retryAt: Instant?
@@ -26,11 +27,13 @@ struct ReadBarriers: Sendable {
 
     private static let retryDelay: Duration = .milliseconds(20)
 
+    /// Returns the barrier for which a read that arrives now must wait.
     mutating func join() -> CoordinationBarrier {
         isWanted = true
         return open
     }
 
+    /// - Parameter maximum: the most barriers that may wait for the leader's answer.
     func isDue(maximum: Int) -> Bool { isWanted && retryAt == nil && inFlight.count < maximum }
 
     /// Returns the barrier to request now, if any.
@@ -43,6 +46,7 @@ struct ReadBarriers: Sendable {
         return barrier
     }
 
+    /// The leader has answered the barrier with this commit index.
     mutating func reach(_ barrier: CoordinationBarrier, at index: LogIndex) {
         guard let position = inFlight.firstIndex(of: barrier) else { return }
         inFlight.remove(at: position)

@@ -7,6 +7,7 @@ import ZooKeeperWire
 /// if it directly follows them, so that it overtakes no read.
 struct RequestQueue: Sendable {
     private var requests: [PendingRequest?] = []
+    /// The position of the oldest request. Answered ones before it are removed in bulk.
     private var head = 0
     /// The number of proposed requests at the front.
     private(set) var proposedCount = 0

@@ -4,6 +4,10 @@ import Settings
 import ZooKeeperWire
 
 // Handles applied log entries. Watch events, replies to writes, and reads are sent in this order.
+//
+// A `slot` is a connection's index in `table`. `tracker` finds silent sessions on the leader, and
+// `origins` counts the sessions that each host has opened here. A read barrier is passed when this
+// node has applied all that was committed when it asked the leader.
 extension CoordinationServiceInstance {
     /// This node's replica has applied entries.
     ///

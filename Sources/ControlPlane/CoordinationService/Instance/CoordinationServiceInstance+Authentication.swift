@@ -4,7 +4,8 @@ public import Base
 import Settings
 import ZooKeeperWire
 
-// Authentication. Identities belong to the connection, not to the session.
+// Authentication. Identities belong to the connection, not to the session. A `slot` is a
+// connection's index in `table`.
 extension CoordinationServiceInstance {
     /// Returns the credentials that a program with the cluster's secret sends in an auth packet of
     /// scheme `rookery`. They are valid once, on the connection that got the challenge.
@@ -23,6 +24,7 @@ extension CoordinationServiceInstance {
         var isAccepted = true
         switch request.scheme {
         case "digest": isAccepted = addDigest(of: request.credentials, slot)
+        // Each connection has the identity of its address already.
         case "ip": break
         case "rookery":
             let proof = table[slot].challenge.take().map { passwords.clusterProof(for: $0) }
@@ -30,6 +32,8 @@ extension CoordinationServiceInstance {
             if isAccepted {
                 isAccepted = add(AccessIdentity(scheme: "rookery", id: "cluster"), slot)
             }
+        // This scheme proves nothing. It lets a client choose reads from the local replica, which
+        // may be outdated, instead of linearizable ones.
         case "rookery-reads":
             isAccepted = request.credentials == "local" || request.credentials == "linearizable"
             table[slot].readsLocally = request.credentials == "local"

@@ -3,14 +3,16 @@ public import Base
 import Settings
 import ZooKeeperWire
 
-// Events of client sockets.
+// Events of the sockets of ZooKeeper clients. A `slot` is a connection's index in `table`. A
+// connection's backlog is its unsent output.
 extension CoordinationServiceInstance {
     /// A client has connected.
     ///
     /// - Parameters:
     ///   - address: `127.0.0.1:36880`, or `[::1]:36880`.
     ///   - identities: identities besides the address. The cluster's own clients, which have no
-    ///     socket, pass `rookery`. The limits for each host do not apply to them.
+    ///     socket, pass an identity of the scheme `rookery`. The limits for each host do not apply
+    ///     to them.
     public mutating func connected(
         _ id: ConnectionID, address: Bytes, identities: [AccessIdentity] = [], at moment: Moment,
         into directives: inout [CoordinationServiceDirective]
@@ -108,6 +110,7 @@ extension CoordinationServiceInstance {
             case .handshake(let request): beginHandshake(request, slot, machine, into: &directives)
             case .word(let word):
                 table[slot].stage = .answeringWord
+                // A four-letter word, such as `ruok`.
                 directives.append(.word(id, word))
             }
         }

@@ -5,6 +5,10 @@ import ZooKeeperWire
 
 // The handshake: the first frame of a connection opens a session or attaches the connection to an
 // existing one.
+//
+// A `slot` is a connection's index in `table`. A read barrier is passed when this node has applied
+// all that was committed when it asked the leader. A connection's lease is the time in which its
+// session is known not to have expired.
 extension CoordinationServiceInstance {
     mutating func beginHandshake(
         _ request: ConnectRequest, _ slot: Int, _ machine: CoordinationMachine,
@@ -103,6 +107,7 @@ extension CoordinationServiceInstance {
         return true
     }
 
+    /// The requested session timeout, brought within the configured limits.
     private func negotiated(_ milliseconds: Int32) -> Int32 {
         min(
             max(milliseconds, Self.milliseconds(settings.sessionTimeoutMinimum)),
@@ -130,7 +135,8 @@ extension CoordinationServiceInstance {
                 password: passwords.password(of: session),
                 isReadOnly: request.acceptsReadOnly == nil ? nil : false)
             open(response, slot)
-            // After a slow handshake the lease is too old to cover the response. A touch renews it.
+            // After a slow handshake the lease is too old to cover the response. A touch, which
+            // tells the leader that the client was active, renews it.
             if table[slot].lease?.covers(now.monotonic) == false { table[slot].isTouched = true }
         case .refused(.sessionExpired): refuse(request, slot, into: &directives)
         case .refused, .sessionClosed, .sessionClosing, .created, .createdWithStat, .deleted,

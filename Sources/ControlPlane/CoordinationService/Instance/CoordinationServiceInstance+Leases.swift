@@ -3,10 +3,13 @@ import Base
 import Settings
 import ZooKeeperWire
 
-// Renews the leases of sessions, and holds output back while a lease is too old.
+// Renews the leases of sessions, and holds output back while a lease is too old. A lease
+// (`SessionLease`) is the time in which this node knows that a session cannot have expired. A reply
+// after that could let a client trust a lock that it has lost.
 //
-// A touch tells the leader that a session's client was active. A read barrier that follows the
-// touch confirms that the leader has received it, and renews the `SessionLease`.
+// A touch tells the leader that a session's client was active. A read barrier, which asks the
+// leader for its commit index, follows the touch. Its answer confirms that the leader has received
+// the touch, and renews the lease. A `slot` is a connection's index in `table`.
 extension CoordinationServiceInstance {
     /// Records that the client was active. If its lease is too old for a reply, the touch is sent
     /// at the end of this iteration of the event loop, and not with the next periodic report.
@@ -65,6 +68,7 @@ extension CoordinationServiceInstance {
 
     // MARK: The end of an iteration of the event loop
 
+    /// Whether the barrier of the oldest unconfirmed touches is passed.
     var hasConfirmedTouches: Bool {
         touchRounds.first?.barrier.map { $0 <= barriers.passed } ?? false
     }

@@ -2,13 +2,16 @@ import Coordination
 import Base
 import ZooKeeperWire
 
-// The longer replies to four-letter words: connections, sessions, watches.
+// The longer replies to four-letter words: connections, sessions, watches. They use ZooKeeper's own
+// layout and abbreviations. A `slot` is a connection's index in `table`.
 extension CoordinationServiceInstance {
     /// The slots of all connections, sorted by connection id.
     private var connectedSlots: [Int] {
         table.indices.filter { table[$0].isLive }.sorted { table[$0].id < table[$1].id }
     }
 
+    /// - Parameter isFull: whether to add each session's details, as `cons` does and `stat` does
+    ///   not.
     func connectionsText(isFull: Bool) -> String {
         connectedSlots.map { connectionText($0, isFull: isFull) }.joined()
     }

@@ -3,7 +3,9 @@ public import Base
 import Settings
 import ZooKeeperWire
 
-// Requests that are answered from the local tree, and the barriers that make this linearizable.
+// Requests that are answered from the local tree, and the barriers that make this linearizable. A
+// read barrier is passed when this node has applied all that was committed when it asked the
+// leader. A `slot` is a connection's index in `table`.
 extension CoordinationServiceInstance {
     /// Reports that `index` was committed when the barrier was answered.
     public mutating func readReached(

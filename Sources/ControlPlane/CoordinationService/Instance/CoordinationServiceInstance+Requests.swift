@@ -4,6 +4,10 @@ import Settings
 import ZooKeeperWire
 
 // The requests of a connection. Replies leave in the order in which the requests arrived.
+//
+// A `slot` is a connection's index in `table`. A read barrier is passed when this node has applied
+// all that was committed when it asked the leader. A connection's lease is the time in which its
+// session is known not to have expired. Output waits while the lease is too old.
 extension CoordinationServiceInstance {
     mutating func accept(
         _ frame: Bytes, _ slot: Int, _ machine: CoordinationMachine,
@@ -18,6 +22,8 @@ extension CoordinationServiceInstance {
             if case .ping = decoded.request { return ping(slot) }
             enqueue(decoded, bytes: frame.count, slot, into: &directives)
         } catch {
+            // The frame cannot be decoded. Its refusal is queued with `ping` in place of an
+            // operation.
             guard let xid = error.xid else { return drop(slot, into: &directives) }
             append(
                 .refusal(error.error, closes: error.closes), xid: xid, for: .ping, bytes: 0, slot)

@@ -4,10 +4,15 @@ import Settings
 public import ZooKeeperWire
 
 // Time, changes of the leader, and the expiry of sessions.
+//
+// A `slot` is a connection's index in `table`. A touch tells the leader that a session's client was
+// active, and the leader's `tracker` finds the silent sessions. A barrier is a request for the
+// commit index, which only a leader with a majority answers. `leaderEpoch` counts the leaders that
+// this node has known.
 extension CoordinationServiceInstance {
-    /// Advances the clock to the moment of an event. Ticks come regularly, so a long gap means that
-    /// this node did not run. What clients sent meanwhile may still be unread, so the gap does not
-    /// count as silence.
+    /// Advances the clock to the moment of an event. `timeDidAdvance` is called regularly, so a
+    /// long gap means that this node did not run. What clients sent meanwhile may still be unread,
+    /// so the gap does not count as silence.
     mutating func advanceClock(
         to moment: Moment, into directives: inout [CoordinationServiceDirective]
     ) {
@@ -40,6 +45,7 @@ extension CoordinationServiceInstance {
         origins.forgetLostProposals(at: now.monotonic)
         reportTouches(into: &directives)
         closeLeaderlessConnections(into: &directives)
+        // The last `continueClosing` may have been lost, so allow another.
         lastClosingCount = nil
         continueClosing(machine, into: &directives)
         beginExpiry(into: &directives)

@@ -2,7 +2,8 @@ import Coordination
 import Base
 import ZooKeeperWire
 
-// Watches. Their events are sent before any reply that shows the change.
+// Watches. Their events are sent before any reply that shows the change. A `slot` is a connection's
+// index in `table`.
 extension CoordinationServiceInstance {
     /// Sends the events of one change: first to watchers of the znode, then to watchers of its
     /// parent's children. Each connection gets each of the two events once, whatever kinds of
@@ -71,6 +72,7 @@ extension CoordinationServiceInstance {
         watches.insert(kind, at: path, for: Int32(slot))
     }
 
+    /// An estimate of the memory that one watch takes.
     private static func bytes(ofWatchAt path: ZnodePath) -> Int { 128 + path.bytes.count }
 
     private mutating func unwatch(_ kinds: WatchKinds, at path: ZnodePath, _ slot: Int) {

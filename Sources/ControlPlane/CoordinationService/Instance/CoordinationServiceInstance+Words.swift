@@ -3,7 +3,9 @@ public import Base
 import Settings
 public import ZooKeeperWire
 
-// Four-letter words, with which operators and probes ask for the state of a server.
+// Answers ZooKeeper's four-letter words, such as `ruok`, with which operators and probes ask for
+// the state of a server. The texts imitate ZooKeeper's. `vitals` is what the node reports about
+// itself.
 extension CoordinationServiceInstance {
     /// Answers a `word` directive and closes the connection.
     public mutating func answer(
@@ -26,6 +28,7 @@ extension CoordinationServiceInstance {
         switch word {
         case .ruok: return "imok"
         case .isro: return hasLeader ? "rw" : isReadOnlyMode ? "ro" : "null"
+        // These get and set ZooKeeper's trace mask, which has no counterpart here.
         case .gtmk, .stmk: return "0"
         case .conf: return configurationText(vitals)
         case .envi: return environmentText(vitals)

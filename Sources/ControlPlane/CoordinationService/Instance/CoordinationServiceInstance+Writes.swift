@@ -3,6 +3,11 @@ public import Base
 public import ZooKeeperWire
 
 // Requests that go through the log, and their replies.
+//
+// A `slot` is a connection's index in `table`. A connection numbers its commands (`sequence`), so
+// that replies can be matched to them. `leaderEpoch` counts the leaders that this node has known. A
+// command that is "bound to a term" reaches the log in that Raft term or not at all, so it can
+// safely be proposed again in a later one.
 extension CoordinationServiceInstance {
     /// Returns whether a command may be proposed now. While commands sent to an earlier leader are
     /// unanswered, none goes to the next one: it could be applied although an earlier command of
@@ -138,8 +143,9 @@ extension CoordinationServiceInstance {
         advanceReady(machine, into: &directives)
     }
 
-    /// A command of a stream will not be applied, or its outcome is unknown. No new command of the
-    /// stream is proposed while an earlier one is unanswered.
+    /// A command will not be applied, or its outcome is unknown. Its stream is the commands of one
+    /// connection, or the leader's own. No new command of the stream is proposed while an earlier
+    /// one is unanswered.
     ///
     /// Commands that are bound to a term wait for the next leader, up to `lostWriteTimeout`.
     /// Otherwise the connection is closed, as ZooKeeper's clients expect. Once they have
@@ -156,6 +162,7 @@ extension CoordinationServiceInstance {
             guard table[slot].proposalTerm != nil, why != .overloaded else {
                 return drop(slot, into: &directives)
             }
+            // Treat the commands as if they had gone to an earlier leader.
             table[slot].leaderEpoch = 0
         }
     }

@@ -9,6 +9,11 @@ import ZooKeeperWire
 /// The node reports events, calls `endTurn` after all events of an iteration of its event loop (a
 /// turn), and carries the directives out in order. `machine` is always this node's replica of the
 /// tree, in the state that the last `applied` reported and never ahead of it.
+///
+/// A "slot" is a connection's index in `table`. A read barrier is passed when this node has applied
+/// all that was committed when it asked the leader. A "touch" tells the leader that a session's
+/// client was active. A confirmed touch renews the connection's lease, the time in which its
+/// session cannot have expired.
 public struct CoordinationServiceInstance: Sendable {
     public let node: NodeID
     let incarnation: Incarnation
@@ -19,7 +24,9 @@ public struct CoordinationServiceInstance: Sendable {
     var table = ConnectionTable()
     var watches = WatchTable()
     var barriers = ReadBarriers()
+    /// On the leader: when each session was last active.
     var tracker: SessionTracker
+    /// Counts the sessions that each host has opened on this node.
     var origins = SessionOrigins()
     /// After this node has lost the leadership: the sessions that were silent throughout its term.
     var silentSessions: SilentSessions?
@@ -42,6 +49,7 @@ public struct CoordinationServiceInstance: Sendable {
     /// The moment of the latest event.
     var now: Moment
     var nextTick: Instant
+    /// When the leader next looks for empty containers and expired znodes.
     var nextReaping: Instant
     /// Slots with output to send, or with output that waits for a confirmation.
     var dirty: [Int] = []
@@ -63,9 +71,12 @@ public struct CoordinationServiceInstance: Sendable {
     var disconnected: [CoordinationSessionID] = []
     /// Sessions to expire once the leader has proved that it still leads.
     var expiry: PendingExpiry?
-    /// The number of ephemeral znodes when the last `continueClosing` was proposed.
+    /// The number of ephemeral znodes when the leader last proposed to delete more of an ended
+    /// session's znodes (`continueClosing`).
     var lastClosingCount: Int?
+    /// Counts the read-only sessions of this node, to give each an id.
     var readOnlySessions: Int64 = 0
+    /// Counts the challenges of authentication, so that each is different.
     var nonces: UInt64 = 0
     var counters = ServiceCounters()
 
@@ -97,7 +108,8 @@ public struct CoordinationServiceInstance: Sendable {
     }
 
     /// Whether this node has applied the zxid that a client has seen. It compares with the last log
-    /// entry and not the last command, because nodes of release 0.7 also report other entries.
+    /// entry and not the last command, because nodes of release 0.7 also give clients the zxids of
+    /// entries that are no commands.
     func hasApplied(_ seen: Zxid) -> Bool {
         seen <= Zxid(Int64(bitPattern: appliedThrough.rawValue))
     }
@@ -210,14 +222,15 @@ public struct CoordinationServiceInstance: Sendable {
     }
 }
 
-/// Sessions that had been silent for too long when the leader joined a barrier.
+/// Sessions that had been silent for too long when the leader asked for this barrier, which proves
+/// that it still leads.
 struct PendingExpiry: Sendable {
     let barrier: CoordinationBarrier
     let term: Term
     let sessions: [CoordinationSessionID]
 }
 
-/// The statistics of the whole service that `mntr` prints.
+/// The statistics of the whole service that the four-letter word `mntr` prints.
 struct ServiceCounters: Sendable {
     var received = 0
     var sent = 0

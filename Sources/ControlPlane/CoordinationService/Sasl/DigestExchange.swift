@@ -91,6 +91,8 @@ struct DigestExchange: Sendable {
         return [text, Bytes(scalars.map { UInt8($0.value) })]
     }
 
+    /// The response value of RFC 2831. `session` is the hash of A1, and `middle` has the nonces,
+    /// the count and the qop.
     private static func digest(_ session: Bytes, _ middle: Bytes, method: Bytes) -> Bytes {
         let action = hex(MD5.digest(of: joined([method, uri])))
         return hex(MD5.digest(of: joined([session, middle, action])))

@@ -6,6 +6,7 @@ import ZooKeeperWire
 /// Derives the password of each session from the cluster's secret. All nodes derive the same
 /// passwords, so none are stored.
 struct SessionPasswords: Sendable {
+    /// Signs with the cluster's secret.
     private let code: HMAC
 
     init(secret: Bytes) { code = HMAC(key: secret) }
@@ -34,7 +35,8 @@ struct SessionPasswords: Sendable {
         ConstantTime.equal(bytes, password(of: session))
     }
 
-    /// The credentials of scheme `rookery` for the cluster's own clients, as hexadecimal digits.
+    /// The credentials of scheme `rookery` with which a client proves that it has the cluster's
+    /// secret, as hexadecimal digits.
     func clusterProof(for challenge: Bytes) -> Bytes {
         var writer = ByteWriter(reserving: 64)
         writer.writeRaw(Bytes("cluster proof "))

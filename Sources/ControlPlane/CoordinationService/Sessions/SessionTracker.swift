@@ -21,6 +21,7 @@ struct SessionTracker: Sendable {
         /// The first tick at which the session is overdue.
         var deadline: Int64
         var timeoutMilliseconds: Int32
+        /// The zxid at which the session got its present connection.
         var attachment: Zxid
         /// The end of the timeout, in nanoseconds of the tracker's clock, for a session that has
         /// been silent since this node became the leader. It is not rounded to a tick, since each
@@ -37,7 +38,7 @@ struct SessionTracker: Sendable {
 
     init(tick: Duration) { tickNanoseconds = tick.nanoseconds }
 
-    /// A session was opened or attached. Its whole timeout begins.
+    /// A session was opened, or has moved to another connection. Its whole timeout begins.
     mutating func track(_ session: CoordinationSession, at now: Instant) {
         guard !session.isClosing else { return }
         let deadline = Self.deadline(
@@ -94,6 +95,7 @@ struct SessionTracker: Sendable {
         }
     }
 
+    /// The tracker's clock in nanoseconds, without the pauses.
     private func running(_ now: Instant) -> Int64 { now.nanoseconds - paused.nanoseconds }
 
     /// The session's client was active on this or another node.

@@ -7,6 +7,7 @@ import ZooKeeperWire
 /// and a dead client could keep its locks for ever.
 public struct SilentSessions: Sendable {
     struct Session: Sendable {
+        /// The session, and the zxid at which it got its present connection.
         let attached: ExpiringSession
         /// The rest of its timeout; negative once that is over.
         let millisecondsLeft: Int32

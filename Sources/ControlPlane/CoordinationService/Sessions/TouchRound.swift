@@ -1,7 +1,8 @@
 import Base
 
-/// Reports of active sessions (touches) that were sent to the leader together. When a read barrier
-/// that was requested after them is passed, the leader has received them.
+/// Reports of active sessions (touches) that were sent to the leader together. A read barrier asks
+/// the leader for its commit index. When a barrier that was requested after the touches is answered
+/// and applied, the leader has received them.
 struct TouchRound: Sendable {
     let sentAt: Instant
     let connections: [ConnectionID]

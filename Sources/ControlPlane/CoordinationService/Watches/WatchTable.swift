@@ -4,8 +4,8 @@ import ZooKeeperWire
 
 /// The watches of this node's connections, by path.
 ///
-/// A path may be watched whether or not a znode exists there. The dictionary is only for lookups;
-/// lists are sorted.
+/// A `slot` is a connection's index in `ConnectionTable`. A path may be watched whether or not a
+/// znode exists there. The dictionary is only for lookups; lists are sorted.
 struct WatchTable: Sendable {
     private struct Watchers: Sendable {
         var data = SlotList()
@@ -77,6 +77,7 @@ struct WatchTable: Sendable {
         var consumedChild = SlotList()
         /// Watchers of the parent's children.
         var parent = SlotList()
+        /// One-shot watches on the parent's children, which are removed now.
         var consumedParent = SlotList()
     }
 
@@ -117,7 +118,7 @@ struct WatchTable: Sendable {
         if !found.isEmpty { watchers[parent] = found }
     }
 
-    /// All watched paths with their watchers, sorted by path: for `wchp`.
+    /// All watched paths with their watchers, sorted by path: for the four-letter word `wchp`.
     var listed: [(path: ZnodePath, slots: [Int32])] {
         watchers.keys.sorted().map { path in
             var slots = SlotList()
