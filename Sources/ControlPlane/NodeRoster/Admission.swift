@@ -6,21 +6,24 @@ internal import Settings
 /// The node list: the records of all nodes that the cluster has or had.
 package typealias Roster = SortedMap<NodeID, NodeRecord>
 
-/// A node's answer to another node that calls it with a registration, to ask whether the caller
-/// belongs to the cluster.
+/// A node's answer to a caller: another node that describes itself with a `NodeRegistration`, and
+/// asks whether it belongs to the cluster.
 package enum Admission: Equatable, Sendable {
     /// The node list has the caller, with its present addresses and roles.
     case admitted(Roster)
     /// Ask again: the caller's record is being written, or this node cannot tell now. The node list
     /// may be outdated.
     case later(Roster)
+    /// The caller was removed from the cluster.
     case removed
+    /// Another process with the caller's node id is running at this address.
     case alive(Incarnation, at: String)
     /// The cluster writes this format, in which the caller cannot join.
     case format(ClusterFormat)
     /// The caller is new, and its configuration or secrets differ from the cluster's, which have
     /// these hashes.
     case otherFiles(FileHashes)
+    /// The cluster has as many nodes as it can have.
     case full
     /// The caller's disk has the data of another cluster with the same name and secret.
     case otherClusterID
@@ -32,8 +35,10 @@ package struct AdmissionFacts: Sendable {
     /// and otherwise whether it has a link to any of them.
     package enum InitialVoters: Sendable { case includeThisNode, linked, unlinked }
 
+    /// The node list as this node knows it, which may be outdated.
     package var known: Roster
     package var format: ClusterFormat
+    /// Hashes of this node's settings and secrets, which all nodes must share.
     package var files: FileHashes
     /// The node list in the tree; nil unless this node is registered and has read all tables.
     package var current: Roster?
@@ -65,8 +70,10 @@ package struct AdmissionFacts: Sendable {
         var fits = ids.caller.fits(ids.own)
         if isPlanted(.callSkipsClusterID) { fits = true }
         if fits, known[node]?.isGone == true { return (.removed, nil) }
-        // A cluster that waits for its upgrade has tables in an older format than its links.
+        // A cluster that waits for its upgrade has tables in an older format than the one that
+        // nodes speak to each other.
         let linkFormat: ClusterFormat = max(format, .oldestServed)
+        // The cluster has an id that the caller's program is too old to store.
         if ids.own.mustBeStored, !caller.formats.upperBound.has(.clusterID) {
             return (.format(linkFormat), nil)
         }
@@ -111,8 +118,9 @@ package struct AdmissionFacts: Sendable {
 }
 
 extension NodeRecord {
-    /// Keeps an id for a node that has not started yet. The record has no roles, so no placement
-    /// and no guard counts on that node. Its first call is checked like that of any new node.
+    /// Keeps an id for a node that has not started yet. The record has no roles, so neither the
+    /// placement of replicas nor a safety check counts on that node. Its first call is checked like
+    /// that of any new node.
     package static var reserved: NodeRecord {
         var record = NodeRecord()
         record.roles = []

@@ -1,6 +1,7 @@
 public import Base
 
-/// Why the cluster refuses this node. The node stops, and a restart alone would not help.
+/// Why the cluster refuses this node. The node stops, and a restart alone would not help. A seed is
+/// an address from the configuration file, which a node calls to join its cluster.
 public enum NodeRefusal: Hashable, Sendable, CustomStringConvertible {
     case removed(NodeID)
     /// Another process with this node id is running in the cluster.
@@ -16,6 +17,7 @@ public enum NodeRefusal: Hashable, Sendable, CustomStringConvertible {
     case otherFormat(ClusterFormat)
     /// The names of the settings or secrets in which this node differs from a node of the cluster.
     case otherFiles([String])
+    /// The cluster has as many nodes as it can have.
     case full
     /// Each seed takes connections and closes them without an answer.
     case seedsHangUp

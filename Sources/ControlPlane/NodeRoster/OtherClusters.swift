@@ -7,7 +7,7 @@ public struct OtherClusters: Sendable {
     /// their disks and have created a new cluster.
     public enum Claim: Hashable, Sendable {
         case ofOlderCluster
-        /// The caller has not said when its cluster was created.
+        /// The other node has not said when its cluster was created.
         case ofUnknownAge
     }
 
@@ -40,8 +40,8 @@ public struct OtherClusters: Sendable {
     private var sightings: [(sighting: Sighting, at: Instant)] = []
 
     mutating func record(_ sighting: Sighting, at now: Instant) {
-        // The same node also calls its seeds, and those calls carry no claim. They must not replace
-        // a sighting that has one.
+        // The same node also calls its seeds, the addresses that it has for joining a cluster.
+        // Those calls carry no claim. They must not replace a sighting that has one.
         let isClaimed = recent(at: now).contains {
             $0.address == sighting.address && $0.claim != nil
         }

@@ -7,11 +7,12 @@ package import Settings
 /// this node belongs to the cluster.
 ///
 /// The node list is in the tree, but a node needs its peers' addresses to get the tree. So while a
-/// node is not registered or its record is wrong, it calls other nodes with its registration. The
-/// answer has the node list, or says why the cluster refuses the node. For example, a new n4 calls
-/// its seed n1, which writes n4's record and answers `later`. When the record is in the tree, n4's
-/// next call is answered with `admitted` and the node list. A node also asks its seeds once at each
-/// start, to notice if they belong to another cluster by now.
+/// node is not registered in the tree or its record is wrong, it calls other nodes with its
+/// registration, which has its addresses and roles. The answer has the node list, or says why the
+/// cluster refuses the node. For example, a new n4 calls its seed n1, whose address is in n4's
+/// configuration file. n1 writes n4's record and answers `later`. When the record is in the tree,
+/// n4's next call is answered with `admitted` and the node list. A node also asks its seeds once at
+/// each start, to notice if they belong to another cluster by now.
 ///
 /// A registered node calls the peers to which it has no link. Such a peer may have lost its disk,
 /// and with a configuration file that names only itself it would otherwise create a second cluster.
@@ -31,6 +32,7 @@ package struct RosterKeeper: Sendable {
         case call(Target)
         /// `known` has changed, so the node must bring its links and its saved copy up to date.
         case follow
+        /// Take over this cluster id.
         case adopt(ClusterID)
         /// This empty node must join an existing cluster and wait for its node list, instead of
         /// creating a cluster.
@@ -69,11 +71,12 @@ package struct RosterKeeper: Sendable {
     /// An empty node assumes that the initial voters of `g0` are absent after this time without a
     /// link to any of them.
     private static let initialVotersTimeout: Duration = .seconds(5)
-    /// For this long after its creation, a cluster stands aside if an older cluster claims its
-    /// nodes.
+    /// For this long after its creation, a cluster stands aside (stops taking part) if an older
+    /// cluster claims its nodes, that is, lists them as its own.
     private static let foundingGraceMilliseconds: Int64 = 10 * 60 * 1_000
 
-    private enum Comparison: Sendable { case hasIDOfSeeds, unrelated, unanswered }
+    /// Whether a peer has the same cluster id as the seeds.
+    private enum PeerFinding: Sendable { case hasIDOfSeeds, unrelated, unanswered }
 
     private let own: NodeID
     /// One element. An array keeps it on the heap, so the node stays small.
@@ -96,12 +99,13 @@ package struct RosterKeeper: Sendable {
     private var initialVoterSeenAt: Instant
     /// If all seeds have shown another cluster id, this node calls its peers to find out whether
     /// they have that id too. These are the results so far.
-    private var peersOfSeeds = SortedMap<NodeID, Comparison>()
+    private var peersOfSeeds = SortedMap<NodeID, PeerFinding>()
     /// True until the node is registered and has asked all its seeds.
     private var isStarting = true
     private var nextCall: Instant
     /// Whether the last `callIfNeeded` found a seed or peer to call.
     private var isCalling: Bool
+    /// The target of the call that is under way.
     private var called: Target?
     private var callsCount = 0
     /// When a registered node next calls a seed to find a silent peer, and the number of such calls
@@ -488,5 +492,6 @@ package struct RosterKeeper: Sendable {
 }
 
 extension ClusterID {
+    /// The origin is a hash of the backup after a restore, and otherwise 0.
     fileprivate var isRestored: Bool { origin ?? 0 != 0 }
 }

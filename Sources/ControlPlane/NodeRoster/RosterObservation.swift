@@ -2,6 +2,7 @@ public import Base
 
 /// What happens while a node joins its cluster or meets another cluster, for operators.
 public enum RosterObservation: Hashable, Sendable, Loggable {
+    /// A seed, an address that this node calls to join its cluster, does not answer.
     case seedSilent(String)
     /// The seed has answered, but has not admitted this node yet.
     case waiting(seed: String)
@@ -14,7 +15,8 @@ public enum RosterObservation: Hashable, Sendable, Loggable {
     case otherCluster(OtherClusters.Sighting)
     case undecodable(DecodeFailure)
 
-    /// For the log and for `clusterctl problems`, with the steps to keep either cluster.
+    /// For the log and for `clusterctl problems`: the text about a node that has created a second
+    /// cluster, with the steps to keep either cluster.
     package static func adviceForSecondCluster(nonce: UInt64, caller: NodeID) -> String {
         "takes no part, since its cluster is new and \(caller) knows it as a node of an older one."
             + " Keep the data of \(caller). To return to the older cluster and give up what the new"

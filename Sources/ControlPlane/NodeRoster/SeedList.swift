@@ -1,16 +1,19 @@
 internal import Base
 internal import Peering
 
-/// A node's seeds, and what each of their addresses has said last.
+/// A node's seeds, and what each of their addresses has said last. A seed is a name or address from
+/// the configuration file, which the node calls to join its cluster.
 ///
 /// The name of a seed may stand for many nodes, this one among them. So a single address decides
 /// nothing: the node gives up only if all addresses of a name refuse it.
 struct SeedList: Sendable {
     private enum Reply: Equatable, Sendable {
         case notAsked
+        /// The address leads to this very node.
         case itself
         /// The address is silent, or has not refused this node.
         case other
+        /// The address has closed this many connections in a row without an answer.
         case hangUps(Int)
         case refusal(NodeRefusal)
     }
