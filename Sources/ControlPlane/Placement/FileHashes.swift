@@ -3,8 +3,12 @@ import Base
 /// Hashes of the settings and secrets that must be equal on all nodes. Nodes compare these hashes
 /// to find a difference without revealing a secret.
 public struct FileHashes: Hashable, Sendable {
+    /// The settings of the hooks, which send events to the operator's servers.
     public var hooks: UInt64
+    /// The keys with which apps' servers sign the log-ins of their users, and the settings of
+    /// identity providers.
     public var appKeys: UInt64
+    /// The keys that sign users' tokens.
     public var tokens: UInt64
 
     public init(hooks: UInt64, appKeys: UInt64, tokens: UInt64) {

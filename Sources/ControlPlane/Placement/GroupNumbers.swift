@@ -5,7 +5,8 @@ public enum GroupNumbers {
     public static let coordination = ReplicaGroupID(0)
     /// The first membership group: users, chats and the members of chats.
     public static let membership = ReplicaGroupID(1)
-    /// Lower numbers are reserved for coordination and for partitions of membership.
+    /// The number of a new cluster's first message group. Lower numbers are reserved for the
+    /// coordination group and for membership groups.
     public static let messagesFirst: UInt32 = 100
 
     /// Message groups that a split creates are numbered from here. No number is used twice.
@@ -28,7 +29,8 @@ public enum GroupNumbers {
         group.rawValue >= successorsFirst
     }
 
-    /// The group of a shard in a new cluster.
+    /// The message group that is this shard in a new cluster. Shards count the message groups from
+    /// 0.
     public static func messages(of shard: ShardID) -> ReplicaGroupID {
         ReplicaGroupID(messagesFirst + UInt32(shard.rawValue))
     }

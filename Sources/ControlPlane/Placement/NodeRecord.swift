@@ -25,6 +25,7 @@ public struct NodeRecord: Hashable, Sendable {
     public var adminAddress = ""
     public var host = ""
     public var zone = ""
+    /// What the node may do: serve clients, store replicas, or vote in the coordination group.
     public var roles = NodeRole.allCases
     /// The cluster formats that the node's program could read when the node last registered.
     public var formats = ClusterFormat.supported

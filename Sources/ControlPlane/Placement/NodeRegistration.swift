@@ -19,6 +19,7 @@ public struct NodeRegistration: Hashable, Sendable {
     public var incarnation: Incarnation
     /// The node's share of arcs relative to other nodes. The default is `RingNode.weightOrdinary`.
     public var weight: UInt16
+    /// What the node may do: serve clients, store replicas, or vote in the coordination group.
     public var roles: [NodeRole]
     /// The cluster formats that the node's program can read.
     public var formats = ClusterFormat.supported

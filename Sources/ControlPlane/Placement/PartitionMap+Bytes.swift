@@ -4,7 +4,7 @@ public import Base
 ///
 /// Version (1), epoch (64 bits), number of groups (16 bits), the group of each shard (32 bits
 /// each), number of runs (16 bits), then for each run of adjacent partitions with one shard its
-/// shard and its length (16 bits each).
+/// shard and its length (16 bits each). A shard is a group's position in the list of groups.
 extension PartitionMap: ByteCodable {
     static let formatVersion: UInt8 = 1
 

@@ -106,6 +106,7 @@ public struct PartitionMap: Hashable, Sendable {
         var last: ShardID?
         for partition in partitions {
             let shard = shard(of: partition)
+            // Skip a partition that is in the same shard as the one before.
             guard exchange(&last, with: shard) != shard else { continue }
             found[shard] = group(of: shard)
             if found.count == shardsCount { break }
@@ -150,6 +151,7 @@ public struct PartitionMap: Hashable, Sendable {
     public func successors(of share: GroupShare) -> [GroupShare]? {
         guard group(of: PartitionID(share.partitions.lowerBound)) > share.group else { return nil }
         let found = shares(in: share.partitions)
+        // The result counts only if these groups divide `share` among them.
         return found.divide(share) ? found : nil
     }
 
@@ -173,6 +175,7 @@ extension MachineRules {
     /// The partitions of `group`, whose log has these rules; nil if the rules do not determine
     /// them.
     public func partitions(of group: ReplicaGroupID) -> PartitionRange? {
+        // The rules of a group that a split has created name its partitions.
         if let descent { return descent.share.partitions }
         if group == GroupNumbers.membership { return .allPartitions }
         guard shardsCount > 0 else { return nil }

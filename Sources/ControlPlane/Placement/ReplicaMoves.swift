@@ -11,7 +11,9 @@ public struct ReplicaMoves: Sendable {
     private let groups: SortedMap<ReplicaGroupID, GroupAssignment>
     /// The host and zone of every known node, alive or not.
     private let places: SortedMap<NodeID, PlacementNode>
+    /// How many groups each node is a voter of.
     private let held: SortedMap<NodeID, Int>
+    /// How many groups each node is the preferred leader of.
     private let led: SortedMap<NodeID, Int>
 
     public init(groups: SortedMap<ReplicaGroupID, GroupAssignment>, places: [PlacementNode]) {
@@ -60,8 +62,9 @@ public struct ReplicaMoves: Sendable {
         }.max(by: <)?.4
     }
 
-    /// Returns a move from a node that has at least two more replicas of the group's kind than the
-    /// receiver. No move puts more of a group's voters into one zone or onto one host.
+    /// Returns a move from a node that has at least two more replicas of the group's kind (message
+    /// or membership) than the receiver. No move puts more of a group's voters into one zone or
+    /// onto one host.
     ///
     /// The largest difference comes first, and then a replica that does not lead. Each move lowers
     /// the sum of the squares of the counts, so repeated calls come to an end.
@@ -75,6 +78,7 @@ public struct ReplicaMoves: Sendable {
         let ofMembership = counts(of: GroupNumbers.storesAccounts)
         let fewestOfMessages = receivers.map { ofMessages[$0] ?? 0 }.min() ?? 0
         let fewestOfMembership = receivers.map { ofMembership[$0] ?? 0 }.min() ?? 0
+        // A move's gain is the difference between the two nodes' counts, and then 1 for a follower.
         var best: (move: Move, gain: (Int, Int))?
         for group in movable {
             guard let assignment = groups[group] else { continue }
@@ -132,6 +136,7 @@ public struct ReplicaMoves: Sendable {
         return counts
     }
 
+    /// How many of `others` share the node's zone, and how many its host.
     private func neighbours(of node: NodeID, among others: [NodeID]) -> (inZone: Int, onHost: Int) {
         guard let place = places[node] else { return (0, 0) }
         let known = others.compactMap { places[$0] }

@@ -14,6 +14,7 @@ public struct PlacementNode: Hashable, Sendable {
         self.zone = zone
     }
 
+    /// What can fail together with the node: itself, its host and its zone.
     public var domains: [FailureDomain] { FailureDomain.around(id, host: host, zone: zone) }
 }
 
@@ -66,7 +67,8 @@ public struct ReplicaPlacement: Equatable, Sendable {
     }
 
     /// Chooses nodes one by one: from the zone least used by this group, then on the host least
-    /// used, then the node with the fewest replicas, then the lowest id.
+    /// used, then the node with the fewest replicas, then the lowest id. `held` counts each node's
+    /// replicas, and the result has indexes in `nodes`.
     private static func choose(_ count: Int, of nodes: [PlacementNode], held: [Int]) -> [Int] {
         var chosen: [Int] = []
         while chosen.count < count {

@@ -6,7 +6,7 @@ public struct RingNode: Hashable, Sendable {
     public enum State: Hashable, Sendable {
         /// Owns its share of arcs.
         case active
-        /// Gives up all its arcs, at the bounded rate of voluntary moves.
+        /// Gives up all its arcs, but only a limited number in each ring epoch.
         case draining
         /// Disconnected, perhaps briefly. It keeps its share but receives no more arcs.
         case away

@@ -1,6 +1,7 @@
 public import Base
 
-/// Plans the next ring, in which the given nodes own their shares.
+/// Plans the next ring, in which the given nodes own their shares of the arcs, in proportion to
+/// their weights.
 ///
 /// - In the end every active node owns the floor or the ceiling of its weighted share.
 /// - The plan moves the fewest possible arcs, and none between two nodes that both keep their
@@ -55,7 +56,9 @@ private struct RingMoves {
     }
 
     private(set) var owners: [NodeID]
+    /// How many arcs each node has received.
     private(set) var receivers = SortedMap<NodeID, Int>()
+    /// How many arcs each node still needs to reach its share.
     private var lacking = SortedMap<NodeID, Int>()
     private var zones = SortedMap<NodeID, String>()
     private var givers: [Giver] = []
@@ -93,6 +96,8 @@ private struct RingMoves {
         (giver.isGone ? 0 : giver.isDraining ? 1 : 2, giver.id)
     }
 
+    /// Moves the arcs of this step. Returns how many came from nodes that have left, how many from
+    /// other nodes, and how many later steps must move.
     mutating func carryOut(
         voluntaryArcsMaximum: Int
     ) -> (forced: Int, voluntary: Int, later: Int) {

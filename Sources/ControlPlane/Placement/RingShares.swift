@@ -24,6 +24,7 @@ struct RingShares {
         else { return nil }
         let owners = able.filter { $0.state == state }
         for node in nodes { targets[node.id] = 0 }
+        // These nodes keep their arcs, up to their shares, but get no more.
         var waiting = able.filter {
             $0.state == .away || ($0.state == .unsteady && state != .unsteady)
         }
@@ -50,6 +51,8 @@ struct RingShares {
     ) -> SortedMap<NodeID, Int> {
         let weights = nodes.reduce(0) { $0 + Int($1.weight) }
         var shares = SortedMap<NodeID, Int>()
+        // The nodes that may get one arc more than the floor. Lower tuples win, so `lacksIt` is 0
+        // for a node that owns that many already, and the remainder is negated.
         var rivals: [(lacksIt: Int, remainder: Int, id: NodeID)] = []
         var left = arcs
         for node in nodes {

@@ -1,7 +1,8 @@
 public import Base
 
-/// The assignments with which a split begins. `clusterctl group split` and the controller's
-/// automatic splits both use this plan.
+/// The assignments with which a split begins. An assignment says which nodes should vote in a
+/// group, and which should lead. `clusterctl group split` and the controller's automatic splits
+/// both use this plan.
 public struct SplitPlan: Sendable {
     /// The parent's next assignment, which names its successors.
     public let parent: GroupAssignment

@@ -37,7 +37,9 @@ public struct VoterSpread: Sendable {
     /// survive any zone. Such a cluster gets three. A group of two voters stops if either node
     /// fails, so a cluster of two nodes with `replicas` 1 gets one voter here as well.
     ///
-    /// - Parameter nodes: the nodes that have the role `coordination` and are not being removed.
+    /// - Parameters:
+    ///   - nodes: the nodes that have the role `coordination` and are not being removed.
+    ///   - replicas: the number of voters that the other groups should have.
     public static func coordinationVotersCount(
         among nodes: [PlacementNode], replicas: Int
     ) -> Int {
