@@ -2,6 +2,8 @@ public import Base
 
 // Messages of servers. Each function writes a whole frame with its length.
 
+// Writes the messages of a ZooKeeper server. Each function writes a whole frame with its length.
+// Jute is ZooKeeper's serialisation format.
 extension ByteWriter {
     /// - Precondition: a reply with an error has no body.
     public mutating func write(reply header: ReplyHeader, _ body: ReplyBody = .nothing) {

@@ -1,5 +1,6 @@
 public import Base
 
+// The results of a multi in Jute, ZooKeeper's serialisation format.
 extension MultiResult {
     private static let failureType: Int32 = -1
 
@@ -26,6 +27,7 @@ extension MultiResult {
 extension MultiResult {
     /// An upper bound of the size of the encoding.
     public var encodedBytesMaximum: Int {
+        // This covers the header, the lengths and a stat.
         let overhead = 128
         return switch self {
         case .created(let path), .createdWithStat(let path, _): overhead + path.bytes.count

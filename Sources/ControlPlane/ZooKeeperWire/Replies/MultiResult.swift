@@ -11,9 +11,10 @@ public enum MultiResult: Hashable, Sendable {
     case checked
     case data(Bytes?, ZnodeStat)
     case children([Bytes])
-    /// Succeeded, but a later operation failed: error 0.
+    /// The operation succeeded, but was undone because a later one failed. The protocol sends this
+    /// as error 0.
     case rolledBack
-    /// Failed, or comes after one that failed: `runtimeInconsistency`.
+    /// The operation failed. The operations after it get the error `runtimeInconsistency`.
     case failed(ZooKeeperError)
 
     /// Returns the results of a multi with `count` operations in which the one at `index` failed.

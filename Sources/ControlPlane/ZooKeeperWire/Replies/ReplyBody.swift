@@ -12,11 +12,13 @@ public enum ReplyBody: Hashable, Sendable {
     case stat(ZnodeStat)
     /// For getData and reconfig.
     case data(Bytes?, ZnodeStat)
+    /// For getACL.
     case access([AccessEntry], ZnodeStat)
     /// For getChildren: the children's names.
     case children([Bytes])
     /// For getChildren2: the children's names, and the parent's stat.
     case childrenWithStat([Bytes], ZnodeStat)
+    /// For getEphemerals.
     case ephemerals([ZnodePath])
     /// For getAllChildrenNumber.
     case count(Int32)

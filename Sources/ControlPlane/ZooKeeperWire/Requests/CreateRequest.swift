@@ -2,7 +2,7 @@ public import Base
 
 /// Creates a znode.
 public struct CreateRequest: Hashable, Sendable {
-    /// The four operations that create znodes. They differ in their records and replies.
+    /// The four operations that create znodes. They differ in their fields and replies.
     public enum Variant: Int32, Hashable, Sendable, CaseIterable {
         /// Answered with the path alone.
         case create = 1
@@ -30,7 +30,7 @@ public struct CreateRequest: Hashable, Sendable {
     public var access: [AccessEntry]
     /// The flags as received; see `mode`.
     public var flags: Int32
-    /// The value as received; 0 in all variants but `timeToLive`.
+    /// The time to live as received; 0 in all variants but `timeToLive`.
     public var timeToLiveMilliseconds: Int64
 
     public init(
@@ -61,7 +61,8 @@ public struct CreateRequest: Hashable, Sendable {
     public var mode: CreateMode? { CreateMode(rawValue: flags) }
 }
 
-// Only the record: the variant is in the header before it.
+// Encodes only the request's fields, in Jute, ZooKeeper's serialisation format. The variant is in
+// the header before them.
 extension CreateRequest {
     func encode(into writer: inout ByteWriter) {
         path.encode(into: &writer)

@@ -2,7 +2,7 @@ public import Base
 
 /// One operation of a multi, which applies all of its operations or none.
 ///
-/// Its encoding is the operation code and the record.
+/// Its encoding is the operation code and the request's fields, which ZooKeeper calls its record.
 public enum MultiOperation: Hashable, Sendable {
     case create(CreateRequest)
     case delete(DeleteRequest)
@@ -109,6 +109,7 @@ extension MultiReadOperation {
         switch self {
         case .getData(let path), .getChildren(let path): path.encode(into: &writer)
         }
+        // The watch flag.
         writer.write(false)
     }
 

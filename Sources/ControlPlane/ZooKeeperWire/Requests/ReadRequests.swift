@@ -103,7 +103,7 @@ public struct WatchSelectionRequest: Hashable, Sendable, ByteCodable {
 
 /// The watches of a client that has reconnected, and the last change that it saw.
 public struct SetWatchesRequest: Hashable, Sendable {
-    /// Later changes are reported at once.
+    /// The last change that the client has seen. Later changes are reported at once.
     public var relativeZxid: Zxid
     public var data: [ZnodePath]
     /// Watches on znodes that did not exist.

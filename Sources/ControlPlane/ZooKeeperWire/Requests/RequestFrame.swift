@@ -1,6 +1,7 @@
 public import Base
 
-/// A request with its number.
+/// A ZooKeeper request with its number, the xid. A frame has the xid, the operation code, and the
+/// request's fields, which ZooKeeper calls its record.
 public struct RequestFrame: Hashable, Sendable {
     public var xid: Xid
     public var request: ZooKeeperRequest

@@ -3,8 +3,9 @@ public import Base
 /// A client's request. There is one case per operation, except that the four operations that create
 /// share one.
 ///
-/// Its encoding is the operation code and the record, as they follow the xid in a frame. A decoded
-/// request shares the frame's storage.
+/// Its encoding is the operation code and the request's fields (its "record" in Jute, ZooKeeper's
+/// serialisation format), as they follow the xid in a frame. A decoded request shares the frame's
+/// storage.
 public enum ZooKeeperRequest: Hashable, Sendable {
     /// The operations create, create2, createContainer and createTTL.
     case create(CreateRequest)

@@ -1,5 +1,5 @@
-/// A command that operators send instead of a handshake. The raw value is the four letters read as
-/// a frame's length.
+/// A command that operators send instead of a handshake, such as `ruok` for "are you OK?". The raw
+/// value is the four letters read as a frame's length.
 ///
 /// Source: Apache ZooKeeper, FourLetterCommands.
 public enum FourLetterWord: UInt32, Hashable, Sendable, CaseIterable {

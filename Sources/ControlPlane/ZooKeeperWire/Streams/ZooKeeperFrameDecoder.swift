@@ -2,7 +2,8 @@ public import Base
 
 /// A message from a client.
 public enum ZooKeeperInput: Hashable, Sendable {
-    /// Answered with text, after which the connection closes. Nothing follows it.
+    /// A four-letter word, such as `ruok`. It is answered with text, after which the connection
+    /// closes. Nothing follows it.
     case word(FourLetterWord)
     /// The first frame.
     case handshake(ConnectRequest)

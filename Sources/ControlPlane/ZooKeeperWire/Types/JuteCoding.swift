@@ -1,7 +1,7 @@
 import Base
 
-// ZooKeeper's primitive encodings: big-endian integers, a length of -1 for null.
-// Source: Apache ZooKeeper, BinaryOutputArchive and BinaryInputArchive.
+// The primitive encodings of Jute, ZooKeeper's serialisation format: big-endian integers, a length
+// of -1 for null. Source: Apache ZooKeeper, BinaryOutputArchive and BinaryInputArchive.
 
 extension ByteWriter {
     mutating func writeJute(_ bytes: Bytes) {
