@@ -29,6 +29,7 @@ struct UserExtras: Sendable {
 extension UserExtras: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.write(about, status)
+        // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: exemptChats.isEmpty ? nil : exemptChats)
         writer.writeOptional(revoked) { $0.write($1.index, $1.at, $1.lastIssued) }
         writer.write(friends, UInt32(settings.count))

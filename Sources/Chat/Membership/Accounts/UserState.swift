@@ -175,6 +175,7 @@ extension UserState {
     }
 
     private func encodeRest(into writer: inout ByteWriter) {
+        // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: extras[0].privacy == UserPrivacy() ? nil : extras[0].privacy)
         writer.write(isDisabled)
         writer.write(addition: extras[0].keyPackages)

@@ -7,7 +7,8 @@ internal import MembershipWire
 //
 // `enqueue` queues a cross-partition command if its receiver is in another membership group. `send`
 // does so too, and otherwise applies the command at once. `tell` sends an update to the user's
-// devices. `directsElsewhere` has a user's direct chats that other groups store.
+// devices. `directsElsewhere` has a user's direct chats that other groups store. A group
+// `isDivided` if other membership groups have some of the partitions.
 extension MembershipMachine {
     /// Adds a chat to a user's chat list.
     /// - Parameters:

@@ -146,6 +146,7 @@ extension Device {
 
     func encodeRest(into writer: inout ByteWriter) {
         writer.write(generation, lastSeenDay)
+        // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: registrar)
         writer.write(optional: client)
         writer.write(addition: logIns)

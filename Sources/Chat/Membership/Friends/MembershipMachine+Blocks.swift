@@ -9,7 +9,8 @@ internal import MembershipWire
 // earlier.
 //
 // An `index` is a user's position in `users`. `send` applies a cross-partition command at once, or
-// queues it for another membership group. `tell` sends an update to the user's devices.
+// queues it for another membership group. `tell` sends an update to the user's devices. A group
+// `isDivided` if other membership groups have some of the partitions.
 extension MembershipMachine {
     /// Blocks `other`, who can then no longer write in the direct chat of the two. That takes
     /// effect when the chat's message group has applied the change.

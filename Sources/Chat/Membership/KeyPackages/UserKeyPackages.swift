@@ -193,6 +193,7 @@ struct UserKeyPackages: Hashable, Sendable {
 extension UserKeyPackages: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.write(stocks, claims)
+        // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: notices)
     }
 

@@ -7,7 +7,8 @@ internal import Settings
 // in another group, the key's partition stores a `Pointer` to it.
 //
 // `enqueue` queues a cross-partition command only if its receiver is in another membership group.
-// The reply `referred` redirects a call to another partition, and `again` restarts it.
+// The reply `referred` redirects a call to another partition, and `again` restarts it. A group
+// `isDivided` if other membership groups have some of the partitions.
 extension MembershipMachine {
     /// Whether this group decides who has the key.
     func decides(_ key: UniqueKey) -> Bool { !isDivided || partitions.contains(key.partition) }

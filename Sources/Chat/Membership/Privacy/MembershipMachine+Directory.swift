@@ -4,7 +4,7 @@ internal import MembershipWire
 
 // The directory, in which users search for others by name. A search reads the candidates of
 // `NameIndex`, and all accounts that the index does not cover yet. An `index` or a `place` is a
-// position in `users`.
+// position in `users`. A group `isDivided` if other membership groups have some of the partitions.
 extension MembershipMachine {
     /// The most work of one query, in the steps that `NameWords` counts. It takes about a
     /// millisecond, so that other requests do not wait long.

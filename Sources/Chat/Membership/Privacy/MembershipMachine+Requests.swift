@@ -9,7 +9,8 @@ internal import Settings
 //
 // An `index` is a user's position in `users`, and a `place` is a chat's position in `chats`.
 // `asking` says that a new chat may be a request. `send` applies a cross-partition command at once,
-// or queues it for another membership group. `tell` sends an update to the user's devices.
+// or queues it for another membership group. `tell` sends an update to the user's devices. A group
+// `isDivided` if other membership groups have some of the partitions.
 extension MembershipMachine {
     mutating func carryOut(
         _ command: PrivacyCommand, into effects: inout [MembershipEffect]

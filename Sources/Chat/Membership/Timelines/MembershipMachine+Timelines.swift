@@ -2,7 +2,8 @@ public import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// What happens to ids and tokens when a new, recovered or restored group begins a `Timeline`.
+// What happens to ids and tokens when a new, recovered or restored group begins a `Timeline`. A
+// group `isDivided` if other membership groups have some of the partitions.
 extension MembershipMachine {
     /// Ids jump at least this far, in case the lost log entries gave out more than one id each
     /// millisecond.
@@ -94,9 +95,8 @@ extension MembershipMachine {
         apps.audit.skip(to: jump(from: apps.audit.count))
     }
 
-    /// Converts a time to an id: the milliseconds since 2020. Counting from 2020 keeps chat ids
-    /// below 2^40, which leaves room for threads. The time is capped, because clients need numbers
-    /// below 2^53.
+    /// Converts a time to an id: the milliseconds since 2020. Counting from 2020 and not from 1970
+    /// keeps the ids smaller. The time is capped, because clients need numbers below 2^53.
     private static func id(at time: WallTime) -> UInt64 {
         let milliseconds = min(UInt64(clamping: time.milliseconds), 1 << 43)
         return milliseconds - min(milliseconds, 1_577_836_800_000)

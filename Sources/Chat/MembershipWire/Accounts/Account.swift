@@ -45,6 +45,7 @@ extension Account: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(user, name, displayName, email, hash, devices)
         writer.write(about, status)
+        // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: storedAccess)
         writer.write(isDisabled, isDeleted, sharesReads, app)
     }

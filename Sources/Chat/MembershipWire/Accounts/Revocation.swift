@@ -55,6 +55,7 @@ public struct Revocation: Hashable, Sendable {
 extension Revocation: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(user, index, newestDevice, valid)
+        // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: living.isEmpty ? nil : living)
         writer.write(isDisabled, lastIssued)
     }

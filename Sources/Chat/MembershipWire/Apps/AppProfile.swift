@@ -18,6 +18,7 @@ public struct AppProfile: Hashable, Sendable {
 extension AppProfile: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(external, avatar)
+        // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: data)
         writer.write(isBot)
     }

@@ -89,6 +89,7 @@ extension ChatSettings {
 extension ChatSettings: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(mutedUntil)
+        // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: request)
         writer.write(notifiesMentionsOnly, isPinned)
         writer.write(addition: archivedAt)

@@ -92,6 +92,7 @@ public struct GroupExtras: Sendable {
 
 extension GroupExtras: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
+        // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: authors.isEmpty ? nil : authors)
         writer.write(isRenamed, settings, bans, silences, invites, creations)
     }

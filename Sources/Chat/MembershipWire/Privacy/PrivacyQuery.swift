@@ -159,6 +159,7 @@ extension ProfileQuery: ByteCodable {
 extension Viewer: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(user)
+        // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: chats)
         writer.write(needsSharedChat)
     }
