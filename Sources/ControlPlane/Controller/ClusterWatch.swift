@@ -12,8 +12,10 @@ import Settings
 /// outdated. No node can register while the group has no leader, so that time must not count
 /// against an absent node.
 struct ClusterWatch: Sendable {
-    private(set) var picture: DecodedTables?
+    private(set) var tables: DecodedTables?
+    /// Since when each node has been registered or absent.
     private(set) var nodes: NodeWatch
+    /// The delays of moves and splits.
     private(set) var balance: BalanceWatch
     private(set) var pausedAt: Instant?
     /// How far the watch's clock is behind that of the node.
@@ -34,11 +36,11 @@ struct ClusterWatch: Sendable {
         pausedAt = nil
     }
 
-    /// - Returns: the nodes that began to flap.
+    /// - Returns: the nodes that began to flap, that is, to disconnect too often.
     mutating func update(_ facts: ControllerFacts, at now: Instant) -> [NodeID] {
-        let next = DecodedTables(facts, after: picture)
-        balance.update(next, after: picture, at: time(at: now))
-        picture = next
+        let next = DecodedTables(facts, after: tables)
+        balance.update(next, after: tables, at: time(at: now))
+        tables = next
         let voters = next.groups.values.flatMap(\.voters)
         let listed = next.roster.filter { $0.value.state != .gone }.map(\.key)
         let named = Set(voters + listed + (next.ring?.nodes ?? []))

@@ -2,7 +2,8 @@ public import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// What happens to ids and tokens when a new, recovered or restored group begins a `Timeline`.
+// What happens to ids and tokens when a new, recovered or restored group begins a `Timeline`. A
+// group `isDivided` if other membership groups have some of the partitions.
 extension MembershipMachine {
     /// Ids jump at least this far, in case the lost log entries gave out more than one id each
     /// millisecond.
@@ -10,10 +11,12 @@ extension MembershipMachine {
 
     public static var followsTimelines: Bool { true }
 
+    /// Takes over the timeline of these rules, if it is a new one.
     public mutating func follow(_ rules: MachineRules) {
         guard let timeline = rules.timelines.current, timeline != restores.timeline else { return }
         // A group that has never had a command counts its ids from 1. An earlier cluster with the
-        // same secrets may have issued tokens for these ids, so the group begins a token epoch.
+        // same secrets may have issued tokens for these ids, so the group begins a new token epoch.
+        // Each token's signature covers that number, so the earlier tokens become invalid.
         let isBlank = restores.timeline == nil && applied.index == .zero
         let latest = max(applied.time, restores.timeline?.time ?? applied.time)
         restores.timeline = timeline
@@ -42,6 +45,7 @@ extension MembershipMachine {
             return .revoked(at: applied.index)
         case .repair(let digests):
             for digest in digests { repair(digest, into: &effects) }
+        // The repair after a loss is done between this group and `group`.
         case .agree(let group, let other):
             // After a split, the successors report their parent's timeline. That does not count as
             // a new recovery.
@@ -79,6 +83,8 @@ extension MembershipMachine {
         // The fewer partitions a group has, the further apart its ids lie.
         let least = Self.skippedIDsMinimum * UInt64(Int(Limits.partitionsCount) / partitions.count)
         func jump(from id: UInt64) -> UInt64 { max(min(id, 1 << 61) + least, then) + passed }
+        // The numbers of cross-partition commands jump too, by about a million for each
+        // millisecond.
         if isDivided { crossPartitionQueue.skip(to: (then + passed) << 20) }
         restores.users.jump(to: jump(from: restores.users.id(at: users.count)), at: users.count)
         restores.chats.jump(to: jump(from: restores.chats.id(at: chats.count)), at: chats.count)
@@ -89,9 +95,8 @@ extension MembershipMachine {
         apps.audit.skip(to: jump(from: apps.audit.count))
     }
 
-    /// Converts a time to an id: the milliseconds since 2020. Counting from 2020 keeps chat ids
-    /// below 2^40, which leaves room for threads. The time is capped, because clients need numbers
-    /// below 2^53.
+    /// Converts a time to an id: the milliseconds since 2020. Counting from 2020 and not from 1970
+    /// keeps the ids smaller. The time is capped, because clients need numbers below 2^53.
     private static func id(at time: WallTime) -> UInt64 {
         let milliseconds = min(UInt64(clamping: time.milliseconds), 1 << 43)
         return milliseconds - min(milliseconds, 1_577_836_800_000)

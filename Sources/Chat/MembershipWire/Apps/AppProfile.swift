@@ -9,6 +9,7 @@ public struct AppProfile: Hashable, Sendable {
     public var avatar = Bytes()
     /// The account belongs to a server key.
     public var isBot = false
+    /// The app's own JSON fields for the user.
     @OnHeap public var data: AppData?
 
     public init() {}
@@ -17,6 +18,7 @@ public struct AppProfile: Hashable, Sendable {
 extension AppProfile: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(external, avatar)
+        // An addition is a field of a later format. It takes no bytes if it is nil.
         writer.write(addition: data)
         writer.write(isBot)
     }
@@ -30,6 +32,7 @@ extension AppProfile: ByteCodable {
 
 /// An account as an app's server describes it.
 public struct AppUser: Hashable, Sendable {
+    /// The app's id for the user.
     public var external: Bytes
     public var profile = ProfileChange()
     /// Nil keeps the present avatar.
