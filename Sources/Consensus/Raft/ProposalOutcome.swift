@@ -1,6 +1,7 @@
 public import Base
 
-/// The immediate result of a proposal. `apply` shows whether it was committed.
+/// The immediate result of `RaftInstance.propose`. The directive `apply` shows later whether the
+/// entries were committed.
 public enum ProposalOutcome: Hashable, Sendable {
     /// The payloads are in this node's log, the first at `firstIndex`. They are committed if
     /// entries of `term` are applied at their indexes.
@@ -8,7 +9,7 @@ public enum ProposalOutcome: Hashable, Sendable {
     case refused(ProposalRefusal)
 }
 
-/// Why nothing was appended. The payloads cannot commit through this call.
+/// Why nothing was appended. A refused proposal is certain to have no effect.
 public enum ProposalRefusal: Hashable, Sendable {
     case notLeader(leader: NodeID?)
     /// Too many entries are uncommitted. Try again after some were committed.

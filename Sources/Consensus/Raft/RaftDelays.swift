@@ -1,14 +1,16 @@
 /// How slow a group's voters are, as the node has measured it.
 ///
-/// The values only decide when a replica campaigns, gives up or steps down. No read and no vote
-/// lease depends on them, so wrong values cannot break consistency.
+/// The values only decide when a replica campaigns, gives up or steps down. Neither reads nor the
+/// granting of votes depend on them, so wrong values cannot break consistency.
 public struct RaftDelays: Hashable, Sendable {
-    /// The delays of one voter, or the longest ones among several.
+    /// The delays of one voter, or the longest ones among several. An *allowance* is the time by
+    /// which a time-out grows because of these delays.
     public struct Delay: Hashable, Sendable {
         /// No time-out grows by more than this.
         static let allowanceMaximum: Duration = .seconds(10)
         private static let heartbeatAllowanceMaximum = allowanceMaximum / 2
 
+        /// How long one sync of the write-ahead log takes.
         public var sync: Duration
         public var roundTrip: Duration
 

@@ -1,6 +1,7 @@
 public import Base
 
-/// Work for the caller, in array order. Each directive is safe to carry out when it appears.
+/// Work that `RaftInstance` gives to its caller, who carries it out in the order of the array. Each
+/// directive is safe to carry out when it appears.
 public enum RaftDirective: Hashable, Sendable {
     /// Make this durable, then call `writeDidPersist`. One report covers all earlier tokens.
     case persist(RaftWrite)
@@ -8,12 +9,13 @@ public enum RaftDirective: Hashable, Sendable {
     case send(RaftMessage, to: RaftMember)
     /// Committed entries in log order, each exactly once for this instance.
     case apply([LogEntry])
-    /// Any state that has applied the entry at `at` may answer these reads.
+    /// The state machine may answer these reads once it has applied the entry at `at`.
     case readReady([RequestID], at: LogIndex)
     /// These reads were refused: this node does not lead, or too many reads are waiting.
     case readRefused([RequestID])
-    /// The follower needs entries that are no longer in the log. The directive is not repeated
-    /// before `snapshotSendDidEnd`, which must follow in every case, or `peerRefusedConnection`.
+    /// Send a snapshot, because the follower needs entries that are no longer in the log. The
+    /// caller must call `snapshotSendDidEnd` afterwards, also after a failure. The directive is not
+    /// repeated before that call, or before `peerRefusedConnection`.
     case sendSnapshot(to: RaftMember)
     /// For operators, and for callers that track leadership.
     case observe(RaftObservation)

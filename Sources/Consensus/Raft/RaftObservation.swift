@@ -14,14 +14,16 @@ public enum RaftObservation: Hashable, Sendable {
     /// The leader's log differs from this one at an entry that is committed here. Only disks that
     /// were rolled back lead to this: the replica must not go on.
     case diverged(from: NodeID, at: LogIndex)
-    /// Another configuration is in force: one was appended, installed, or truncated.
+    /// Another configuration is in force: one was appended or came with a snapshot, or the newest
+    /// one was truncated.
     case configurationChanged(RaftConfiguration, at: LogIndex)
     case configurationCommitted(RaftConfiguration, at: LogIndex)
     /// The group no longer needs this replica: the node may delete it.
     case removedFromGroup
     case transferBegan(to: NodeID)
     case transferEnded(to: NodeID, succeeded: Bool)
-    /// This node is the first initial voter and found no replica of the group on the others.
+    /// This node has created the group, after it found that none of the other initial voters has
+    /// data of it.
     case founded(RaftConfiguration)
 }
 
@@ -38,7 +40,7 @@ public enum StepDownReason: UInt8, Hashable, Sendable {
     case diskStalled
     /// A candidate that is no longer a voter.
     case notAVoter
-    /// The group is being recovered from this replica.
+    /// The group has lost its majority, and an operator's recovery lets this replica go on alone.
     case recovered
     /// Another replica has recovered the group.
     case superseded

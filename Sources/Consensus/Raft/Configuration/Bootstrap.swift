@@ -1,8 +1,8 @@
 import Base
 
-/// The state of the node that creates a new group. That node is the first of the initial voters. It
-/// first probes the others, to make sure that none has data of the group and to learn their replica
-/// ids.
+/// The state of the node that creates a new replica group. That node is the first of the initial
+/// voters. It first probes the others, to make sure that none has data of the group and to learn
+/// their replica ids.
 struct Bootstrap: Sendable {
     /// The initial voters, ascending.
     let nodes: [NodeID]
@@ -21,6 +21,7 @@ struct Bootstrap: Sendable {
         replicas = nodes.map { _ in .none }
     }
 
+    /// Records the replica id with which a node has answered the probe.
     mutating func record(_ member: RaftMember) {
         guard let position = nodes.firstIndex(of: member.node) else { return }
         replicas[position] = member.replica

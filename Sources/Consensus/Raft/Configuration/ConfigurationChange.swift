@@ -1,11 +1,13 @@
 public import Base
 
-/// A change that an operator, or the group itself, requests.
+/// A change of a replica group's voters or learners, which an operator or the group itself
+/// requests.
 public enum ConfigurationChange: Hashable, Sendable {
-    /// Adds a learner, which receives the log but is never counted. It replaces another learner of
-    /// its node.
+    /// Adds a learner, which receives the log but is never counted. If the same node already has
+    /// another learner, the new one replaces it.
     case addLearner(RaftMember)
-    /// Makes the node's learner a voter. It replaces the voter that the node may have.
+    /// Makes the node's learner a voter. If the node also has a voter, such as the replica that it
+    /// had before it lost its disk, that voter leaves the group.
     case promote(NodeID)
     /// Makes the node's voter a learner.
     case demote(NodeID)
@@ -41,10 +43,12 @@ public enum ConfigurationChangeRefusal: Hashable, Sendable {
     case lagging(NodeID, entries: Int)
     /// No majority of the current or the new voters responded within `RaftSettings.quorumTimeout`.
     case quorumAtRisk(silent: [NodeID])
-    /// The new voters would have no majority without these, which respond but store no entries.
+    /// The new voters would have no majority without these nodes. They respond, but store no
+    /// entries, for example because their disks are full.
     case cannotStore([NodeID])
     case noVoters
     case tooManyVoters
     case tooManyLearners
+    /// The leader is transferring its leadership to another voter.
     case transferRunning
 }

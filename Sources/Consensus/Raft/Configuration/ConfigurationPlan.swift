@@ -1,7 +1,8 @@
 import Base
 
-/// The configuration that a change must append first. The plan depends only on the present
-/// configuration, not on which replicas respond.
+/// What a `ConfigurationChange` leads to: usually the configuration that the leader must append to
+/// its log. If the voters change, that is a joint configuration (Raft §6), which a second entry
+/// ends later. The plan depends only on the present configuration, not on which replicas respond.
 enum ConfigurationPlan: Hashable, Sendable {
     case next(RaftConfiguration)
     case unchanged
@@ -9,7 +10,7 @@ enum ConfigurationPlan: Hashable, Sendable {
 }
 
 extension RaftConfiguration {
-    /// - Precondition: not joint, not empty.
+    /// - Precondition: this configuration is neither joint nor empty.
     func planned(_ change: ConfigurationChange) -> ConfigurationPlan {
         switch change {
         case .addLearner(let member): adding(member)
@@ -72,15 +73,15 @@ extension RaftConfiguration {
             next.append(member)
         }
         if next.sorted() == voters { return .unchanged }
-        // A learner on the same node as a voter is meant to replace that voter, so both leave
-        // together.
+        // A learner on the same node as a voter is meant to replace that voter. So if the voter
+        // leaves the group, that learner leaves too.
         let staying: [RaftMember] = learners.filter {
             !next.contains($0) && (nodes.contains($0.node) || voter(on: $0.node) == nil)
         }
         return withVoters(next, learners: staying)
     }
 
-    /// Learners do not vote, so one entry suffices.
+    /// Learners do not vote, so changing them needs no joint configuration.
     private func withLearners(_ learners: [RaftMember]) -> ConfigurationPlan {
         guard learners.count <= Self.learnersMaximum else { return .refused(.tooManyLearners) }
         return .next(RaftConfiguration(voters: voters, learners: learners))

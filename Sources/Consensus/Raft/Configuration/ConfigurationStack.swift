@@ -1,12 +1,15 @@
 import Base
 
-/// The configurations in a log, beginning with the one before its first entry.
+/// The configurations (voters and learners) in a Raft log, beginning with the configuration that
+/// was in force before the log's first entry.
 ///
-/// The last one is in force as soon as it is appended, until its entry is truncated (thesis §4.1).
+/// The last configuration is in force as soon as it is appended, even if it is not committed. If
+/// its entry is truncated, the one before is in force again (Ongaro's thesis, §4.1).
 struct ConfigurationStack: Sendable {
+    /// A configuration with its place in the log.
     struct Place: Hashable, Sendable {
-        /// The index of the configuration's log entry. For the base, it is the index of the
-        /// snapshot from which the configuration came.
+        /// The index of the configuration's log entry. For the first element of `places`, it is the
+        /// index of the snapshot from which the configuration came.
         let index: LogIndex
         let configuration: RaftConfiguration
     }
@@ -14,6 +17,7 @@ struct ConfigurationStack: Sendable {
     /// In ascending order. The first is the base: the committed configuration with which the log
     /// begins.
     private var places: [Place]
+    /// How many elements at the start of `places` are committed.
     private var committedCount = 1
 
     init(base: RaftConfiguration, at index: LogIndex) {
@@ -22,6 +26,7 @@ struct ConfigurationStack: Sendable {
 
     var inForce: Place { places[places.count - 1] }
     var committed: Place { places[committedCount - 1] }
+    /// Whether the configuration in force is committed.
     var isCommitted: Bool { committedCount == places.count }
 
     /// The configuration in force after the entry at `index`.
@@ -46,7 +51,8 @@ struct ConfigurationStack: Sendable {
         places.append(Place(index: index, configuration: configuration))
     }
 
-    /// Returns true if this changes the configuration in force.
+    /// Drops the configurations from `index` on. Returns true if this changes the configuration in
+    /// force.
     mutating func truncate(from index: LogIndex) -> Bool {
         let count = places.count
         while places.count > 1, inForce.index >= index { places.removeLast() }

@@ -3,13 +3,17 @@ import Settings
 
 /// The configuration in force, prepared for counting quorums. Each replica has a position in
 /// `members` and each voter a bit in a mask, so counting allocates no memory.
+///
+/// A *joint* configuration (Raft §6) has two sets of voters, the outgoing and the incoming ones. A
+/// quorum then needs a majority of each.
 struct Electorate: Sendable {
     /// A set of voters. Learners have no bit, so their number does not matter here.
     typealias Voters = UInt64
 
     /// All replicas in ascending order. The index in this array is a replica's position.
     let members: [RaftMember]
-    /// The positions of the incoming and outgoing voters. The index in this array is their bit.
+    /// The positions of the incoming and outgoing voters. A voter's index in this array is the
+    /// number of its bit.
     private let counted: [Int]
     /// The voters' bits; while joint, those of the incoming voters.
     let incoming: Voters
@@ -45,8 +49,9 @@ struct Electorate: Sendable {
 
     var voters: Voters { incoming | outgoing }
     var votersCount: Int { voters.nonzeroBitCount }
+    /// Whether this replica is a voter.
     var isOwnVoter: Bool { ownPosition.map(isVoter) ?? false }
-    /// This replica alone is the majority.
+    /// Whether this replica is the only voter, and so a majority by itself.
     var isOwnOnlyVoter: Bool { isOwnVoter && votersCount == 1 }
 
     func isVoter(_ position: Int) -> Bool { voters & bit(position) != 0 }
@@ -71,8 +76,8 @@ struct Electorate: Sendable {
         (some & voters).nonzeroBitCount > voters.nonzeroBitCount / 2
     }
 
-    /// True if so many voters refused that no majority is left. With a `margin`, true if that many
-    /// more refusals would be too many.
+    /// True if an election is lost: so many voters have refused their votes that no majority is
+    /// left. With a `margin`, true if that many more refusals would be too many.
     func isLost(refused: Voters, margin: Int = 0) -> Bool {
         Self.isLost(refused, in: incoming, margin)
             || outgoing != 0 && Self.isLost(refused, in: outgoing, margin)
@@ -93,10 +98,10 @@ struct Electorate: Sendable {
 
     private func reached(in voters: Voters, _ value: (Int) -> UInt64) -> UInt64 {
         var tally = QuorumTally()
-        var left = voters
-        while left != 0 {
-            tally.insert(value(counted[left.trailingZeroBitCount]))
-            left &= left - 1
+        var remaining = voters
+        while remaining != 0 {
+            tally.insert(value(counted[remaining.trailingZeroBitCount]))
+            remaining &= remaining - 1
         }
         return tally.value(reachedBy: voters.nonzeroBitCount / 2 + 1)
     }

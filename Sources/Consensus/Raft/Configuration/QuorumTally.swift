@@ -1,7 +1,9 @@
 import Base
 
-/// Up to `Limits.votersMaximum` numbers in descending order, without a heap allocation.
+/// Finds the value that a quorum has reached, such as the highest log index that a majority has
+/// stored. It holds one number for each voter in descending order, without a heap allocation.
 struct QuorumTally {
+    /// Has room for `Limits.votersMaximum` numbers.
     private var values = InlineArray<8, UInt64>(repeating: 0)
     private var count = 0
 

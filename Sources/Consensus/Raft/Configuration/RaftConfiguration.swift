@@ -2,8 +2,9 @@ public import Base
 
 /// The voters and learners of a replica group.
 ///
-/// While joint, decisions need a majority of `voters` and a majority of `outgoing` (Raft §6). Each
-/// list is ascending and has at most one replica per node.
+/// While the voters change, the configuration is *joint*: decisions then need a majority of
+/// `voters` and a majority of `outgoing` (Raft §6). Each list is ascending and has at most one
+/// replica per node.
 public struct RaftConfiguration: Hashable, Sendable {
     /// The voters; while joint, the incoming ones, which remain after the joint phase.
     public let voters: [RaftMember]
@@ -14,10 +15,8 @@ public struct RaftConfiguration: Hashable, Sendable {
     /// node as a voter, under another replica id, in order to replace it.
     public let learners: [RaftMember]
 
-    /// The most learners that a group can have.
-    ///
-    /// It follows from the most nodes, because each node of a cluster is at least a learner of the
-    /// coordination group.
+    /// The most learners that a group can have. The coordination group needs that many, because
+    /// every node of the cluster has a replica of it.
     public static let learnersMaximum = Limits.nodesMaximum - 1
     /// The most learners in a cluster format without `Feature.learnersOnAllNodes`.
     public static let legacyLearnersMaximum = 7
@@ -69,15 +68,16 @@ public struct RaftConfiguration: Hashable, Sendable {
         RaftConfiguration(voters: next, outgoing: voters, learners: learners)
     }
 
-    /// Whether the group may get a replica on this node. Programs of `format` can read only so many
-    /// learners. Counting nodes is enough for that: a node has at most one learner, so no later
-    /// demotion or replacement exceeds the limit.
+    /// Whether the group may get a replica on this node. A release whose newest format is `format`
+    /// can read only configurations with a limited number of learners. It is enough to limit the
+    /// number of nodes: a node has at most one learner, so no later demotion or replacement exceeds
+    /// the limit.
     public func hasRoom(for node: NodeID, in format: ClusterFormat) -> Bool {
         let nodes = Set(members.map(\.node))
         return nodes.contains(node) || nodes.count < Limits.nodesMaximum(in: format)
     }
 
-    /// The configuration that ends the joint phase: the outgoing voters no longer count.
+    /// The configuration after leaving the joint phase: the outgoing voters no longer count.
     var left: RaftConfiguration { RaftConfiguration(voters: voters, learners: learners) }
 
     /// The configuration before `entering`. Voters that were being added are learners again.

@@ -1,11 +1,13 @@
 public import Base
 import Settings
 
-// Bootstrap: the first initial voter creates the first configuration, once no node has data of the
-// group.
+// Bootstrap: creating a new replica group. The *initial voters* are the nodes that are to be its
+// first voters. The first of them asks the others whether they have data of the group. If none has,
+// it writes the first configuration. That check keeps a node that has lost its disk from creating
+// an existing group a second time.
 extension RaftInstance {
-    /// A replica without a configuration never campaigns, but it votes and accepts entries and
-    /// snapshots.
+    /// Whether this replica has no configuration yet. It then never campaigns, but it votes and
+    /// accepts entries and snapshots.
     public var isPassive: Bool { configuration.isEmpty }
 
     /// The initial voters that have not responded to the bootstrap probe yet; empty on all nodes
@@ -14,6 +16,7 @@ extension RaftInstance {
         (bootstrap?.unanswered ?? []).filter { $0 != identity.node }
     }
 
+    /// Whether this replica has any sign that the group exists already.
     var hasGroupData: Bool {
         !isPassive || knowsGroupExists || term > .zero || log.count > 0 || log.base.index > .zero
     }

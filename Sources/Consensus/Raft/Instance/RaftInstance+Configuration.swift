@@ -1,13 +1,14 @@
 public import Base
 import Settings
 
-// The configuration in force is the last one in the log, committed or not (thesis §4.1).
+// Keeps track of the group's configuration, that is, its voters and learners. The configuration in
+// force is the last one in the log, committed or not (Ongaro's thesis, §4.1).
 extension RaftInstance {
     /// The configuration in force: the last one in the log.
     public var configuration: RaftConfiguration { configurations.inForce.configuration }
 
     /// The configuration after the entry at `index`, which must be applied and not before the
-    /// newest snapshot. A snapshot through `index` contains it.
+    /// newest snapshot. A snapshot through `index` stores this configuration.
     public func configuration(at index: LogIndex) -> RaftConfiguration {
         configurations.configuration(at: index)
     }
@@ -20,7 +21,7 @@ extension RaftInstance {
     public var isOutside: Bool { !configurations.mayContain(identity.member) }
 
     /// On a leader: the replicas that keep up. These are the leader, and each follower that has
-    /// responded within `responseTimeout` and lacks at most one window of entries.
+    /// responded within `responseTimeout` and lacks at most `windowEntriesMaximum` entries.
     public func membersInStep(at now: Instant) -> [RaftMember] {
         guard let leadership else { return [] }
         return electorate.members.indices.filter { position in
@@ -33,7 +34,8 @@ extension RaftInstance {
     }
 
     /// On a leader: the replicas that lack committed entries and take longer than `catchUpLimit` to
-    /// store new ones, ascending. Under load, a sound follower always trails by a few entries.
+    /// store new ones, ascending. Under load, even a healthy follower always trails by a few
+    /// entries, so that alone does not count.
     public func laggingMembers(at now: Instant) -> [RaftMember] {
         guard let leadership else { return [] }
         return electorate.members.indices.filter { position in
@@ -101,6 +103,7 @@ extension RaftInstance {
             || !isRemoved && configurations.mayStillVote(identity.member)
     }
 
+    /// The replicas among which quorums are counted, made anew from the configuration in force.
     var countedElectorate: Electorate {
         if isPlanted(.configurationInForceWhenCommittedOnly) {
             return Electorate(configurations.committed.configuration, own: identity.member)
@@ -108,7 +111,8 @@ extension RaftInstance {
         return Electorate(configuration, own: identity.member)
     }
 
-    /// Moves follower progress and votes to the positions of the new configuration.
+    /// Adapts to a new configuration. The followers' progress and the votes are stored by each
+    /// replica's position in `electorate.members`, so they must move to the new positions.
     mutating func configurationDidChange(
         at now: Instant, into directives: inout [RaftDirective]
     ) {
@@ -129,21 +133,23 @@ extension RaftInstance {
         }
     }
 
+    /// Reports each newly committed configuration. A leader also tells the replicas which that
+    /// configuration removes.
     mutating func handleCommittedConfigurations(into directives: inout [RaftDirective]) {
         guard !configurations.isCommitted else { return }
         var before = configurations.committed.configuration
         while let place = configurations.commitNext(through: commitIndex) {
-            let now = place.configuration
-            directives.append(.observe(.configurationCommitted(now, at: place.index)))
+            let committed = place.configuration
+            directives.append(.observe(.configurationCommitted(committed, at: place.index)))
             if role == .leader {
                 let notice = RaftMessage.RemovalNotice(term: term, index: place.index)
                 for member in before.members
-                where !now.contains(member) && member != identity.member {
+                where !committed.contains(member) && member != identity.member {
                     directives.append(.send(.removalNotice(notice), to: member))
                 }
             }
-            checkForRemoval(in: now, into: &directives)
-            before = now
+            checkForRemoval(in: committed, into: &directives)
+            before = committed
             if isPlanted(.configurationInForceWhenCommittedOnly) {
                 configurationDidChange(at: Instant(nanoseconds: 0), into: &directives)
             }

@@ -1,14 +1,15 @@
 public import Base
 import Settings
 
-// Configuration changes (Raft §6, thesis §4): one entry changes learners, a joint phase changes
-// voters.
+// Configuration changes (Raft §6; Ongaro's thesis, §4). A change of learners takes one log entry. A
+// change of voters takes two: the first begins a *joint phase*, in which decisions need majorities
+// of both the outgoing and the incoming voters, and the second ends that phase.
 extension RaftInstance {
     /// Starts a configuration change if this node leads and the group can make progress in the new
     /// configuration. Only one change runs at a time, and it finishes without further calls.
     ///
-    /// - Parameter unableToStore: the nodes whose disks are full or hang. The log of an idle group
-    ///   does not show that.
+    /// - Parameter unableToStore: the nodes whose disks are full or hang. The caller must name
+    ///   them, because in a group that writes nothing they do not fall behind.
     public mutating func change(
         _ change: ConfigurationChange, unableToStore: [NodeID] = [], at now: Instant,
         into directives: inout [RaftDirective]
@@ -86,6 +87,7 @@ extension RaftInstance {
         // The response to a heartbeat needs no disk, so a voter that responds may store nothing.
         let unable =
             laggingMembers(at: now) + next.members.filter { unableToStore.contains($0.node) }
+        // Positive if a majority of these voters responds and can store entries.
         func margin(of voters: [RaftMember]) -> Int {
             2 * voters.count { isResponding($0) && !unable.contains($0) } - voters.count
         }
@@ -107,7 +109,8 @@ extension RaftInstance {
         append(configuration.left, at: now, into: &directives)
     }
 
-    /// Called at each heartbeat.
+    /// Called at each heartbeat. Measures which followers have caught up, reverts a joint phase
+    /// that is stuck, and promotes a learner that replaces its node's voter.
     mutating func continueConfigurationChange(
         at now: Instant, into directives: inout [RaftDirective]
     ) {
@@ -117,7 +120,8 @@ extension RaftInstance {
         }
         revertJointIfStuck(at: now, into: &directives)
         // A node that has lost its disk returns as a learner with a new replica id. That learner
-        // now replaces the node's old voter. The configuration shows this, so any leader can do it.
+        // now replaces the node's old voter. Any leader can finish this replacement, because the
+        // configuration shows that the node has both.
         for learner in configuration.learners where configuration.voter(on: learner.node) != nil {
             let outcome = begin(.promote(learner.node), at: now, into: &directives)
             if case .accepted = outcome { return }
@@ -129,8 +133,8 @@ extension RaftInstance {
     ///
     /// This is safe because the incoming voters cannot have decided anything alone. A leader that
     /// is elected in the joint phase also needs a majority of the outgoing voters, and such a
-    /// majority commits the return. That leader would end the joint phase only after committing an
-    /// entry of its own term.
+    /// majority commits the entry that reverts the change. That leader would end the joint phase
+    /// only after committing an entry of its own term.
     ///
     /// A later leader has no `jointDeadline`, and must not revert. Its predecessor may have ended
     /// the joint phase on some incoming voters, which could then elect a second leader.
@@ -195,6 +199,7 @@ extension RaftInstance {
         }
     }
 
+    /// Removes a learner that is an earlier replica of the node on which `member` now runs.
     private mutating func dropLearner(
         replacedBy member: RaftMember, at now: Instant, into directives: inout [RaftDirective]
     ) {

@@ -1,8 +1,9 @@
 import Base
 import Settings
 
-// Time-outs that grow with the measured delays of disks and links. `SlowVoters.md` explains why
-// that is safe.
+// Time-outs that grow with the measured delays of disks and links. With fixed time-outs, a group on
+// slow disks would abort each election before it ends. Each *allowance* of `RaftDelays` is the
+// extra time for one kind of step. Timing never affects Raft's safety: see `SlowVoters.md`.
 extension RaftInstance {
     /// Replaces the measured delays. They also apply to an election that is running.
     public mutating func setDelays(_ delays: RaftDelays) { self.delays = delays }
@@ -21,7 +22,7 @@ extension RaftInstance {
     }
 
     /// This replica has granted `rival` a pre-vote, and leaves it the time to request votes. Of two
-    /// pre-candidates with equal logs, the one with the higher id yields.
+    /// pre-candidates with equal logs, only the one with the higher node id yields like this.
     ///
     /// A replica yields only once until the term or the leader changes. Otherwise a rival that
     /// sends but does not receive would prevent all elections.
@@ -60,10 +61,12 @@ extension RaftInstance {
         electionDeadline = electionDeadline + settings.electionTimeoutMaximum
     }
 
-    /// How long a new leader stays in office although its heartbeats are confirmed late.
+    /// How long a new leader stays in office even if a quorum takes too long to confirm its
+    /// numbered heartbeats (rounds).
     ///
     /// If this replica has won a slow election, no other voter was much faster. Measurements that
-    /// say otherwise are probably outdated, and new ones take about five round trips to arrive.
+    /// say otherwise are probably outdated, and new ones take about five round trips to arrive. The
+    /// election's duration stands for one round trip.
     static func lateRoundsGrace(afterElectionOf time: Duration) -> Duration {
         min(time * 5, RaftDelays.Delay.allowanceMaximum)
     }
@@ -76,8 +79,9 @@ extension RaftInstance {
             now - timed.began > limit, confirmedRound < timed.round, let leadership,
             now >= leadership.lateRoundsAllowedUntil
         else { return false }
-        // The others must be able to elect a successor among themselves. Without an entry of this
-        // term they may even lack the configuration, and would elect this node again and again.
+        // The others must be able to elect a successor among themselves. Only those that have an
+        // entry of this term count. The rest may even lack the configuration, and would elect this
+        // node again and again.
         var able = respondingVoters(within: responseTimeout, at: now)
         for position in electorate.members.indices
         where position == electorate.ownPosition

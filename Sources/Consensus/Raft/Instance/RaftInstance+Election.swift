@@ -1,7 +1,10 @@
 import Base
 import Settings
 
-// Elections (Raft §5.2, §5.4.1; pre-vote: thesis §9.6; check-quorum: thesis §6.2).
+// Elections (Raft §5.2, §5.4.1), with pre-vote and check-quorum from Ongaro's thesis (§9.6, §6.2).
+//
+// A replica that hears from its leader holds a *vote lease*: for the shortest election timeout it
+// votes for no other candidate. So a node with a bad link cannot depose a working leader.
 extension RaftInstance {
     // MARK: Terms
 
@@ -23,13 +26,15 @@ extension RaftInstance {
             leaderRound = 0
             follow(sender, because: .higherTerm, at: now, into: &directives)
         case .preVoteResponse, .voteRequest, .voteResponse, .appendResponse, .heartbeatResponse:
-            let asked = role == .preCandidate
+            let wasPreCandidate = role == .preCandidate
             hardState = HardState(term: message.term, vote: nil)
             leaderRound = 0
             follow(nil, because: .higherTerm, at: now, into: &directives)
             electionAwaitedSince = now
             // The pre-vote asked for a term that is over. Retry soon in the new one.
-            if asked { retryElectionSoon(within: settings.heartbeatInterval * 3, at: now) }
+            if wasPreCandidate {
+                retryElectionSoon(within: settings.heartbeatInterval * 3, at: now)
+            }
         }
     }
 
@@ -39,7 +44,7 @@ extension RaftInstance {
         into directives: inout [RaftDirective]
     ) {
         let isChange = role != .follower || leaderMember != newLeader
-        let led = role == .leader
+        let wasLeader = role == .leader
         if let reads = leadership?.reads.takeAll(), !reads.isEmpty {
             directives.append(.readRefused(reads))
         }
@@ -52,7 +57,7 @@ extension RaftInstance {
         if let newLeader { renewVoteLease(to: newLeader, at: now) }
         drawElectionTimeout()
         // Only a message from a leader postpones an election, never one from a candidate.
-        if led || newLeader != nil { electionDeadline = now + electionTimeout }
+        if wasLeader || newLeader != nil { electionDeadline = now + electionTimeout }
         if isChange {
             directives.append(
                 .observe(.becameFollower(of: newLeader?.node, term: term, because: reason)))
@@ -170,9 +175,10 @@ extension RaftInstance {
         if isPlanted(.candidateAsksBeforePersist) { requestVotes(into: &directives) }
     }
 
-    // Deviates: Raft §5.2 — the term may rise by more than one. If this disk is an old copy, the
-    // next terms may have had leaders already, and no term may have two. So a restarted voter that
-    // has not heard from a leader yet skips a random number of terms.
+    // Deviates: Raft §5.2 — the term may rise by more than one. If this disk was restored from an
+    // old copy, it has forgotten terms that may have had leaders already, and no term may have two
+    // leaders. So a restarted voter that has not heard from a leader yet skips a random number of
+    // terms.
     private mutating func takeCampaignTerm() -> Term {
         defer { mayBeRestored = false }
         let half = settings.termsSkippedMaximum / 2
@@ -180,7 +186,7 @@ extension RaftInstance {
         return max(term.next, Term(term.rawValue &+ UInt64(half + random.below(half))))
     }
 
-    /// A removed voter may campaign but does not vote for itself.
+    /// Counts this replica's vote for itself. A removed voter may campaign, but has no vote.
     private mutating func countOwnVote() {
         guard let position = electorate.ownPosition else { return }
         let voter = electorate.bit(position)
@@ -217,9 +223,10 @@ extension RaftInstance {
         _ request: RaftMessage.VoteRequest, from sender: RaftMember, at now: Instant,
         into directives: inout [RaftDirective]
     ) {
-        let isFree = request.term > term || request.term == term && mayVote(for: sender)
+        let isVoteAvailable = request.term > term || request.term == term && mayVote(for: sender)
         let isGranted =
-            isFree && isUpToDate(request) && !isVoteWithheld(for: request, of: sender, at: now)
+            isVoteAvailable && isUpToDate(request)
+            && !isVoteWithheld(for: request, of: sender, at: now)
         let response = RaftMessage.VoteResponse(
             term: isGranted ? request.term : term, isGranted: isGranted)
         // A pre-vote changes no state, so the response need not wait for the disk.
@@ -232,7 +239,8 @@ extension RaftInstance {
         _ request: RaftMessage.VoteRequest, from sender: RaftMember, at now: Instant,
         into directives: inout [RaftDirective]
     ) {
-        // A higher term was not adopted because this node still honours a vote lease.
+        // If the request's term is still higher, `adoptTerm` has ignored it because of a vote
+        // lease. Such a request gets no answer.
         guard request.term <= term else { return }
         let isGranted =
             request.term == term && mayVote(for: sender) && isUpToDate(request)
@@ -315,8 +323,9 @@ extension RaftInstance {
         }
     }
 
-    /// Retries before a full timeout if one more refusal or one failed voter would lose the
-    /// election. Pre-vote makes the early retry harmless, and it resolves split votes sooner.
+    /// Campaigns again before a full timeout has passed, if one more refusal or one failed voter
+    /// would lose the election. Pre-vote makes the early retry harmless, and it resolves split
+    /// votes sooner.
     private mutating func retrySoonIfUnlikelyToWin(delay: Duration, at now: Instant) {
         guard let ballot, electorate.isLost(refused: ballot.refused, margin: 1) else { return }
         retryElectionSoon(within: delay, at: now)

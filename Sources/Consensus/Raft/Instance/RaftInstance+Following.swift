@@ -2,15 +2,18 @@ import Base
 import Settings
 
 // A follower makes its log equal to the leader's (Raft §5.3, Fig. 2 "AppendEntries RPC").
+//
+// The leader sends its heartbeats in numbered *rounds*. By repeating the round's number in its
+// response, a follower confirms that the sender still leads. Reads rely on that.
 extension RaftInstance {
     mutating func receiveAppend(
         _ request: RaftMessage.AppendRequest, from sender: RaftMember, at now: Instant,
         into directives: inout [RaftDirective]
     ) {
         guard request.term == term else {
-            // The rejection carries this replica's higher term, so a deposed leader steps down.
-            // That also lets a voter rejoin whose term rose in lost elections: the group moves to
-            // its term.
+            // The rejection carries this replica's higher term, so a deposed leader steps down. If
+            // this replica's term rose in elections that it lost, the group thus moves on to that
+            // term, and the replica can follow again.
             reject(request, to: sender, into: &directives)
             return
         }
@@ -61,6 +64,7 @@ extension RaftInstance {
         leaderRound = max(leaderRound, heartbeat.round)
         // The leader sends no index beyond what it knows to match this log.
         commit(through: min(heartbeat.commit, log.lastIndex))
+        // Round 0 only carries a new commit index, and asks for no response.
         guard heartbeat.round > 0 else { return }
         // The response only confirms that this node knows no higher term, which needs no disk
         // write.
@@ -75,8 +79,9 @@ extension RaftInstance {
         return min(request.entries.count, request.previousIndex.distance(to: commitIndex))
     }
 
-    /// The first entry of the request that differs from a committed one. Every later leader has all
-    /// committed entries, so there is none unless a disk forgot what it had acknowledged.
+    /// The index at which the request first differs from an entry that is committed here. Every
+    /// later leader has all committed entries, so the result is nil unless a disk forgot what it
+    /// had acknowledged.
     private func divergence(of request: RaftMessage.AppendRequest) -> LogIndex? {
         guard request.previousIndex <= commitIndex else { return nil }
         if differs(request.previousTerm, at: request.previousIndex) { return request.previousIndex }
@@ -88,7 +93,8 @@ extension RaftInstance {
     }
 
     /// Whether this log's entry at `index` has another term. For a compacted entry, this is certain
-    /// only if `term` is above the term of the log's base, since terms never fall along a log.
+    /// only if `term` is above the term of the last compacted entry (`log.base`), since terms never
+    /// fall along a log.
     private func differs(_ term: Term, at index: LogIndex) -> Bool {
         log.term(at: index).map { $0 != term } ?? (index < log.base.index && term > log.base.term)
     }
@@ -99,16 +105,18 @@ extension RaftInstance {
         _ entries: ArraySlice<LogEntry>, at now: Instant, into directives: inout [RaftDirective]
     ) -> Bool {
         guard let first = entries.first else { return true }
-        var new = entries.startIndex
+        var firstNew = entries.startIndex
         if first.index <= log.lastIndex {
-            while new < entries.endIndex, log.term(at: entries[new].index) == entries[new].term {
-                new += 1
+            while firstNew < entries.endIndex,
+                log.term(at: entries[firstNew].index) == entries[firstNew].term
+            {
+                firstNew += 1
             }
         }
-        if isPlanted(.matchingPrefixTruncated) { new = entries.startIndex }
-        guard new < entries.endIndex else { return true }
-        guard let places = Self.configurations(in: entries[new...]) else { return false }
-        let index = entries[new].index
+        if isPlanted(.matchingPrefixTruncated) { firstNew = entries.startIndex }
+        guard firstNew < entries.endIndex else { return true }
+        guard let places = Self.configurations(in: entries[firstNew...]) else { return false }
+        let index = entries[firstNew].index
         var isChanged = !places.isEmpty
         if index <= log.lastIndex {
             log.truncate(from: index)
@@ -119,7 +127,7 @@ extension RaftInstance {
             }
             if configurations.truncate(from: index) { isChanged = true }
         }
-        log.append(entries[new...])
+        log.append(entries[firstNew...])
         for place in places { configurations.append(place.configuration, at: place.index) }
         if isChanged { configurationDidChange(at: now, into: &directives) }
         return true

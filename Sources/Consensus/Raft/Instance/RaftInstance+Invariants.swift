@@ -1,9 +1,10 @@
 import Base
 
-// Rules that hold between two calls of the instance (steps):
+// Rules that hold between any two calls of the instance. One call is a *step*.
 //
 // - Of the log indexes: compacted <= snapshot, compacted <= applied <= commit <= last, and durable
-//   <= last. Applied is below commit only while a further batch is due.
+//   <= last. Applied is below commit only while more committed entries wait to be applied in the
+//   next batch.
 // - No entry has a term above the current one.
 // - A leader tracks the progress of each voter, a candidate counts votes, a follower does neither.
 // - A leader voted for itself, and its log has the first entry of its term.

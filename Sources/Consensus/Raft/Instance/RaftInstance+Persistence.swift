@@ -2,7 +2,9 @@ public import Base
 import Settings
 
 // Holds back votes and acknowledgements until their state is on disk, and releases them when the
-// write completes. See lines 1 to 9 of `Pitfalls.md`.
+// write completes. Otherwise a node could crash and forget what it has promised. Each write has a
+// token, and `barrier` keeps each message until the write with its token is durable. `Pitfalls.md`
+// lists the tests under "Persist before send".
 extension RaftInstance {
     /// All writes up to `token` are durable. Tokens may be skipped but must be reported in order.
     public mutating func writeDidPersist(
@@ -39,6 +41,7 @@ extension RaftInstance {
         barrier.hold(.candidacy(term), until: tokenOfChanges)
     }
 
+    /// Issues one write with the new entries and the new term or vote, if there are any.
     mutating func writeChanges(at now: Instant, into directives: inout [RaftDirective]) {
         guard hasChanges else { return }
         let isHardStateNew = hardState != hardStateIssued

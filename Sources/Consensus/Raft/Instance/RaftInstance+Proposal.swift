@@ -1,7 +1,7 @@
 public import Base
 import Settings
 
-// Proposals of commands.
+// Proposals: the leader appends new commands to its log, and starts to replicate them.
 extension RaftInstance {
     /// Appends one entry for each payload, if this node leads and the uncommitted entries are
     /// within their limits.
@@ -27,6 +27,7 @@ extension RaftInstance {
         }
         log.append(entries)
         leadership?.uncommittedBytes += bytes
+        // If the entries fit into one append, the write and all followers can share this array.
         if entries.count <= settings.appendEntriesMaximum, bytes <= settings.appendBytesMaximum,
             !entries.isEmpty
         {
@@ -40,6 +41,7 @@ extension RaftInstance {
     private func refusal(ofEntries count: Int, bytes: Int) -> ProposalRefusal? {
         guard let leadership else { return .notLeader(leader: leader) }
         if let target = leadership.transfer?.target { return .transferring(to: target.node) }
+        // The uncommitted entries that this leader has appended after the first entry of its term.
         let waiting = max(commitIndex, leadership.firstIndex).distance(to: log.lastIndex)
         let fits =
             leadership.uncommittedBytes + bytes <= settings.uncommittedBytesMaximum

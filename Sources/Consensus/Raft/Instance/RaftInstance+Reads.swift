@@ -1,7 +1,10 @@
 public import Base
 import Settings
 
-// Linearizable reads without writing to the log: ReadIndex (thesis §6.4).
+// Linearizable reads without writing to the log: ReadIndex (Ongaro's thesis, §6.4).
+//
+// A leader may have been deposed without knowing it. So before it answers a read, it sends a
+// numbered *round* of heartbeats, and waits until a quorum has confirmed that round.
 extension RaftInstance {
     /// Asks for an index at which the read may be answered. `readReady` or `readRefused` follows,
     /// now or later.

@@ -52,7 +52,7 @@ extension RaftInstance {
         finishStep(at: now, into: &directives)
     }
 
-    /// Whether this replica may lead its group. If not, it still votes and takes entries.
+    /// Sets whether this replica may lead its group. If not, it still votes and takes entries.
     public mutating func setMayLead(
         _ mayLead: Bool, at now: Instant, into directives: inout [RaftDirective]
     ) {
@@ -76,8 +76,9 @@ extension RaftInstance {
     }
 
     /// Handles a message from a replica of another era, that is, from before or after a recovery.
-    /// Returns false if the message needs no special treatment: a replica without a configuration
-    /// can join any era, and announcements and bootstrap probes are valid in all eras.
+    /// Returns true if that is all there is to do, and false if the caller must handle the message
+    /// as usual. That is so within one era. Also, a replica without a configuration can join any
+    /// era, and announcements and bootstrap probes are valid in all eras.
     mutating func receiveFromOtherEra(
         _ message: RaftMessage, from sender: RaftMember, at now: Instant,
         into directives: inout [RaftDirective]

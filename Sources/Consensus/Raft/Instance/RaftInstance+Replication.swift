@@ -1,8 +1,11 @@
 import Base
 import Settings
 
-// Replication from the leader to its followers (Raft §5.3), pipelined, with a window for each
-// follower.
+// Replication from the leader to its followers (Raft §5.3), pipelined. Each follower has a window,
+// which limits the entries that are sent but not acknowledged.
+//
+// A `position` is a replica's index in `electorate.members` and in the leader's `followers`. A
+// `round` is the number of a heartbeat, which followers repeat to confirm that this node leads.
 extension RaftInstance {
     // MARK: Leading
 
@@ -42,11 +45,11 @@ extension RaftInstance {
         guard let due = leadership?.heartbeatDeadline, now >= due else { return }
         // If this process was suspended, its followers' responses are still unread. So it checks
         // for a silent quorum only at the next heartbeat, after it has read them.
-        let overslept = now - due >= durations.suspension
-        guard overslept || isQuorumResponding(within: responseTimeout, at: now) else {
+        let wasSuspended = now - due >= durations.suspension
+        guard wasSuspended || isQuorumResponding(within: responseTimeout, at: now) else {
             return makeWay(because: .quorumSilent, at: now, into: &directives)
         }
-        if overslept { leadership?.timedRound = nil }
+        if wasSuspended { leadership?.timedRound = nil }
         guard !isTooLateToLead(at: now) else {
             return makeWay(because: .quorumLate, at: now, into: &directives)
         }
@@ -130,7 +133,8 @@ extension RaftInstance {
         return true
     }
 
-    /// Followers that need the same entries share one array.
+    /// The entries for one append, from `first` on. Followers that need the same entries share one
+    /// array.
     private mutating func entriesToSend(from first: LogIndex) -> [LogEntry] {
         guard first > log.base.index else { return [] }
         if let recent = recentEntries, recent.first == first { return recent.entries }
@@ -165,7 +169,8 @@ extension RaftInstance {
                 sendTimeoutNowIfCaughtUp(position, into: &directives)
             }
         case .rejected(let previous, let hint):
-            // Entries of the follower with terms above the leader's cannot match either.
+            // The last index at which the two logs can still match. Up to `hint.index` the follower
+            // has no term above `hint.term`, so this log's entries with higher terms cannot match.
             let agreement = log.lastPosition(upTo: hint.index, termAtMost: hint.term).index
             _ = leadership?.followers[position].didReject(
                 previous: previous, agreement: agreement)
@@ -210,8 +215,8 @@ extension RaftInstance {
 
     // MARK: Committing
 
-    /// Commits what a quorum has made durable. The leader's own disk is one vote among others, so
-    /// entries may commit before the leader has written them (thesis §10.2.1).
+    /// Commits what a quorum has made durable. The leader counts like any other voter, so entries
+    /// may commit before the leader has written them (thesis §10.2.1).
     mutating func advanceCommit() {
         guard let leadership else { return }
         let own = electorate.ownPosition
@@ -233,14 +238,14 @@ extension RaftInstance {
         return index >= leadership.firstIndex
     }
 
-    /// Sends a new commit index to the followers that have acknowledged it. It travels with the
-    /// next append or heartbeat, or after a delay with a heartbeat that asks for no response.
+    /// Tells a new commit index to the followers that have the committed entries. It travels with
+    /// the next append or heartbeat, or after a delay with a heartbeat that asks for no response.
     ///
     /// The delay costs no latency, because the leader itself answers proposals and reads.
     mutating func sendCommitIndex(at now: Instant, into directives: inout [RaftDirective]) {
         guard role == .leader else { return }
-        let isAwaited = leadership?.commitNoticeDeadline != nil
-        guard isAwaited || leadership?.hasNewCommit == true else { return }
+        let isNoticePending = leadership?.commitNoticeDeadline != nil
+        guard isNoticePending || leadership?.hasNewCommit == true else { return }
         leadership?.hasNewCommit = false
         let deadline = leadership?.commitNoticeDeadline ?? now + settings.commitNoticeDelay
         var isSent = true

@@ -25,6 +25,7 @@ extension RaftInstance {
         dropCovered()
     }
 
+    /// Drops the next batch of the entries that `compact(through:)` has released.
     mutating func dropCovered() {
         guard compactsThrough > log.base.index else { return }
         let next = log.base.index.advanced(by: Self.droppedEntriesMaximum)
@@ -39,15 +40,17 @@ extension RaftInstance {
         guard let snapshot = snapshotPosition?.index else { return .zero }
         var index = snapshot
         for follower in followers { index = min(index, follower.match) }
+        // A follower does not know how far the others are, and may be their next leader.
         if !isLeader { index = .zero }
         let keep = UInt64(max(0, entriesMaximum))
         let floor = LogIndex(snapshot.rawValue - min(keep, snapshot.rawValue))
         return max(index, floor)
     }
 
-    /// Continues the log behind a received snapshot that is durable and whose state is restored.
+    /// Makes the log continue after a snapshot from the leader. The caller has already made that
+    /// snapshot durable, and has loaded it into the state machine.
     ///
-    /// - Parameter configuration: the one at `position`, stored with the snapshot.
+    /// - Parameter configuration: the configuration at `position`, stored with the snapshot.
     /// - Returns: false, with nothing changed, if everything in the snapshot is already committed
     ///   here.
     public mutating func installSnapshot(
@@ -61,7 +64,7 @@ extension RaftInstance {
             configuration = configurations.committed.configuration
         }
         if log.term(at: position.index) == position.term {
-            // Keep the log entries behind the snapshot (Raft Fig. 13, step 6).
+            // Keep the log entries that follow the snapshot (Raft Fig. 13, step 6).
             snapshotPosition = position
             log.dropPrefix(through: position.index)
             configurations.rebase(on: configuration, at: position.index)

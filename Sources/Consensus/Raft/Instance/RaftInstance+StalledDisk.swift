@@ -3,6 +3,7 @@ import Settings
 
 // A leader whose disk has stalled steps down, so that a voter with a faster disk can take over.
 extension RaftInstance {
+    /// Whether the oldest incomplete write has waited longer than `LeaderDurations.diskStall`.
     private func isDiskStalled(at now: Instant) -> Bool {
         guard let since = barrier.waitingSince else { return false }
         return now - since > durations.diskStall
@@ -26,8 +27,9 @@ extension RaftInstance {
         // A sole voter has no successor.
         guard isDiskStalled(at: now), !electorate.isOwnOnlyVoter, areOtherDisksFaster(at: now)
         else { return true }
-        // Revert an uncommitted joint phase now. Its majorities may need the stalled disk, and a
-        // later leader is not allowed to revert it.
+        // If a change of voters (a joint configuration) is not committed yet, revert it now. It
+        // needs majorities of both the old and the new voters, and so may depend on the stalled
+        // disk. Only the leader that has begun the change is allowed to revert it.
         if leadership?.jointDeadline != nil { leadership?.jointDeadline = now }
         revertJointIfStuck(at: now, into: &directives)
         if let since = barrier.waitingSince, now - since >= settings.diskStallTimeout {

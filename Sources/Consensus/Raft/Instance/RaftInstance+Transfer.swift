@@ -1,7 +1,9 @@
 public import Base
 import Settings
 
-// Leadership transfer without an election timeout (thesis §3.10).
+// Leadership transfer (Ongaro's thesis, §3.10). The leader brings another voter, the target, up to
+// date, and sends it `timeoutNow`. The target then campaigns without waiting for its election
+// timeout.
 extension RaftInstance {
     /// Brings the node's voter up to date and tells it to campaign.
     /// Refuses proposals until the voter leads, or for `transferTimeout`.
@@ -49,7 +51,7 @@ extension RaftInstance {
         directives.append(.send(.timeoutNow(order), to: transfer.target))
     }
 
-    /// Called at each heartbeat.
+    /// Called at each heartbeat. Repeats `timeoutNow`, or gives the transfer up at its deadline.
     mutating func continueTransfer(at now: Instant, into directives: inout [RaftDirective]) {
         guard let transfer = leadership?.transfer else { return }
         guard now >= transfer.deadline else {
@@ -75,9 +77,10 @@ extension RaftInstance {
         _ order: RaftMessage.TimeoutNow, from sender: RaftMember, at now: Instant,
         into directives: inout [RaftDirective]
     ) {
-        // Ignore a request that is older than a round of heartbeats that this replica has
-        // confirmed: the leader may have given up the transfer since. A replica that has just
-        // restarted does not know which rounds it confirmed, so it ignores all requests.
+        // The leader numbers its heartbeats (`round`), and the request names the newest number.
+        // Ignore the request if this replica has received a later heartbeat: the leader may have
+        // given up the transfer since. A replica that has just restarted does not know which
+        // heartbeats it has received, so it ignores all requests until `votesWithheldUntil`.
         guard order.term == term, role == .follower, leaderMember == sender,
             order.round >= leaderRound, electorate.isOwnVoter, canCampaign,
             now >= votesWithheldUntil

@@ -54,12 +54,15 @@ public struct RaftInstance: Sendable {
     var newestEra = Era.first
     /// Whether the node lets this replica lead.
     var mayLead = true
-    /// Another replica sent a message to this node's previous replica, so the group exists.
+    /// The group exists, although this replica may have no data of it. Another node has said so, or
+    /// has sent a message to a replica that this node had before it lost its disk.
     var knowsGroupExists = false
-    /// Set only on the first initial voter, until the group is created or found to exist.
+    /// The state of creating the group. Set only on the first of the initial voters, until the
+    /// group is created or found to exist.
     var bootstrap: Bootstrap?
 
     var random: SeededRandom
+    /// Holds back votes and acknowledgements until the state that they depend on is durable.
     var barrier = WriteBarrier()
     /// The hard state in the newest write that was issued.
     var hardStateIssued: HardState
@@ -67,7 +70,7 @@ public struct RaftInstance: Sendable {
     var votedReplica: ReplicaID
     /// Set only on leaders.
     var leadership: Leadership?
-    /// Set only on candidates and pre-candidates.
+    /// The votes received so far. Set only on candidates and pre-candidates.
     var ballot: Ballot?
     /// The leader of the previous term asked this node to campaign.
     var isTransferCampaign = false
@@ -77,13 +80,16 @@ public struct RaftInstance: Sendable {
 
     /// The leader of this term, if known.
     var leaderMember: RaftMember?
-    /// The newest round of heartbeats that this replica has received from this term's leader.
+    /// The leader numbers its rounds of heartbeats. This is the newest number that this replica has
+    /// received in this term.
     var leaderRound: UInt64 = 0
     var electionTimeout: Duration
     var electionDeadline: Instant
+    /// How slow the voters' disks and links are. Time-outs grow by these delays.
     var delays = RaftDelays()
     /// When this replica last requested votes, gave its vote, granted a rival's pre-vote or learnt
-    /// of a new term. It then gives that election time to finish. Nil once it knows a leader.
+    /// of a new term. The replica then gives that election time to finish before it campaigns
+    /// again. Nil once it knows a leader.
     var electionAwaitedSince: Instant?
     /// The term in which this replica has delayed its own campaign for a rival; nil if it has not
     /// done so since it last heard from a leader.
@@ -93,7 +99,7 @@ public struct RaftInstance: Sendable {
     /// is dropped if the leader's port refuses a connection.
     var voteLease: (leader: RaftMember, until: Instant)?
     /// True from a restart until this replica hears from a leader or campaigns. Meanwhile it cannot
-    /// tell whether its disk is an old copy.
+    /// tell whether its disk was restored from an old copy.
     var mayBeRestored: Bool
     /// A restarted voter has forgotten its vote lease. So it refuses all candidates until this
     /// time, at which any such lease has expired.
@@ -101,7 +107,8 @@ public struct RaftInstance: Sendable {
     /// During this term, the replica repeats its pre-vote after each heartbeat interval instead of
     /// each election timeout. `beginGroup` sets it.
     var eagerTerm: Term?
-    /// The entries last read from the log, kept for the next follower that needs the same.
+    /// The entries that were last received, proposed or read from the log. The write and the next
+    /// follower that need the same entries share this array. Cleared at the end of each call.
     var recentEntries: (first: LogIndex, entries: [LogEntry])?
 
     /// Starts as a follower without a known leader. Everything in `recovery` is durable.
@@ -189,7 +196,8 @@ public struct RaftInstance: Sendable {
         return nextRoleDeadline
     }
 
-    /// Returns `nextDeadline`. It is mutating only so that the caller does not copy the instance.
+    /// Returns `nextDeadline`. It changes nothing, but is `mutating` so that the compiler passes
+    /// the instance by its address and does not copy it.
     @inline(never) public mutating func nextDeadlineInPlace() -> Instant? {
         if let appliesSince { return appliesSince }
         return nextRoleDeadline
@@ -200,6 +208,8 @@ public struct RaftInstance: Sendable {
             return leadership?.commitNoticeDeadline.map { min($0, heartbeat) } ?? heartbeat
         }
         if isRemoved { return nil }
+        // A replica outside of the configuration needs a deadline only to campaign, to create the
+        // group or to forget a silent leader.
         let waits = electorate.ownPosition != nil || canCampaign || bootstrap != nil
         return waits || leaderMember != nil ? electionDeadline : nil
     }
@@ -243,8 +253,9 @@ public struct RaftInstance: Sendable {
             return
         }
         guard receiver == identity.replica || receiver == .none else {
-            // This replica cannot answer for the node's previous one. But the message shows that
-            // the group exists.
+            // The message is for a replica that this node had earlier, whose votes and entries are
+            // gone. So this replica only announces its own id. But the message shows that the group
+            // exists.
             knowsGroupExists = true
             bootstrap = nil
             if case .announcement = message { return }
@@ -302,8 +313,8 @@ public struct RaftInstance: Sendable {
         }
     }
 
-    /// `node` refuses connections. Its process is probably gone, so its followers campaign soon. If
-    /// it lives, the cost is one needless election.
+    /// `node` refuses connections. Its process is probably gone. So if it is the leader, this
+    /// replica campaigns soon. If the process does live, the cost is one needless election.
     public mutating func peerRefusedConnection(
         _ node: NodeID, at now: Instant, into directives: inout [RaftDirective]
     ) {

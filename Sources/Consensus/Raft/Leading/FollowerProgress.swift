@@ -1,7 +1,7 @@
 public import Base
 import Settings
 
-/// A leader's view of one follower, for observers.
+/// A leader's view of one follower, for status reports and other code outside of this module.
 public struct FollowerStatus: Hashable, Sendable {
     /// How the leader sends entries; the names are etcd's.
     public enum Mode: UInt8, Hashable, Sendable {
@@ -40,16 +40,18 @@ struct FollowerProgress: Sendable {
     private(set) var next: LogIndex
     /// In probe mode: an append is in flight, or the follower is unreachable.
     private(set) var isPaused = false
+    /// The appends that are sent but not acknowledged. Its limits bound the pipelining.
     private(set) var window = InFlightWindow()
     /// The greatest commit index that was sent to the follower.
     private(set) var commitSent = LogIndex.zero
-    /// The newest round of heartbeats that the follower has confirmed.
+    /// The number of the newest heartbeat (its round) that the follower has answered.
     var round: UInt64 = 0
     /// The time of its last response; until the first one, the time when its tracking began.
     var lastResponseAt: Instant
     /// The follower has responded to this leader in this term.
     var hasResponded = false
-    /// No heartbeat response has arrived since the last timed heartbeat.
+    /// No heartbeat response has arrived since the last timed heartbeat. A heartbeat is *timed* if
+    /// the heartbeat interval caused it, and not a read.
     private var awaitsHeartbeatResponse = true
     /// `match` at the first response after the previous timed heartbeat. If `match` has not moved
     /// since, appends may have been lost.
@@ -118,8 +120,8 @@ struct FollowerProgress: Sendable {
         return isProgress
     }
 
-    /// The follower has no entry like the one at `previous`; the logs match at `agreement` at most.
-    /// Returns false if the rejection is stale.
+    /// The follower has rejected an append, because it lacks the leader's entry at `previous`. The
+    /// two logs match at most up to `agreement`. Returns false if the rejection is stale.
     mutating func didReject(previous: LogIndex, agreement: LogIndex) -> Bool {
         switch mode {
         case .snapshot: return false
@@ -149,7 +151,7 @@ struct FollowerProgress: Sendable {
         guard mode == .snapshot else { return }
         becomeProbe()
         if let position { next = max(next, position.next) }
-        // Wait for one more heartbeat before the next attempt.
+        // After a failure, wait for one more heartbeat before the next attempt.
         isPaused = position == nil
     }
 

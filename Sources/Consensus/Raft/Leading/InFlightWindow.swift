@@ -25,6 +25,7 @@ struct InFlightWindow: Sendable {
         bytesCount += bytes
     }
 
+    /// Removes the appends that end at or before `index`, which the follower has acknowledged.
     mutating func free(through index: LogIndex) {
         var count = 0
         while count < appends.count, appends[count].last <= index {

@@ -4,13 +4,15 @@ import Settings
 /// The durations that a leader derives from its settings. They are computed once, because dividing
 /// a `Duration` is slow.
 struct LeaderDurations: Sendable {
-    /// A disk counts as stalled when a write has waited longer than this.
+    /// A disk counts as stalled when a write has waited longer than this: about three eighths of
+    /// the shortest election timeout.
     let diskStall: Duration
-    /// A heartbeat that is this late shows that the process was suspended.
+    /// If the leader gets to send a heartbeat this long after it was due, its process was
+    /// suspended.
     let suspension: Duration
-    /// The interval between heartbeats to the learners of a group that has many. It is a multiple
-    /// of the voters' interval, and less than half of the time after which a learner or its leader
-    /// considers the other one silent.
+    /// The interval between heartbeats to the learners of a group that has many learners. It is a
+    /// multiple of the voters' interval, and less than half of the time after which a learner or
+    /// its leader considers the other one silent.
     let learnerHeartbeat: Duration
 
     init(_ settings: RaftSettings) {

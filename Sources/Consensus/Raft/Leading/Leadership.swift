@@ -2,18 +2,21 @@ import Base
 
 /// State that only a leader has. It is dropped when the leader steps down.
 struct Leadership: Sendable {
-    /// By position in the configuration. The leader's own element is unused.
+    /// The progress of each replica, in the order of `Electorate.members`. The leader's own element
+    /// is unused.
     var followers: [FollowerProgress]
-    /// The leader's first entry. Only entries from here on are committed by counting replicas.
+    /// The index of the first entry of this leader's term. Only entries from here on are committed
+    /// by counting replicas.
     let firstIndex: LogIndex
-    /// Until this time, the new leader does not step down because its heartbeats are confirmed
-    /// late.
+    /// A leader steps down if a quorum takes too long to confirm its heartbeats. A new leader is
+    /// exempt from that rule until this time.
     let lateRoundsAllowedUntil: Instant
     /// The number of the newest round of heartbeats. Followers repeat it to confirm that this node
     /// still leads.
     var round: UInt64 = 0
     /// The round for which the leader is measuring how long a quorum takes to confirm it.
     var timedRound: (round: UInt64, began: Instant)?
+    /// The reads that wait until a quorum confirms a round.
     var reads = ReadQueue()
     var heartbeatDeadline: Instant
     /// In a group with many learners, rounds before this time go only to the voters.
@@ -25,8 +28,8 @@ struct Leadership: Sendable {
     /// When to send the commit index in a message of its own, to followers that no append or
     /// heartbeat has informed.
     var commitNoticeDeadline: Instant?
-    /// When this leader reverts the joint configuration that it has appended, unless that is
-    /// committed by then.
+    /// Set when this leader begins a change of voters with a joint configuration. If that
+    /// configuration is not committed by this time, the leader returns to the old voters.
     var jointDeadline: Instant?
     /// The running leadership transfer.
     var transfer: LeadershipTransfer?

@@ -7,6 +7,7 @@ import Base
 /// before it began. A few rounds may be in flight at a time. Reads that arrive meanwhile share the
 /// next one.
 struct ReadQueue: Sendable {
+    /// The reads that wait for the same round.
     struct Batch: Sendable {
         let round: UInt64
         /// The commit index when the round began, which covers everything that the reads must see.
@@ -14,12 +15,14 @@ struct ReadQueue: Sendable {
         let reads: [RequestID]
     }
 
+    /// While this many rounds with reads are unconfirmed, new reads begin no round of their own.
     static let roundsMaximum = 4
 
     /// In the order of their rounds.
     private var batches: [Batch] = []
     /// Reads that arrived after the newest round began.
     private(set) var waiting: [RequestID] = []
+    /// All reads in `batches` and in `waiting`.
     private(set) var count = 0
 
     var mayBeginRound: Bool { !waiting.isEmpty && batches.count < Self.roundsMaximum }

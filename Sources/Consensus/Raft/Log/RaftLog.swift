@@ -8,9 +8,11 @@ import Base
 /// - Entries from `unwrittenFrom` on have not been handed to the disk yet.
 struct RaftLog: Sendable {
     private(set) var base: SnapshotPosition
-    /// The elements before `head` are dropped entries, whose chunk is not freed yet.
+    /// The entries, in chunks that are freed as a whole. The elements before `head` are dropped
+    /// entries whose chunk is not freed yet.
     private var storage = ChunkedArray<LogEntry>()
     private var head = 0
+    /// The entries' terms, run-length encoded.
     private var runs = TermRuns()
     private(set) var durableIndex: LogIndex
     private(set) var unwrittenFrom: LogIndex?
@@ -47,7 +49,7 @@ struct RaftLog: Sendable {
         return SnapshotPosition(index: min(end, base.index.previous), term: .zero)
     }
 
-    /// The payload sizes in the range; 0 if the range is empty.
+    /// The sum of the payload sizes in the range; 0 if the range is empty.
     func payloadBytes(from first: LogIndex, through last: LogIndex) -> Int {
         guard first <= last else { return 0 }
         return (offset(of: first)...offset(of: last)).reduce(0) { $0 + storage[$1].payload.count }
@@ -97,10 +99,11 @@ struct RaftLog: Sendable {
         guard index > base.index, let term = term(at: index) else { return }
         runs.dropPrefix(through: index, last: lastIndex)
         let dropped = base.index.distance(to: index)
-        let gone = LogEntry(index: .zero, term: .zero, kind: .noop, payload: Bytes())
+        // Overwrite the dropped entries that stay in `storage`, so that their payloads are freed.
+        let placeholder = LogEntry(index: .zero, term: .zero, kind: .noop, payload: Bytes())
         let end = head + dropped
         head = end - storage.removeChunks(before: end)
-        for offset in max(0, head - dropped)..<head { storage[offset] = gone }
+        for offset in max(0, head - dropped)..<head { storage[offset] = placeholder }
         base = SnapshotPosition(index: index, term: term)
         durableIndex = max(durableIndex, index)
     }

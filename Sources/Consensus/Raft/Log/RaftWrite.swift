@@ -1,6 +1,7 @@
 public import Base
 
-/// Identifies one write of one instance. Tokens increase.
+/// Identifies one disk write of a `RaftInstance`. Later writes have greater tokens. The caller
+/// reports with the token that the write is durable.
 public struct WriteToken: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let rawValue: UInt64
 
@@ -20,8 +21,8 @@ public struct RaftWrite: Hashable, Sendable {
     public let token: WriteToken
     /// Nil if unchanged since the previous write.
     public let hardState: HardState?
-    /// Contiguous. If the first index is not above the last one written before, the new entries
-    /// replace all from there on. Empty if only the hard state changed.
+    /// Entries with consecutive indexes. If the stored log already has the first of these indexes,
+    /// its entries from that index on are replaced. Empty if only the hard state changed.
     public let entries: [LogEntry]
 
     public init(token: WriteToken, hardState: HardState?, entries: [LogEntry]) {

@@ -15,7 +15,8 @@ struct TermRuns: Sendable {
     var count: Int { runs.count }
     var last: Term? { runs.last?.term }
 
-    /// - Precondition: `index` follows the last one, and `term` is not below its term.
+    /// - Precondition: `index` follows the log's last entry, and `term` is not below that entry's
+    ///   term.
     mutating func append(_ term: Term, at index: LogIndex) {
         if let last = runs.last {
             if last.term == term { return }
@@ -28,6 +29,7 @@ struct TermRuns: Sendable {
         while let last = runs.last, last.first >= index { runs.removeLast() }
     }
 
+    /// Forgets the terms up to `index`. `last` is the index of the log's last entry.
     mutating func dropPrefix(through index: LogIndex, last: LogIndex) {
         guard index < last else {
             runs = []
@@ -41,7 +43,7 @@ struct TermRuns: Sendable {
 
     mutating func removeAll() { runs = [] }
 
-    /// - Precondition: `index` is in the range.
+    /// - Precondition: the log has an entry at `index`.
     func term(at index: LogIndex) -> Term {
         var position = runs.count - 1
         // Nearly all lookups are in the newest run or the one before.

@@ -22,8 +22,11 @@ struct WriteBarrier: Sendable {
         var othersTook: Duration?
     }
 
+    /// The token of the newest write.
     private(set) var issued = WriteToken(0)
+    /// The token of the newest write that is durable.
     private(set) var persisted = WriteToken(0)
+    /// The writes in flight, oldest first.
     private var writes: [Write] = []
     private var held: [(token: WriteToken, item: Held)] = []
 
@@ -70,7 +73,8 @@ struct WriteBarrier: Sendable {
         }
     }
 
-    /// All writes up to `token` are durable. Returns the last entry that is durable by them.
+    /// All writes up to `token` are durable. Returns the index of the last entry that these writes
+    /// contain.
     mutating func complete(_ token: WriteToken) -> LogIndex {
         var last = LogIndex.zero
         var count = 0

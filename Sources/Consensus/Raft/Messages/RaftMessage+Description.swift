@@ -1,7 +1,8 @@
 import Base
 
 extension RaftMessage: CustomStringConvertible {
-    /// One short line, for transcripts.
+    /// One short line, for the transcripts that tests and the simulator print. A `?` marks a
+    /// request, and `@` joins an entry's index and term.
     public var description: String {
         switch self {
         case .preVoteRequest(let request): "preVote? \(Self.describe(request))"

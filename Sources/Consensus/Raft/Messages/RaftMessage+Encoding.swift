@@ -1,7 +1,8 @@
 public import Base
 
-// One byte for the kind, then the fields in the order of their declaration, little-endian. The
-// entries of an append have no indexes: they follow from the first.
+// The encoding of Raft's messages between nodes: one byte for the kind, then the fields in the
+// order of their declaration, little-endian. The entries of an append have no indexes: they follow
+// from `previousIndex`.
 extension RaftMessage: ByteCodable {
     private enum Kind: UInt8 {
         case preVoteRequest = 1
@@ -51,6 +52,7 @@ extension RaftMessage: ByteCodable {
         }
     }
 
+    /// Encodes the messages that change who leads a group or who belongs to it.
     private func encodeMembership(into writer: inout ByteWriter) {
         switch self {
         case .timeoutNow(let order):
@@ -75,13 +77,15 @@ extension RaftMessage: ByteCodable {
         }
     }
 
-    /// An upper estimate of the bytes that `encode(into:)` writes.
+    /// An upper estimate of the bytes that `encode(into:)` writes. The fixed fields of any message
+    /// take less than 64 bytes. Each entry adds 13 for its term, its kind and the length of its
+    /// payload.
     public var encodedBytesEstimate: Int {
         guard case .append(let request) = self else { return 64 }
         return request.entries.reduce(64) { $0 + 13 + $1.payload.count }
     }
 
-    /// Reads one message and leaves the reader behind it.
+    /// Reads one message and leaves the reader at the byte after it.
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         let rawKind = try reader.read(UInt8.self)
         guard let kind = Kind(rawValue: rawKind) else {

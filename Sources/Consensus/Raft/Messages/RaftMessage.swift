@@ -12,13 +12,13 @@ public enum RaftMessage: Hashable, Sendable {
     case heartbeatResponse(HeartbeatResponse)
     /// The leader transfers leadership: the receiver must campaign at once (thesis §3.10).
     case timeoutNow(TimeoutNow)
-    /// Reports the sender's replica id. Sent in response to a message for the node's previous
-    /// replica, and by a learner that hears from no leader.
+    /// Reports the sender's replica id. A node that has lost its disk gets a new id. It sends this
+    /// in response to a message for its old id. A learner that hears from no leader sends it too.
     case announcement(Announcement)
     /// The leader tells a replica that it was removed from the configuration.
     case removalNotice(RemovalNotice)
-    /// The first initial voter asks for the receiver's replica id, and whether its disk has data of
-    /// the group.
+    /// Before a node creates a new group, it asks each of the other initial voters for its replica
+    /// id, and whether its disk has data of the group.
     case bootstrapProbe
     case bootstrapProbeResponse(BootstrapProbeResponse)
 
@@ -29,7 +29,8 @@ public enum RaftMessage: Hashable, Sendable {
         /// The end of the sender's log.
         public let lastIndex: LogIndex
         public let lastTerm: Term
-        /// The leader of the previous term asked for this election and released its vote leases.
+        /// The leader of the previous term asked for this election. So a voter may grant its vote
+        /// even if it has just heard from that leader.
         public let isTransfer: Bool
 
         public init(
