@@ -1,10 +1,12 @@
 public import Base
 
-/// Collects the messages (sections) for each peer and channel, so that they share one frame.
+/// Collects the messages (sections) for each of the two connections (channels) to each peer, so
+/// that they share one frame.
 ///
-/// A frame costs a system call at both ends and wakes the peer, whatever it holds. So deferrable
-/// sections wait for another section if the last frame left less than `deferralMaximum` ago, but
-/// only until that time is over. Sections keep their order, and an idle link delays nothing.
+/// A frame costs a system call at both ends and wakes the peer, whatever it holds. So a section
+/// that is marked as deferrable may wait, in order to share a frame with later ones. It leaves with
+/// the next section that is not deferrable, and at the latest `deferralMaximum` after the previous
+/// frame. Sections keep their order, and an idle link delays nothing.
 public struct OutgoingFrames: Sendable {
     private struct Route: Hashable, Comparable, Sendable {
         var node: NodeID
@@ -20,9 +22,11 @@ public struct OutgoingFrames: Sendable {
         var sections: [PeerSection] = []
         /// Whether one of the sections is not deferrable.
         var isUrgent = false
+        /// Deferrable sections may wait until this time.
         var deferralEnd = Instant(nanoseconds: .min)
 
-        /// Returns when the frame is due, or nil if the section does not change that.
+        /// Adds the section, and returns the time at which the frame is now due; nil if that time
+        /// has not changed.
         mutating func add(_ section: PeerSection) -> Instant? {
             sections.append(section)
             if isUrgent { return nil }
@@ -31,6 +35,7 @@ public struct OutgoingFrames: Sendable {
         }
     }
 
+    /// A due time that has always passed.
     private static var atOnce: Instant { Instant(nanoseconds: .min) }
 
     private let frameBytesMaximum: Int
@@ -40,7 +45,8 @@ public struct OutgoingFrames: Sendable {
     private var ready: [Route] = []
     /// The other routes with sections, ascending.
     private var deferred: [(route: Route, due: Instant)] = []
-    /// The earliest time in `deferred`, or `atOnce` if the next `flush` must find it again.
+    /// When `flush` must next look through `deferred`: its earliest due time, or `atOnce` if that
+    /// time must be computed again.
     private var scanAt = Instant(nanoseconds: .max)
     /// Whether a section was added since the last `flush`.
     private var hasNewSections = false
@@ -84,7 +90,7 @@ public struct OutgoingFrames: Sendable {
         scanAt = Self.atOnce
     }
 
-    /// Discards the sections for all other nodes.
+    /// Discards the sections for all nodes but `nodes`.
     public mutating func keepOnly(_ nodes: [NodeID]) {
         for route in routes.keys where !nodes.contains(route.node) {
             discard(to: route.node, over: route.channel)

@@ -4,9 +4,11 @@ import Base
 /// Proves and checks knowledge of the cluster's secret, for one connection.
 ///
 /// The proof is an HMAC, called a code. It covers both nonces, both nodes with their incarnations,
-/// the channel, who speaks and the speaker's cluster id. So no code can be replayed on another
-/// connection, or reflected to the node that made it.
+/// the channel (which of the two connections between the nodes this is), the side that makes the
+/// proof and that side's cluster id. So no code can be replayed on another connection, or reflected
+/// to the node that made it.
 struct PeerAuthenticator: Sendable {
+    /// The side that makes a proof: the node that has opened the connection, or the other one.
     enum Speaker: UInt8 { case dialer = 1, acceptor = 2 }
 
     /// What both sides know once both nonces are exchanged.
@@ -24,7 +26,8 @@ struct PeerAuthenticator: Sendable {
 
     init(secret: Bytes) { hmac = HMAC(key: secret) }
 
-    /// - Parameter id: nil in a call with a program that knows no cluster ids.
+    /// - Parameter id: nil if the other node runs an old release without cluster ids. Only a call,
+    ///   which is a single question and its answer, is possible with such a node.
     func code(_ speaker: Speaker, of id: ClusterID?, over transcript: Transcript) -> Bytes {
         var writer = ByteWriter(reserving: 80)
         writer.writeCounted("rookery peer greeting 1")
@@ -40,7 +43,7 @@ struct PeerAuthenticator: Sendable {
         return hmac.code(for: writer.take())
     }
 
-    /// Takes the same time wherever the codes differ.
+    /// Checks a code in constant time, so that the duration reveals nothing about the right one.
     func isRight(
         _ code: Bytes, from speaker: Speaker, of id: ClusterID?, over transcript: Transcript
     ) -> Bool {

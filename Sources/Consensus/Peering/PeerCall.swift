@@ -1,9 +1,11 @@
 public import Base
 
 /// An event of a call, at either end. A call is one question and its answer on a connection of its
-/// own, between nodes that need not be peers.
+/// own, between nodes that need not be in each other's node list. A new node makes a call to ask
+/// for admission, for example.
 public enum PeerCallEvent: Hashable, Sendable {
-    /// A caller has proved that it knows the secret, and asks this. Reply with `answer`.
+    /// A caller has proved that it knows the cluster's secret, and asks the question in the bytes.
+    /// Reply with `PeeringInstance.answer`.
     case asked(ConnectionID, by: PeerCaller, Bytes)
     /// This node's call is over.
     case ended(PeerCallResult)
@@ -13,7 +15,8 @@ public enum PeerCallEvent: Hashable, Sendable {
 public struct PeerCaller: Hashable, Sendable {
     public let node: NodeID
     public let clusterID: ClusterID
-    /// The node that the caller expects at this address; nil if it calls a seed.
+    /// The node that the caller expects at this address; nil if it knows only the address, as that
+    /// of a seed node.
     public let addressee: NodeID?
 
     public init(_ node: NodeID, of clusterID: ClusterID, calling addressee: NodeID? = nil) {
@@ -21,16 +24,17 @@ public struct PeerCaller: Hashable, Sendable {
     }
 }
 
-/// How a call ended. Only an answer comes from a node that has proved the secret.
+/// How a call ended. Only `answered` is authenticated: anybody could cause the other results.
 public enum PeerCallResult: Hashable, Sendable {
     /// The answer, with the other node's cluster id. The caller must compare that with its own,
     /// because nodes of different clusters answer too.
     case answered(Bytes, by: ClusterID)
-    /// The address is one of this very process.
+    /// The address belongs to the calling process itself.
     case reachedItself
+    /// The other node's cluster has another name.
     case otherCluster
     case otherSecret
-    /// The other side closed the connection without a word, as release 0.4 does.
+    /// The other side closed the connection without sending anything, as release 0.4 does.
     case hungUp
     /// No process answered in time, or the connection broke.
     case failed
@@ -44,7 +48,7 @@ struct PeerCall: Sendable {
     let nonce: PeerNonce
     var deadline: Instant
     var decoder = PeerFrameDecoder()
-    /// The cluster id in the challenge; nil until that has come.
+    /// The called node's cluster id. Nil until its first frame, the challenge, has arrived.
     var acceptorID: ClusterID?
 
     var isChallenged: Bool { acceptorID != nil }

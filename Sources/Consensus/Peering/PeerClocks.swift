@@ -4,10 +4,10 @@ import Settings
 /// The offsets of the peers' wall clocks, so that no single clock can move a group's log time far
 /// from the others.
 ///
-/// A leader gives each command a time, and expiry, silences and message ids are judged by it. If
-/// the leader used its own clock, one wrong clock would decide for the whole group. Every frame
-/// carries its sender's wall clock. So each node keeps its peers' offsets, and derives three times
-/// from them:
+/// A leader gives each command a time, and expiry, temporary bans on writing and the age of message
+/// ids are judged by it. If the leader used its own clock, one wrong clock would decide for the
+/// whole group. Every frame carries its sender's wall clock. So each node keeps its peers' offsets,
+/// and derives three times from them:
 ///
 /// - `GroupTimes.stamp` is the time for new commands. It is this node's clock, kept between 100 ms
 ///   behind and 1 s ahead of the median of the group's voters.
@@ -88,25 +88,28 @@ public struct PeerClocks: Sendable {
     /// A leader's log time stays within these two distances of the voters' median.
     private static let aheadMaximumMilliseconds: Int64 = 1_000
     private static let behindMaximumMilliseconds: Int64 = 100
+    /// A clock that differs from the others by more than this counts as wrong.
     private static let offMaximumMilliseconds: Int64 = 5_000
     /// A smaller change of an offset does not count as a clock being set, because varying network
     /// delays look the same.
     private static let jumpMinimumMilliseconds: Int64 = 1_000
     /// Older readings do not count.
     private static let freshness: Duration = .seconds(10)
-    /// So many clocks outvote a wrong one among them.
+    /// It takes this many clocks to outvote a wrong one among them.
     private static let clocksCountMinimum: Int = 3
     /// How long the comparison of all nodes is reused while no clock is set.
     private static let reuseMaximum: Duration = .seconds(1)
 
-    /// Between two reports of the same deviation.
+    /// The shortest time between two reports that this node's clock is wrong.
     private static let reportInterval: Duration = .seconds(60)
 
-    /// If frames look late for so long, their sender's clock was set back, or the link is slow.
+    /// If frames look late for this long, their sender's clock was set back, or the link is slow.
     private static let lateMaximum: Duration = .seconds(1)
-    /// How far the frames on one connection may be ahead of those on the other.
+    /// A pair of nodes has two connections. The frames on one may overtake those on the other by
+    /// this much.
     private static let overtakingMaximum: Duration = .seconds(30)
 
+    /// When `deviation` last reported this node's clock.
     private var reportedAt: Instant?
     /// A cache, because every iteration of the event loop may need the comparison, and a cluster
     /// can have hundreds of nodes.
@@ -115,7 +118,9 @@ public struct PeerClocks: Sendable {
     /// The cluster's last known time. The monotonic clock carries it forward, however the wall
     /// clocks are set.
     private var lastKnown: Moment?
+    /// The `logTime` of the last call of `follow`.
     private var lastLogTime: WallTime?
+    /// The moment of the last call of `follow`.
     private var followedAt: Moment?
 
     public init() {}

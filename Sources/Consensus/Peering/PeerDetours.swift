@@ -12,6 +12,7 @@ struct PeerDetours: Sendable {
         let until: Instant
     }
 
+    /// One of the two connections of a relay. `other` is the second one.
     private struct End: Sendable {
         let other: ConnectionID
         /// The dialer's first frame, which is forwarded once this connection is established; nil
@@ -22,6 +23,7 @@ struct PeerDetours: Sendable {
     private var requests: [Request] = []
     private var ends: SortedMap<ConnectionID, End> = SortedMap()
 
+    /// Records the announcement of `dialer`, which is valid until `until`.
     mutating func expect(
         _ dialer: NodeID, for acceptor: NodeID, _ nonce: PeerNonce, until: Instant, at now: Instant
     ) {
@@ -29,8 +31,9 @@ struct PeerDetours: Sendable {
         requests.append(Request(dialer: dialer, acceptor: acceptor, nonce: nonce, until: until))
     }
 
-    /// Whether a peer has announced this connection over its open link. Only that peer knows the
-    /// nonce.
+    /// Whether a peer has announced this connection over its authenticated connection to this node.
+    /// If so, the announcement is used up. The nonce in `hello`, the connection's first frame,
+    /// proves the sender, because only that peer knows it.
     mutating func takeRequest(for hello: PeerHello, at now: Instant) -> Bool {
         let place = requests.firstIndex {
             $0.dialer == hello.dialer && $0.acceptor == hello.acceptor && $0.nonce == hello.nonce

@@ -1,4 +1,4 @@
-/// Why a frame or a connection was dropped.
+/// Why a frame or a connection from another node was dropped.
 public enum PeerDrop: String, Hashable, Sendable, CaseIterable {
     case otherCluster = "other_cluster"
     case otherVersion = "other_version"

@@ -1,19 +1,23 @@
 import Base
 
-/// The connection for one channel to one peer. `greeting` is the handshake.
+/// A link: one of the two connections (channels) to one peer, with its state across reconnections.
+/// `greeting` is the handshake, in which the dialer sends a hello, gets a challenge, exchanges a
+/// large ping and pong, sends its proof of the cluster's secret and gets a welcome.
 ///
 ///     idle ──dial──▶ dialing ──connected──▶ greeting ──welcomed──▶ open
 ///       ▲               │failed                │refused, late         │closed, stuck
 ///       └───retryAt─────┴──────────────────────┴──────────────────────┘
 ///
-/// The node with the smaller id dials; the other one only probes, to learn whether the peer's
-/// process is gone.
+/// The node with the smaller id dials; the other one only probes, that is, connects and closes
+/// again, to learn whether the peer's process is gone.
 struct PeerLink: Sendable {
     enum State: Sendable {
         case idle(retryAt: Instant)
-        /// A host that is gone does not answer, and the kernel would go on trying for two minutes.
+        /// The deadline is needed because a host that is gone does not answer, and the kernel would
+        /// go on trying for two minutes.
         case dialing(ConnectionID, deadline: Instant)
-        /// The dialer has sent its hello. An acceptor's link changes only after the proof.
+        /// The dialer has sent its hello. Only the dialer has this state: the acceptor's link stays
+        /// as it is until the dialer's proof has arrived.
         case greeting(ConnectionID, Greeting)
         case open(ConnectionID, peer: Incarnation)
     }
@@ -22,6 +26,7 @@ struct PeerLink: Sendable {
     struct Greeting: Sendable {
         var deadline: Instant
         var ownNonce: PeerNonce
+        /// The peer's process; 0 until the challenge has named it.
         var peer: Incarnation
         /// The dialer's proof of the secret, which it sends when the pong has arrived.
         var proof: PeerProof?
@@ -32,7 +37,7 @@ struct PeerLink: Sendable {
 
     /// The results of the checks that the present connection gets once a second.
     struct Watch: Sendable {
-        /// Nil until the link has opened.
+        /// When the next check is due; nil until the link has opened.
         var checkAt: Instant?
         /// Checks since the last byte arrived.
         var silentChecks = 0
@@ -57,6 +62,7 @@ struct PeerLink: Sendable {
     var since: Instant
     /// The state of the direct path, even while the link is relayed.
     var condition = PeerLinkStatus.Condition.down
+    /// Why the last direct handshake failed.
     var refusal: PeerLinkStatus.Refusal?
     var watch = Watch()
     /// How the present connection, or the attempt, reaches the peer; nil if directly.
@@ -71,8 +77,8 @@ struct PeerLink: Sendable {
     var lastPeer: Incarnation?
     /// When the last frame of the present connection arrived.
     var heardAt: Instant?
-    /// The peer's process takes part in groups, so no other process may take its place while it
-    /// lives.
+    /// Whether the peer's process is known to take part in replica groups. If so, no second process
+    /// with the same node id may replace it while it lives.
     var isConfirmed = false
     /// Whether the peer's port has refused a connection since the link was last open. That is
     /// reported only once.

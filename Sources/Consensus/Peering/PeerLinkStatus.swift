@@ -1,11 +1,13 @@
 public import Base
 
-/// What a node knows about its links to one peer, for operators.
+/// What a node knows about its links to one peer, for operators. A pair of nodes has two links, or
+/// channels: a connection for Raft's messages, and one for everything else.
 ///
 /// The node with the smaller id dials, so it knows more: the other one reports a link that never
 /// opens as `down`.
 public struct PeerLinkStatus: Hashable, Sendable {
-    /// The state of the direct path. A later case says more about the cause than an earlier one.
+    /// The state of the direct network path, without a relay. If the channels differ, the later
+    /// case is reported, because it says more about the cause.
     public enum Condition: Hashable, Comparable, Sendable {
         case works
         /// The connection has ended, or cannot be established.
@@ -27,7 +29,7 @@ public struct PeerLinkStatus: Hashable, Sendable {
             switch self {
             case .rejected(let reason): reason.explanation
             case .failedTLS(let reason): "the TLS handshake failed: \(reason)"
-            case .closedByPeer: "the peer closes the connection in the greeting: read its log"
+            case .closedByPeer: "the peer closes the connection in the handshake: read its log"
             }
         }
     }

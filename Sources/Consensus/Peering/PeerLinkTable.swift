@@ -1,6 +1,7 @@
 import Base
 
-/// A node's links, in the order of their peers.
+/// A node's links, in the order of their peers. Each peer has two links, or connections: one for
+/// the `consensus` channel and one for the `bulk` channel.
 ///
 /// Each frame needs its link looked up, and each iteration of the event loop asks for the earliest
 /// deadline. Links are large and a node may have hundreds, so the table answers both from small
@@ -30,6 +31,7 @@ struct PeerLinkTable: RandomAccessCollection, Sendable {
     private var links: [PeerLink]
     private var summaries: [Summary]
     private var indexByConnection = SortedMap<ConnectionID, Int>()
+    /// The unsent bytes of each open bulk link that has some.
     private(set) var bulkBacklogs = SortedMap<NodeID, Int>()
     private(set) var nextDeadline: Instant?
 
@@ -58,7 +60,8 @@ struct PeerLinkTable: RandomAccessCollection, Sendable {
         links[index].watch.silentChecks = 0
     }
 
-    /// Nil once the link has moved on to another connection.
+    /// The next whole frame that has arrived on `connection`. Nil if there is none, or if the link
+    /// no longer uses that connection.
     mutating func nextFrame(
         on index: Int, _ connection: ConnectionID
     ) throws(PeerFrameFailure) -> PeerFrame? {
@@ -83,6 +86,7 @@ struct PeerLinkTable: RandomAccessCollection, Sendable {
     func process(on index: Int) -> Incarnation? { summaries[index].process }
     func deadline(of index: Int) -> Instant? { summaries[index].deadline }
 
+    /// Updates the summary and the caches after the link at `index` has changed.
     private mutating func summarize(_ index: Int) {
         let (old, new) = (summaries[index], Summary(links[index]))
         summaries[index] = new

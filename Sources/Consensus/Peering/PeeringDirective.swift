@@ -1,6 +1,7 @@
 public import Base
 
-/// What the links of a node want done, and what they learnt.
+/// What `PeeringInstance` wants done, and what it has learnt. A pair of nodes has two connections,
+/// called channels. The messages in their frames are called sections.
 public enum PeeringDirective: Sendable {
     /// Connect to the peer; answer with `dialled` or `dialFailed` under the same id.
     case dial(ConnectionID, NodeID, PeerChannel)
@@ -18,12 +19,14 @@ public enum PeeringDirective: Sendable {
     /// The peer's address accepted the connection, but the handshake failed. The next dial should
     /// try another of its addresses.
     case greetingFailed(NodeID, PeerChannel)
-    /// This node has learnt more of its cluster's id. It must save the id before it acts on any
-    /// later directive.
+    /// This node has learnt a part of its cluster id that it did not know. It must save the id
+    /// before it acts on any later directive.
     case identified(ClusterID)
     /// The process at the peer's address has proved the secret, but has this other id.
     case metOtherCluster(NodeID, ClusterID)
+    /// A frame has arrived with these sections.
     case received(NodeID, PeerChannel, [PeerSection], PeerProgress)
+    /// An event of a call, which is one question and its answer on a connection of its own.
     indirect case call(PeerCallEvent)
     indirect case observe(PeeringObservation)
 }
@@ -32,12 +35,13 @@ public enum PeeringDirective: Sendable {
 public struct PeerProgress: Hashable, Sendable {
     public var incarnation: Incarnation
     public var wall: WallTime
-    /// The last durable frame of its log.
+    /// How far the sender's write-ahead log is durable, as the number of its last synced batch.
     public var durableFrame: UInt64
 }
 
 /// Why a connection between nodes was turned away.
 public enum PeerRejection: Hashable, Sendable {
+    /// The peer's cluster has another name, of which this is the hash.
     case otherCluster(UInt64)
     /// The peer's cluster has the same name and secret, but another id.
     case otherClusterID(NodeID, ClusterID, own: ClusterID)
@@ -47,6 +51,7 @@ public enum PeerRejection: Hashable, Sendable {
     /// The peer's program reads other formats than this one, or not the one in force.
     case noCommonFormat(NodeID, ClosedRange<ClusterFormat>, own: ClosedRange<ClusterFormat>)
     case wrongSecret(NodeID)
+    /// The proof comes from another process of the peer than the one that began the handshake.
     case staleIncarnation
     /// Another live process with the dialer's node id is connected already.
     case secondProcess(NodeID, running: Incarnation)
@@ -59,6 +64,7 @@ public enum PeerRejection: Hashable, Sendable {
 
 /// How this node identifies itself to its peers.
 public struct PeeringIdentity: Sendable {
+    /// A hash of the cluster's name.
     public var cluster: UInt64
     public var node: NodeID
     public var incarnation: Incarnation

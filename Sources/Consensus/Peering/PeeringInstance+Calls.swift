@@ -1,8 +1,9 @@
 public import Base
 import Settings
 
-/// A call is one question and its answer between two nodes that need not be peers. A new node uses
-/// it, for example, to ask a seed for admission.
+/// A call is one question and its answer between two nodes that need not be in each other's node
+/// list. For example, a new node calls a seed, an address from its configuration file, to ask for
+/// admission. Each side sends a *code*: an HMAC which proves that it knows the cluster's secret.
 ///
 ///     caller                                acceptor
 ///       ── hello for node 0 ──────────────────▶
@@ -11,10 +12,12 @@ import Settings
 ///       ◀── answer: bytes ─────────────────────
 ///
 /// The caller closes the connection. All frames are written in `PeerFrame.commonFormat`, so that
-/// programs that cannot have a link can tell each other why. If both know cluster ids, the
-/// challenge ends with the acceptor's id, and the question with the caller's and the called node.
+/// releases that cannot work together can still tell each other why. If both releases know cluster
+/// ids, the challenge ends with the acceptor's cluster id. The question then ends with the caller's
+/// cluster id, and the id of the node that it expects.
 extension PeeringInstance {
-    /// No node has this id. A caller does not know who listens at a seed's address.
+    /// The acceptor's id in the hello of a call. No node has this id. It is needed because a caller
+    /// does not know who listens at a seed's address.
     static var anyNode: NodeID { NodeID(0) }
 
     /// Begins a call, which ends with `.call(.ended)`. The caller must dial the returned
@@ -89,7 +92,8 @@ extension PeeringInstance {
         }
     }
 
-    /// Returns a result if the challenge ends the call.
+    /// Checks the acceptor's challenge, and sends the question. Returns a result only if the check
+    /// fails, which ends the call.
     private mutating func ask(
         after challenge: PeerFrame, in call: PeerCall, at moment: Moment,
         into directives: inout [PeeringDirective]
@@ -117,7 +121,7 @@ extension PeeringInstance {
         return nil
     }
 
-    /// Whether the connection belonged to the call, which is over now.
+    /// Ends the call if `connection` belongs to it. Returns whether it does.
     @discardableResult mutating func endCall(
         _ connection: ConnectionID, _ result: PeerCallResult,
         into directives: inout [PeeringDirective]
@@ -138,6 +142,7 @@ extension PeeringInstance {
         _ hello: PeerHello, _ process: Incarnation, _ connection: ConnectionID, at moment: Moment,
         into directives: inout [PeeringDirective]
     ) {
+        // The hello has the nonce of this node's own call, so the node has called itself.
         if let call, call.nonce == hello.nonce {
             unauthenticated.removeValue(forKey: connection)
             directives += [.close(connection), .close(call.connection)]
@@ -148,8 +153,8 @@ extension PeeringInstance {
             directives.append(sending(.otherCluster, Bytes(), over: connection, at: moment))
             return reject(connection, .otherCluster(hello.cluster), at: moment, into: &directives)
         }
-        // Log the mismatch, but go on with the call, so that its answer can tell the caller the
-        // cluster's format.
+        // If the caller's release is too old to work with this one, log that. But go on with the
+        // call, so that its answer can tell the caller the cluster's format.
         let misfit = PeerRejection.noCommonFormat(
             hello.dialer, hello.formats, own: identity.formats)
         if misfit.olderPeer != nil { directives.append(.observe(.rejected(connection, misfit))) }

@@ -3,8 +3,9 @@ public import Base
 /// Keeps apart clusters that have the same name and secret, such as a cluster and its restored
 /// copy.
 ///
-/// A `ClusterID` has two halves, and a node may not know them yet. Two ids fit unless they differ
-/// in a half that both have. A link is open only while the ids of its two nodes fit.
+/// A `ClusterID` has two halves, a random nonce and the origin, which tells a restored cluster from
+/// its source. A node may not know them yet. Two ids fit unless they differ in a half that both
+/// have. A link, the connection to a peer, is open only while the ids of its two nodes fit.
 ///
 /// Both ends of a link know each other from the node list or a configuration file, so a node takes
 /// the halves that it lacks from the peer. It then tells all other peers before it sends them
@@ -61,6 +62,7 @@ extension PeeringInstance {
         send(.clusterID, clusterID.encoded(), to: peer, onLink: index, moment, &directives)
     }
 
+    /// Closes the connection of a peer whose cluster id `id` does not fit this node's.
     mutating func turnAway(
         _ id: ClusterID, onLink index: Int, _ connection: ConnectionID, _ moment: Moment,
         _ directives: inout [PeeringDirective]
@@ -72,7 +74,9 @@ extension PeeringInstance {
 
     // MARK: Proofs
 
-    /// - Parameter id: nil in a call with a program that knows no cluster ids.
+    /// This node's proof that it knows the cluster's secret. The proof also covers its cluster id.
+    ///
+    /// - Parameter id: nil if the other node runs an old release without cluster ids.
     func proof(
         as speaker: PeerAuthenticator.Speaker, of id: ClusterID?,
         over transcript: PeerAuthenticator.Transcript

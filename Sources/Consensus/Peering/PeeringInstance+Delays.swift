@@ -1,13 +1,17 @@
 import Base
 import Settings
 
-/// Round trips to the peers, and the time limit of handshakes, which must allow for them.
+/// Measures the round trips to the peers, and derives the time limit of handshakes from them.
+///
+/// Each link (connection) is *checked* once a second. On the `consensus` channel, the connection
+/// for Raft's messages, each check sends a `DelayReport` in a `pong` frame. The report echoes the
+/// peer's last time stamp, and has the sender's own measurements.
 extension PeeringInstance {
-    /// A peer that has been silent for more checks has no valid measurement.
+    /// A peer that has been silent for more checks than this has no valid measurement.
     private static var measuredChecksMaximum: Int { 2 }
 
-    /// The peers that are connected and not silent, ascending. Both values are nil for a peer that
-    /// sends no reports.
+    /// The peers that are connected and not silent, ascending. `reported` is what the peer itself
+    /// has measured. It and `roundTrip` are nil for a peer that sends no reports.
     public var responsivePeers: [(node: NodeID, roundTrip: Duration?, reported: NodeDelays?)] {
         var peers: [(node: NodeID, roundTrip: Duration?, reported: NodeDelays?)] = []
         for index in links.indices where links[index].channel == .consensus {
@@ -98,12 +102,15 @@ extension PeeringInstance {
         return greetingTimeout(outage: now - since, roundTrip: slowest)
     }
 
+    /// Half of the outage extends the configured limit to at most twice its length. Three round
+    /// trips extend it to at most four times its length.
     private func greetingTimeout(outage: Duration, roundTrip: Duration) -> Duration {
         let configured = settings.greetingTimeout
         return min(max(configured, min(outage / 2, configured * 2), roundTrip * 3), configured * 4)
     }
 
-    /// The ping and the pong each get the configured time of a step.
+    /// The time for the handshake's large ping and its answer. Each of the two gets the configured
+    /// time of a step.
     func pingTimeout(of index: Int, at now: Instant) -> Duration {
         max(settings.greetingTimeout * 2, greetingTimeout(of: index, at: now))
     }

@@ -9,10 +9,10 @@ import Base
 ///       ◀═══════ challenge, proof, welcome, sections ══════════▶
 ///
 /// The helper passes bytes on as they are. The two others authenticate each other as on a direct
-/// connection, so they need not trust it.
+/// connection, so they need not trust the helper.
 extension PeeringInstance {
-    /// A relayed connection with more unsent bytes is closed, so that a slow node cannot fill its
-    /// helper's memory.
+    /// A relayed connection with more unsent bytes than this is closed, so that a slow node cannot
+    /// fill its helper's memory.
     private static var backlogBytesMaximum: Int { 64 << 20 }
 
     // MARK: The dialer
@@ -33,21 +33,26 @@ extension PeeringInstance {
         directives.append(.dial(connection, next, links[index].channel))
     }
 
+    /// The helper for the link's next attempt; nil if that attempt is direct. After an odd number
+    /// of failures the helpers take turns, unless the peer's process is known to be gone.
     private func helper(for link: PeerLink) -> NodeID? {
         guard !link.isFoundGone, !link.failures.isMultiple(of: 2) else { return nil }
         let helpers = helpers(for: link.peer)
         return helpers.isEmpty ? nil : helpers[link.failures / 2 % helpers.count]
     }
 
-    /// The count of failures at which the next attempt leads through this one of the `helpers`.
+    /// The value of `PeerLink.failures` that makes the next attempt lead through the helper at this
+    /// position of `helpers(for:)`.
     static func failures(beforeHelper position: Int) -> Int { position * 2 + 1 }
 
+    /// The nodes that could relay to `peer`: all others to which this node has a direct link.
     func helpers(for peer: NodeID) -> [NodeID] {
         links.filter {
             $0.peer != peer && $0.channel == .consensus && $0.isOpen && $0.detour == nil
         }.map(\.peer)
     }
 
+    /// Announces to `helper` the connection that it is to relay to `peer`.
     private func ask(
         _ helper: NodeID, for peer: NodeID, _ nonce: PeerNonce, at moment: Moment,
         into directives: inout [PeeringDirective]
@@ -65,6 +70,8 @@ extension PeeringInstance {
         directives.append(.send(connection, frame.encoded()))
     }
 
+    /// Called when any link opens. If it is relayed, reports that and schedules the next test of
+    /// the direct path.
     mutating func detourOpened(
         _ index: Int, at now: Instant, into directives: inout [PeeringDirective]
     ) {
@@ -113,6 +120,8 @@ extension PeeringInstance {
         return true
     }
 
+    /// Closes the other half of a relayed connection that has ended. Returns false for any other
+    /// connection.
     mutating func endDetour(
         _ connection: ConnectionID, into directives: inout [PeeringDirective]
     ) -> Bool {

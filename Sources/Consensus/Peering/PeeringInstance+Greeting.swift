@@ -1,7 +1,8 @@
 import Base
 
-/// The handshake (greeting) that opens a link. Each side sends a nonce, D or A, and proves by an
-/// HMAC over both that it knows the cluster's secret. The diagram calls that a code.
+/// The handshake (greeting) that opens a link, which is one of the two connections to a peer. Each
+/// side sends a nonce, D or A, and proves by an HMAC over both that it knows the cluster's secret.
+/// The diagram calls that a code.
 ///
 ///     dialer                                acceptor
 ///       ── hello: cluster, ids, formats, D ───▶   chooses the newest common format
@@ -18,7 +19,8 @@ import Base
 /// wrong MTU therefore has no links, and stops serving like any node that is cut off. If only one
 /// link has that fault, it is relayed through a third node.
 extension PeeringInstance {
-    /// Far more than a hello and a proof take.
+    /// The most bytes that an unauthenticated connection may send: far more than a hello and a
+    /// proof take.
     private static let greetingBytesMaximum = 4 << 10
     /// After the challenge, a ping and a duplicate of it may come as well.
     private static let pingedBytesMaximum = greetingBytesMaximum + 2 * PeerPing.paddingBytes
@@ -49,7 +51,7 @@ extension PeeringInstance {
     }
 
     /// Handles bytes on an accepted connection whose dialer is not authenticated yet.
-    mutating func meet(
+    mutating func takeHandshake(
         _ connection: ConnectionID, _ bytes: Bytes, at moment: Moment,
         into directives: inout [PeeringDirective]
     ) throws(PeerFrameFailure) {
@@ -63,6 +65,7 @@ extension PeeringInstance {
             return reject(connection, .unexpected("a long greeting"), at: moment, into: &directives)
         }
         guard let frame = next else { return }
+        // The connection is a call: one question and its answer, which opens no link.
         if let caller = newcomer.caller {
             return try takeQuestion(frame, caller, connection, at: moment, into: &directives)
         }
@@ -83,6 +86,7 @@ extension PeeringInstance {
         if isCall(hello, frame) {
             return challengeCaller(hello, frame.sender, connection, at: moment, into: &directives)
         }
+        // The connection is meant for another node, and this node has been asked to relay it.
         if detours.takeRequest(for: hello, at: moment.monotonic) {
             return passOn(hello, frame, connection, into: &directives)
         }
@@ -94,6 +98,8 @@ extension PeeringInstance {
         {
             return refuse(hello, connection, running: running, at: moment, into: &directives)
         }
+        // Two processes may have the same node id. The new one waits until the connected one ends
+        // or falls silent, and is refused if that one sends anything meanwhile.
         if hasOtherProcess(hello.dialer, than: frame.sender) {
             newcomer.waiting = (hello, frame.sender)
             newcomer.deadline = moment.monotonic + Self.silenceMaximum
@@ -111,6 +117,7 @@ extension PeeringInstance {
             return .noCommonFormat(hello.dialer, hello.formats, own: identity.formats)
         }
         guard !awaitsPeers else { return .unexpected("hello before this node has the roster") }
+        // Of two nodes, the one with the smaller id dials.
         guard hello.dialer < identity.node, links.contains(where: { $0.peer == hello.dialer })
         else { return .unknownNode(hello.dialer) }
         return nil
@@ -221,6 +228,7 @@ extension PeeringInstance {
         }
     }
 
+    /// Passes the messages (sections) in a frame on to the node.
     private mutating func deliver(
         _ frame: PeerFrame, _ index: Int, _ connection: ConnectionID, at moment: Moment,
         into directives: inout [PeeringDirective]
@@ -235,6 +243,7 @@ extension PeeringInstance {
         }
     }
 
+    /// The dialer checks the acceptor's challenge, prepares its own proof, and sends the ping.
     private mutating func answer(
         _ frame: PeerFrame, _ greeting: PeerLink.Greeting, _ index: Int,
         _ connection: ConnectionID, at moment: Moment, into directives: inout [PeeringDirective]
@@ -270,6 +279,7 @@ extension PeeringInstance {
         send(.ping, ping.encoded(), to: frame.sender, onLink: index, moment, &directives)
     }
 
+    /// The dialer sends the proof that it has prepared.
     private mutating func prove(
         _ greeting: PeerLink.Greeting, _ index: Int, _ connection: ConnectionID, at moment: Moment,
         into directives: inout [PeeringDirective]
@@ -338,7 +348,7 @@ extension PeeringInstance {
         links[index].isFoundGone = false
         links[index].probeAt = nil
         // A peer that restarts at once may never refuse a connection, so report its new process.
-        // Only the consensus channel does that, so that it is reported once.
+        // Only the link for Raft's messages (`consensus`) does that, so that it is reported once.
         if let last = links[index].lastPeer, last != peer, links[index].channel == .consensus {
             directives.append(.replaced(links[index].peer))
         }

@@ -1,24 +1,26 @@
 import Base
 
-/// Relays a link through a third node if it is very slow, but never silent.
+/// Relays a link (a connection to a peer) through a third node, the helper, if the link is very
+/// slow but never silent.
 ///
 /// Nothing else would end that state. Both nodes stay registered as long as they reach the leader
-/// of the coordination group, and others would keep waiting for what the link carries, such as
-/// revocations of tokens. Since both reach that leader, a quicker path exists through it.
+/// of the coordination group, and so other work would keep waiting for what the link carries, such
+/// as revocations of tokens. Since both reach that leader, a quicker path exists through it.
 extension PeeringInstance {
     /// A link is relayed if its round trip is longer than this, and `speedUpMinimum` times that of
-    /// the relay. With the default `greetingTimeout`, a test of the direct path gets 2 s, or three
-    /// round trips of the relay. So the test fails while the lag lasts, and the link does not go
-    /// back and forth.
+    /// the relay. With the default `greetingTimeout`, the periodic test whether the direct path
+    /// works again gets 2 s, or three round trips of the relay. So the test fails while the lag
+    /// lasts, and the link does not go back and forth.
     private static var roundTripMaximum: Duration { .seconds(3) }
     private static var speedUpMinimum: Int { 3 }
-    /// A link must lag at more checks in a row than this. After a pause of this process, or when
-    /// the peer has become slow for everybody, the measurements need a few seconds to show that a
-    /// relay would not help.
+    /// Links are checked once a second, and must lag at more checks in a row than this. After a
+    /// pause of this process, or when the peer has become slow for everybody, the measurements need
+    /// a few seconds to show that a relay would not help.
     private static var laggingChecksMaximum: Int { 3 }
 
     /// Closes a lagging link, so that its next dial goes through a helper. Only the dialer can do
-    /// that, and only the consensus channel is measured.
+    /// that, and only the link for Raft's messages (`consensus`) is measured. Both links to the
+    /// peer are closed.
     mutating func checkLag(_ index: Int, at now: Instant, into directives: inout [PeeringDirective])
     {
         let peer = links[index].peer

@@ -1,6 +1,8 @@
 import Base
 
-/// Lets both sides log why a peer of a release before `ClusterFormat.oldestServed` gets no link.
+/// Lets both sides log why a peer of a release before `ClusterFormat.oldestServed` cannot connect.
+/// The handshake begins with the dialer's *hello*, which lists the cluster formats that the dialer
+/// accepts.
 ///
 /// Such a peer logs the formats only when it refuses a hello, and then closes the connection
 /// without an answer. It names its own formats only in its hello, or in its answer to a hello that
@@ -33,7 +35,7 @@ extension PeeringInstance {
 
     /// Sends an older peer a hello that offers only the formats that this node accepts, so that the
     /// peer logs them. That works whichever node should dial, because the peer compares the formats
-    /// first.
+    /// first. The hello goes over a separate test connection (`Trial`).
     mutating func showFormats(
         after reason: PeerRejection, at now: Instant, into directives: inout [PeeringDirective]
     ) {

@@ -1,8 +1,11 @@
 public import Base
 
-/// The peers change while the cluster grows and shrinks.
+/// Adds and removes links as the cluster grows and shrinks. There are two links to each peer, one
+/// for each `PeerChannel`. Of two nodes, the one with the smaller id dials.
 extension PeeringInstance {
-    /// New peers are dialled or probed at once. The links to former ones are closed.
+    /// Replaces the list of peers, and closes the links to former ones. A new peer is dialled at
+    /// once. If that peer is the one to dial, it is probed instead: this node connects only to see
+    /// whether a process listens.
     public mutating func setPeers(
         _ peers: [NodeID], at now: Instant, into directives: inout [PeeringDirective]
     ) {
@@ -28,6 +31,9 @@ extension PeeringInstance {
         renumberLinks(to: places, into: &directives)
     }
 
+    /// Updates the indexes of links in the unfinished handshakes: in the tests of direct paths
+    /// (`trials`), and in those of accepted connections.
+    ///
     /// - Parameter places: the new index of each link; nil if it is gone.
     private mutating func renumberLinks(
         to places: [Int?], into directives: inout [PeeringDirective]

@@ -4,13 +4,17 @@ import Settings
 /// Admits only one process for each node id. By mistake, two machines may use the same id, or
 /// copies of one data directory. The first process stays connected as long as it lives, and the
 /// second is refused.
+///
+/// That protection begins once the node knows that the first process takes part in replica groups
+/// (`confirm`).
 extension PeeringInstance {
     /// A process that takes part in groups sends something every second. If it is silent for this
     /// long, another process may replace it.
     static var silenceMaximum: Duration { .milliseconds(1_500) }
 
-    /// Records that the process at the other end of the consensus channel takes part in groups. A
-    /// channel that another process of that node has opened meanwhile is closed.
+    /// Records that the process at the other end of the consensus channel, the connection for
+    /// Raft's messages, takes part in groups. If another process of that node has opened the second
+    /// channel meanwhile, that channel is closed.
     public mutating func confirm(
         _ node: NodeID, at moment: Moment, into directives: inout [PeeringDirective]
     ) {
@@ -47,7 +51,8 @@ extension PeeringInstance {
     }
 
     /// Takes a peer's word on which process of each node is running, because a node that has just
-    /// started cannot know which one was first. Other processes of those nodes are refused.
+    /// started cannot know which of two processes was first. Other processes of those nodes are
+    /// refused.
     public mutating func trust(
         _ running: SortedMap<NodeID, Incarnation>, at moment: Moment,
         into directives: inout [PeeringDirective]
@@ -65,12 +70,13 @@ extension PeeringInstance {
         }
     }
 
+    /// The process of `node` that a peer has recently reported to `trust`.
     func reportedProcess(of node: NodeID, at now: Instant) -> Incarnation? {
         guard let reported = reportedProcesses[node], reported.until > now else { return nil }
         return reported.incarnation
     }
 
-    /// Whether another process of `node` is connected and takes part.
+    /// Whether another process of `node` is connected and confirmed.
     func hasOtherProcess(_ node: NodeID, than incarnation: Incarnation) -> Bool {
         if isPlanted(.secondProcessAdmitted) { return false }
         return links.contains { link in
@@ -133,7 +139,7 @@ extension PeeringInstance {
 }
 
 extension PeerLink {
-    /// The process at the other end, if it takes part.
+    /// The process at the other end, if it is known to take part in replica groups.
     fileprivate var confirmedProcess: Incarnation? {
         guard isConfirmed, case .open(_, let incarnation) = state else { return nil }
         return incarnation

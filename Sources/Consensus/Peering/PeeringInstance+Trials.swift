@@ -1,14 +1,19 @@
 import Base
 
-/// Tests whether a relayed link can be direct again. A port that accepts connections proves little.
-/// So the dialer begins a handshake over a separate connection, called a trial, and stops before
-/// the proof. The link stays as it is unless the trial succeeds.
+/// Tests whether a relayed link (a connection to a peer through a third node) can be direct again.
+/// A port that accepts connections proves little. So the dialer begins a handshake over a separate
+/// connection, called a trial, and stops before it would authenticate itself. The trial succeeds if
+/// the peer answers the hello with a challenge, and a large ping with a pong. The link stays as it
+/// is unless the trial succeeds.
 extension PeeringInstance {
     struct Trial: Sendable {
+        /// The link's index in `links`.
         var link: Int
         var deadline: Instant
         var decoder = PeerFrameDecoder()
-        /// The condition of the direct path if the trial ends now.
+        /// What the trial shows about the direct path if it gets no further. So this is also its
+        /// progress: `down` while dialling, `stuck` after the hello, and `losesLargeFrames` after
+        /// the ping.
         var failure = PeerLinkStatus.Condition.down
 
         var isConnected: Bool { failure != .down }
@@ -79,7 +84,8 @@ extension PeeringInstance {
         lose(index, at: now, into: &directives)
     }
 
-    /// Whether the connection belonged to a trial, which has failed now.
+    /// Records that the trial on this connection has failed. Returns false if the connection is no
+    /// trial.
     ///
     /// - Parameter refusal: why the peer's answer was of no use; nil without an answer.
     @discardableResult

@@ -3,15 +3,19 @@ import Settings
 
 /// All links of one node to its peers: dialling, handshake, authentication, back-off, loss.
 ///
-/// A link carries frames, whose sections other modules define. Frames from or for an earlier
-/// process (incarnation) of either node are dropped, so a delayed vote or acknowledgement of a
-/// process that has since lost its memory has no effect.
+/// A link is a connection to a peer. Each peer has two, one for each channel: `consensus` for
+/// Raft's messages, and `bulk` for the rest. Of two nodes, the one with the smaller id dials. A
+/// link carries frames, whose messages (sections) other modules define. Frames from or for an
+/// earlier process (incarnation) of either node are dropped, so a delayed vote or acknowledgement
+/// of a process that has since lost its memory has no effect.
 public struct PeeringInstance: Sendable {
+    /// Keeps the compiler from copying this large struct for each call.
     private let byAddress = PassedByAddress()
     var identity: PeeringIdentity
     let settings: PeeringSettings
     var authenticator: PeerAuthenticator { storedAuthenticator[0] }
-    /// One element. Only handshakes need it, so it is on the heap and the node stays small.
+    /// An array of one element, which puts the authenticator on the heap. Only handshakes need it,
+    /// and this struct stays smaller.
     private let storedAuthenticator: [PeerAuthenticator]
     var links: PeerLinkTable
     /// Accepted connections whose dialers have proved nothing yet.
@@ -19,12 +23,14 @@ public struct PeeringInstance: Sendable {
     /// The processes that other peers have reported as running, and until when each report counts.
     var reportedProcesses: SortedMap<NodeID, (incarnation: Incarnation, until: Instant)> =
         SortedMap()
-    /// Dialled only to find out whether a process listens.
+    /// Connections that are dialled only to find out whether a process listens.
     var probes: SortedMap<ConnectionID, (peer: NodeID, deadline: Instant)> = SortedMap()
     /// Connections that only test whether a relayed link can be direct again.
     var trials: SortedMap<ConnectionID, Trial> = SortedMap()
+    /// The running call: one question to another node, on a connection of its own.
     var call: PeerCall?
-    /// When to ping all links, because one was lost.
+    /// When to send a large frame over all links. A lost link may mean that the network loses large
+    /// packets, and the ping reveals that on the other links too.
     var pingAt: Instant?
     /// In a large cluster, no further round of pings begins before this.
     var nextPingsAt: Instant?
@@ -34,13 +40,15 @@ public struct PeeringInstance: Sendable {
     var meters = SortedMap<NodeID, RoundTripMeter>()
     /// What this node has measured of its disk and links, as of the last `updateDelays`.
     public internal(set) var ownDelays = NodeDelays()
-    /// In a large cluster, the voters of this node's groups and of the coordination group.
+    /// In a large cluster, only these peers are pinged: the voters of this node's groups and of the
+    /// coordination group.
     public var partners = Set<NodeID>()
     var random: SeededRandom
     /// The last connection id that this instance has made. These ids are even, and those of
     /// accepted connections are odd.
     private var lastConnection: UInt64 = 0
-    /// How far this node's log is durable. Every frame says so.
+    /// The number of the last durable batch of this node's write-ahead log. Every frame tells it to
+    /// the peer, which can then notice if this node's disk is rolled back.
     public var durableFrame: UInt64 = 0
     /// True while the node joins, and `setPeers` has not named its peers yet. They may dial it
     /// before that.
@@ -48,7 +56,10 @@ public struct PeeringInstance: Sendable {
     /// The frames and connections that were dropped, by reason.
     public internal(set) var dropped = PeerDropCounts()
 
+    /// The acceptor's state after it has answered a hello, the handshake's first frame. The dialer
+    /// must now prove that it knows the cluster's secret.
     struct Challenge: Sendable {
+        /// The link's index in `links`.
         var link: Int
         let hello: PeerHello
         let process: Incarnation
@@ -70,7 +81,7 @@ public struct PeeringInstance: Sendable {
         var waiting: (hello: PeerHello, incarnation: Incarnation)?
         /// What the dialer has to answer with its proof.
         var challenge: Challenge?
-        /// What a caller has to prove with its question.
+        /// Set if the connection is a call: the values that the caller's proof must cover.
         var caller: PeerAuthenticator.Transcript?
         var receivedBytes = 0
     }
@@ -94,7 +105,8 @@ public struct PeeringInstance: Sendable {
         links.openIndex(to: peer, channel)
     }
 
-    /// The peer whose channel `connection` carries; nil for connections of other nodes.
+    /// The peer whose channel `connection` carries; nil if the connection is no link, such as one
+    /// that this node relays for others.
     public func peer(over connection: ConnectionID) -> NodeID? {
         links.index(with: connection).map { links[$0].peer }
     }
@@ -199,7 +211,7 @@ public struct PeeringInstance: Sendable {
         if let peer = probes.removeValue(forKey: connection)?.peer {
             directives.append(.observe(.unreachable(peer)))
             guard wasRefused else { return probeLater(peer, at: moment.monotonic) }
-            if let index = consensusLink(to: peer) { find(index, goneInto: &directives) }
+            if let index = consensusLink(to: peer) { reportGone(index, into: &directives) }
             return
         }
         if let index = trials[connection]?.link {
@@ -212,17 +224,17 @@ public struct PeeringInstance: Sendable {
         if links[index].channel == .consensus {
             directives.append(.observe(.unreachable(links[index].peer)))
         }
-        // A failed connection to a helper says nothing about the peer.
+        // A failed connection to a relaying node says nothing about the peer.
         if links[index].detour == nil {
             links[index].record(.down, at: moment.monotonic)
-            if wasRefused { find(index, goneInto: &directives) }
+            if wasRefused { reportGone(index, into: &directives) }
         }
-        retreat(index, at: moment.monotonic, into: &directives)
+        backOff(index, at: moment.monotonic, into: &directives)
     }
 
     /// Reports, once, that the peer's port refuses connections. Any dial can find that, not only
     /// the first after a loss, because a dying process may still have accepted the first.
-    private mutating func find(_ index: Int, goneInto directives: inout [PeeringDirective]) {
+    private mutating func reportGone(_ index: Int, into directives: inout [PeeringDirective]) {
         guard !links[index].isOpen, !links[index].isFoundGone else { return }
         links[index].isFoundGone = true
         let peer = links[index].peer
@@ -277,7 +289,7 @@ public struct PeeringInstance: Sendable {
                     take(frame, onLink: index, connection, at: moment, into: &directives)
                 }
             } else if unauthenticated[connection] != nil {
-                try meet(connection, bytes, at: moment, into: &directives)
+                try takeHandshake(connection, bytes, at: moment, into: &directives)
             } else if let other = detours.other(than: connection) {
                 directives.append(.send(other, bytes))
             } else if call?.connection == connection {
@@ -339,7 +351,7 @@ public struct PeeringInstance: Sendable {
         }
     }
 
-    /// Nobody answers there: the host is gone, or the network drops what is sent.
+    /// Ends a dial that has timed out: the host is gone, or the network drops what is sent.
     private mutating func giveUp(
         _ connection: ConnectionID, at moment: Moment, into directives: inout [PeeringDirective]
     ) {
@@ -354,14 +366,15 @@ public struct PeeringInstance: Sendable {
         return ConnectionID(lastConnection)
     }
 
-    /// An open link that breaks is dialled again at once, or probed by the side that does not dial:
-    /// whether a process still answers distinguishes a crash from a broken connection.
+    /// Handles the end of a link's connection. A link that was open is dialled again at once, or
+    /// probed by the side that does not dial: whether a process still answers distinguishes a crash
+    /// from a broken connection.
     mutating func lose(
         _ index: Int, as condition: PeerLinkStatus.Condition = .down, at now: Instant,
         into directives: inout [PeeringDirective]
     ) {
         let link = links[index]
-        guard link.isOpen else { return retreat(index, at: now, into: &directives) }
+        guard link.isOpen else { return backOff(index, at: now, into: &directives) }
         if link.detour == nil { links[index].record(condition, at: now) }
         pingAt = max(now, nextPingsAt ?? now)
         links[index].state = .idle(retryAt: now)
@@ -387,17 +400,18 @@ public struct PeeringInstance: Sendable {
         links[index].probeAt = now + nextWait(of: index)
     }
 
-    /// The dialer's handshake has ended without a welcome. A failure through a helper says nothing
-    /// about the direct path.
+    /// The dialer's handshake has failed. A failure through a relay says nothing about the direct
+    /// path.
     ///
     /// - Parameter refusal: nil if the time is up.
     private mutating func failGreeting(
         _ index: Int, _ refusal: PeerLinkStatus.Refusal?, at now: Instant,
         into directives: inout [PeeringDirective]
     ) {
-        defer { retreat(index, at: now, into: &directives) }
+        defer { backOff(index, at: now, into: &directives) }
         guard links[index].detour == nil, case .greeting(_, let greeting) = links[index].state
         else { return }
+        // The proof is kept only while the dialer waits for the answer to its large ping.
         if greeting.proof != nil {
             links[index].record(.losesLargeFrames, at: now)
             directives.append(.observe(.lostLargeFrame(links[index].peer)))
@@ -409,7 +423,7 @@ public struct PeeringInstance: Sendable {
     }
 
     /// Makes the link idle until its next attempt, with exponential back-off.
-    private mutating func retreat(
+    private mutating func backOff(
         _ index: Int, at now: Instant, into directives: inout [PeeringDirective]
     ) {
         if case .greeting = links[index].state, links[index].detour == nil {

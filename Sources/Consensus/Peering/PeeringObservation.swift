@@ -8,7 +8,7 @@ public enum PeeringObservation: Hashable, Sendable {
     case stuck(NodeID, PeerChannel)
     /// The connections were closed, because a relay is far quicker.
     case lagging(NodeID, roundTrip: Duration)
-    /// The peer answered the hello, but not the ping.
+    /// In the handshake, the peer answered the small first frame, but not the large ping.
     case lostLargeFrame(NodeID)
     /// The peer cannot be reached directly, so another node relays the link.
     case detoured(NodeID, through: NodeID)

@@ -1,6 +1,7 @@
 import Base
 
-/// The round trip of one connection, from the `DelayReport` that each side sends once a second.
+/// The round trip of one connection, from the `DelayReport` that each side sends once a second. A
+/// report has the sender's time stamp, and echoes the last stamp that it has received.
 ///
 /// Source: RFC 3550 §6.4.1 — the time since the echoed stamp, less the time that the peer held it.
 /// The two clocks need not agree.
@@ -16,6 +17,7 @@ struct RoundTripMeter: Sendable {
     private let earlier: Duration
     /// The newest of this node's time stamps whose echo has given a sample.
     private var sampledStamp: Int64
+    /// The peer's last time stamp and when it arrived, for the echo.
     private var received: (stamp: Int64, at: Instant)?
     /// What the peer has reported last.
     private(set) var peerDelays: NodeDelays?

@@ -1,14 +1,15 @@
 import Base
 
-/// The keep-alive of the consensus channel. It measures the round trip, and tells the peer what the
-/// sender has measured.
+/// The keep-alive that two nodes exchange once a second on their connection for Raft's messages. It
+/// measures the round trip, and tells the peer what the sender has measured.
 ///
 /// It travels in a `pong` frame, which versions before 0.7 ignore on an open link. Later versions
 /// may append fields.
 struct DelayReport: Sendable {
-    /// Tells a report from the padding that answers a ping.
+    /// The first four bytes of a report. They distinguish it from an ordinary `pong`, which answers
+    /// a ping and has only padding.
     private static let marker: UInt32 = 0x594C_4544
-    /// Far more than a cluster has.
+    /// The most peers in a valid report: far more than a cluster has.
     private static let peersMaximum: UInt32 = 4_096
 
     /// The sender's monotonic clock. The receiver only sends it back.

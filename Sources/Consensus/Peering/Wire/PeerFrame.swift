@@ -12,10 +12,11 @@ public import Base
 /// | 12 | 4 | CRC32C over the header without this field, then the payload |
 /// | 16 | 8 | sender's incarnation |
 /// | 24 | 8 | receiver's incarnation as the sender knows it; 0 in a hello |
-/// | 32 | 8 | the last durable frame of the sender's log |
+/// | 32 | 8 | how far the sender's write-ahead log is durable |
 /// | 40 | 8 | the sender's wall clock, milliseconds since 1970 |
 ///
-/// All numbers are little-endian.
+/// All numbers are little-endian. The kinds `hello`, `challenge`, `proof` and `welcome` make up the
+/// handshake, in that order.
 public struct PeerFrame: Hashable, Sendable {
     public enum Kind: UInt8, Sendable {
         case hello = 1
@@ -37,7 +38,9 @@ public struct PeerFrame: Hashable, Sendable {
         case pong = 9
         /// The sender's `ClusterID`, if it has learnt more of it since the handshake.
         case clusterID = 10
-        /// A caller's proof and its question, each with a length.
+        /// The question of a call, which is one question and its answer on a connection of its own.
+        /// The payload has the caller's proof of the cluster's secret and the question, each after
+        /// its length.
         case question = 96
         /// Ends a call.
         case answer = 97
@@ -59,8 +62,10 @@ public struct PeerFrame: Hashable, Sendable {
     public var kind: Kind
     public var sender: Incarnation
     public var receiver: Incarnation
-    /// The last frame of the sender's log that is durable.
+    /// The number of the last durable batch in the sender's write-ahead log, which calls its
+    /// batches frames too.
     public var durableFrame: UInt64
+    /// The sender's wall clock.
     public var wall: WallTime
     public var payload: Bytes
 
@@ -87,7 +92,7 @@ public struct PeerFrame: Hashable, Sendable {
         encoded(payloadBytes: payload.count) { $0.writeRaw(payload) }
     }
 
-    /// With `sections` in place of the payload.
+    /// Encodes the frame with `sections` in place of the payload.
     func encoded(with sections: [PeerSection]) -> Bytes {
         encoded(payloadBytes: PeerSection.encodedBytes(of: sections)) {
             PeerSection.encode(sections, into: &$0)
@@ -114,7 +119,7 @@ public struct PeerFrame: Hashable, Sendable {
         return writer.take()
     }
 
-    /// Over everything but the checksum's own four bytes.
+    /// The checksum over everything but the checksum's own four bytes.
     static func checksum(of frame: UnsafeRawBufferPointer) -> UInt32 {
         let head = CRC32C.checksum(of: UnsafeRawBufferPointer(rebasing: frame[0..<12]))
         return CRC32C.checksum(of: UnsafeRawBufferPointer(rebasing: frame[16...]), after: head)

@@ -12,7 +12,8 @@ public struct PeerFrameDecoder: Sendable {
 
     private let formats: ClosedRange<ClusterFormat>
 
-    /// - Parameter formats: frames in others are refused before anything else of them is read.
+    /// - Parameter formats: the cluster formats to accept. A frame in another format is refused
+    ///   before the rest of it is read.
     public init(formats: ClosedRange<ClusterFormat> = ClusterFormat.supported) {
         self.formats = formats
     }

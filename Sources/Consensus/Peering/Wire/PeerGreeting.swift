@@ -1,7 +1,8 @@
 public import Base
 
-/// The first frame on a connection: names both nodes and the channel.
+/// The first frame of the handshake between two nodes. It names both nodes and the channel.
 public struct PeerHello: Hashable, Sendable {
+    /// A hash of the cluster's name.
     public var cluster: UInt64
     public var dialer: NodeID
     public var acceptor: NodeID
@@ -56,14 +57,15 @@ public struct PeerHello: Hashable, Sendable {
     }
 }
 
-/// A proof that the sender knows the cluster's secret, with the sender's nonce. In a challenge, the
-/// dialer needs that nonce for its own proof.
+/// A proof that the sender knows the cluster's secret, with the sender's nonce. Both sides send
+/// one. The acceptor's comes first and is called the challenge, because the dialer's proof must
+/// cover its nonce.
 public struct PeerProof: Hashable, Sendable {
     public var nonce: PeerNonce
     /// HMAC-SHA256, 32 bytes.
     public var code: Bytes
-    /// The sender's cluster id, which the code covers. Nil in a call with a program that knows
-    /// none.
+    /// The sender's cluster id, which the code covers. Nil if one of the two nodes runs an old
+    /// release without cluster ids.
     public var clusterID: ClusterID?
 
     public init(nonce: PeerNonce, code: Bytes, clusterID: ClusterID? = nil) {
@@ -89,7 +91,7 @@ public struct PeerProof: Hashable, Sendable {
     }
 }
 
-/// Two connections join a pair of nodes.
+/// One of the two connections between a pair of nodes.
 public enum PeerChannel: UInt8, Hashable, Sendable, CaseIterable {
     /// Raft messages: any of them may be lost.
     case consensus = 0

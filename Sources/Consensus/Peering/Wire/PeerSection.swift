@@ -24,7 +24,7 @@ public struct PeerSection: Hashable, Sendable {
         case createReplica = 9
         /// The answer to `createReplica`, with the new replica's id.
         case replicaCreated = 10
-        /// The preferred leader asks for the leadership.
+        /// The node that should lead the group asks the present leader to transfer the leadership.
         case claim = 11
         /// A node without a replica asks for the group's leader.
         case whoLeads = 12
@@ -36,18 +36,20 @@ public struct PeerSection: Hashable, Sendable {
         case proposalFailed = 15
         /// The ZooKeeper sessions from which the sender has had requests lately.
         case touches = 16
-        /// How far the logs of both nodes reach, as the sender knows it.
+        /// How far the write-ahead logs of both nodes reach, as the sender knows it. This reveals a
+        /// disk that was rolled back.
         case logReport = 17
-        /// A leader whose disk is low asks a voter to claim the leadership.
+        /// A leader that should not lead, for example because its disk is nearly full, asks a voter
+        /// to send a `claim`.
         case offer = 18
         /// The sender knows all revocations of tokens up to this log index.
         case revocationsKnown = 19
-        /// After a `proposalFailed`, the sender has stopped sending the commands of that
+        /// After a `proposalFailed`, the sender has stopped sending the commands of that client's
         /// connection.
         case proposalsEnded = 20
         /// A `proposal` that only the leader of the named term may accept.
         case proposalInTerm = 21
-        /// A client's `reconfig`, for the group's leader.
+        /// A ZooKeeper client's `reconfig`, for the group's leader.
         case reconfiguration = 22
         /// The leader has refused a `reconfiguration`.
         case reconfigurationRefused = 23
@@ -65,7 +67,8 @@ public struct PeerSection: Hashable, Sendable {
     public var kind: Kind
     public var group: ReplicaGroupID
     public var body: Bytes
-    /// Whether the sender may keep the section for the next frame. The receiver is not told.
+    /// Whether the sender may hold the section back briefly, so that it shares a frame with later
+    /// ones. The receiver is not told.
     public var isDeferrable: Bool
 
     public init(kind: Kind, group: ReplicaGroupID, body: Bytes, isDeferrable: Bool = false) {
@@ -75,10 +78,10 @@ public struct PeerSection: Hashable, Sendable {
         self.isDeferrable = isDeferrable
     }
 
-    /// What a frame with a single section can hold.
+    /// The most bytes of sections in one frame. The count of the sections takes the other 4 bytes.
     public static let encodedBytesMaximum = PeerFrame.payloadBytesMaximum - 4
 
-    /// Bytes that this section takes in a frame.
+    /// Bytes that this section takes in a frame: 9 for its kind, group and length, and its body.
     public var encodedBytes: Int { 9 + body.count }
 
     public static func encode(_ sections: [PeerSection]) -> Bytes {
