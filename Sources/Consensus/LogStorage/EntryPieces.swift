@@ -4,8 +4,8 @@ extension [LogEntry] {
     /// The oldest cluster format that can express all these entries.
     var format: ClusterFormat { reduce(.first) { Swift.max($0, $1.format) } }
 
-    /// Splits the entries into slices whose records take at most `bytes` each. An entry that is
-    /// larger gets a slice of its own.
+    /// Splits the entries into slices that each take at most `bytes` as a record of the write-ahead
+    /// log. An entry that is larger gets a slice of its own.
     func pieces(of bytes: Int) -> [ArraySlice<LogEntry>] {
         var pieces: [ArraySlice<LogEntry>] = []
         var start = startIndex

@@ -5,7 +5,7 @@ import Base
 ///
 ///     0  magic  8  version  12  checksum of the header  16  header's length
 ///
-/// The version is the cluster format plus one.
+/// The numbers are byte offsets. The version is the cluster format plus one.
 package struct FileHeader {
     static let bytesMinimum = 20
     private static let checksumOffset = 12
@@ -77,7 +77,7 @@ package struct FileHeader {
 }
 
 extension WriteAheadLog {
-    /// The newest format of the log's files; `first` without any.
+    /// The newest format of the log's files; `ClusterFormat.first` if there are no files.
     ///
     /// Recovery calls this before it changes anything, so that files of a newer program stay intact
     /// for that program.

@@ -1,9 +1,10 @@
 import Base
 import Settings
 
-/// One batch of records as it is stored in a segment. A crash keeps all of it or nothing.
+/// One batch of records as it is stored in a segment of the write-ahead log. A crash keeps all of
+/// it or nothing.
 ///
-/// Little-endian, at a multiple of 8:
+/// A frame begins at an offset that is a multiple of 8. Its fields are little-endian:
 ///
 ///     0  checksum  CRC-32C over (segment nonce, offset), then everything below, padding included
 ///     4  length    of the payload, never 0
@@ -14,6 +15,9 @@ import Settings
 ///    32  oldest    the oldest segment that recovery needs once this frame is durable
 ///    40  previous  XXH64 of the whole frame before
 ///    48  payload   records, then zeros to a multiple of 8
+///
+/// Segment files are reused, so they may contain old frames. These fail the checksum, because each
+/// use of a file has another nonce.
 struct Frame {
     static let headerBytes = 48
     private static let type: UInt32 = 1

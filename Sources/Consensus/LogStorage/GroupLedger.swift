@@ -1,11 +1,12 @@
 import Base
 
-/// One group's state without its entries. Each segment's header has one for every group.
+/// One replica group's Raft state without its entries. The header of each segment of the
+/// write-ahead log has one for every group.
 struct GroupSummary: Hashable, Sendable {
     /// The id of this node's replica of the group.
     var replica = ReplicaID.none
-    /// The last frame with a record of the group. Recovery uses it to tell whether the group wrote
-    /// anything into frames that are lost.
+    /// The number of the last frame (one written batch of records) with a record of the group.
+    /// Recovery uses it to tell whether the group wrote anything into frames that are lost.
     var lastFrame: UInt64 = 0
     var term = Term.zero
     var vote: NodeID?
@@ -67,7 +68,8 @@ struct RecordPlace {
 }
 
 /// What the log remembers of one group without keeping its entries: which terms they have and in
-/// which segments they lie. Both are run-length encoded.
+/// which segments they lie. Both are run-length encoded: a *run* is a stretch of entries with the
+/// same term, or in the same segment.
 ///
 /// - Runs are ordered by their first index. Each reaches to the next one, the last to `lastIndex`.
 /// - A later entry never lies in an earlier segment.
@@ -97,7 +99,7 @@ struct GroupLedger: Hashable, Sendable {
         summary.lastIndex > snapshotIndex ? segmentRuns.first?.segment : nil
     }
 
-    /// The term of the entry at `index`, or of the base; nil outside.
+    /// The term of the entry at `index`; nil outside of `baseIndex ... lastIndex`.
     func term(at index: LogIndex) -> Term? {
         guard index <= summary.lastIndex else { return nil }
         if index == summary.baseIndex { return summary.baseTerm }
@@ -127,6 +129,8 @@ struct GroupLedger: Hashable, Sendable {
         summary.lastIndex = entries[entries.count - 1].index
     }
 
+    /// Records a snapshot. With `keepsSuffix` the entries after it stay; otherwise the log is
+    /// emptied.
     mutating func install(_ snapshot: SnapshotReference, keepsSuffix: Bool) {
         summary.snapshot = snapshot
         guard keepsSuffix else {

@@ -1,7 +1,7 @@
 import Base
 
 /// Names the files that a node has stopped using but must not delete yet, because they may have the
-/// last copy of some data. The names begin with `left-`. There are two kinds:
+/// last copy of some data. The names begin with `left-`, as in "left behind". There are two kinds:
 ///
 /// - The whole log that a node has abandoned (left) because its disk was rolled back.
 /// - Segments and snapshots that cannot be replayed because of damage.
@@ -55,8 +55,8 @@ public enum LeftFiles {
 
 extension Recovery {
     /// After damage, makes the log rename its old segments to `left-…` instead of recycling them.
-    /// Entries that follow a hole or a lost snapshot cannot be replayed, but they may be the last
-    /// copy in the cluster.
+    /// Entries that follow an unreadable part of the log, or a lost snapshot, cannot be replayed,
+    /// but they may be the last copy in the cluster.
     ///
     /// Later starts find no damage, so a marker file tells them which segments to keep. The marker
     /// is added to `files` at once.
@@ -64,6 +64,7 @@ extension Recovery {
     /// - Returns: what must be carried out before `directives`.
     public mutating func keepSegmentsAfterDamage(in files: inout StoredFiles) -> [StorageDirective]
     {
+        // The last old segment. The newest one was begun by this start.
         let last = log.segments[log.segments.count - 1].sequence - 1
         guard !damage.isEmpty else {
             let marked = files.contents.keys.compactMap(LeftFiles.sequence(ofMarker:))

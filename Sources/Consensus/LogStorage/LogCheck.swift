@@ -7,18 +7,21 @@ public import Base
 /// file afterwards.
 public struct LogCheck: Sendable {
     let identity: LogIdentity
+    /// The sequence numbers of the segments to check, ascending.
     let segments: [UInt64]
-    /// The log reaches at least this far.
+    /// The log must reach at least to this frame. A frame is one written batch of records.
     let durableFrame: UInt64
+    /// The snapshots and the `marks` file (`LogMarks`).
     let others: [FileName]
 
-    /// - Parameter read: the bytes of a whole file; none if it cannot be read.
+    /// - Parameter read: returns the bytes of a whole file, or no bytes if it cannot be read.
     public func run(reading read: (FileName) -> Bytes) -> [LogDamage] {
         damageOfSegments(read) + others.compactMap { damage(of: $0, read($0)) }
     }
 
     private func damageOfSegments(_ read: (FileName) -> Bytes) -> [LogDamage] {
         var found: [LogDamage] = []
+        // The frame before which a segment must not end: the first frame of the next segment.
         var end: UInt64? = durableFrame + 1
         for sequence in segments.reversed() {
             let name = SegmentNames.segment(sequence)
@@ -59,9 +62,9 @@ extension WriteAheadLog {
     /// A check of the durable segments and of `others`, which are snapshots or the `marks` file.
     public func check(with others: [FileName]) -> LogCheck {
         // Skip the last segment if the batch in flight is creating it: its file has no name yet.
-        let isBeingBorn = flight?.beginsSegment == true
+        let isLastUnnamed = flight?.beginsSegment == true
         return LogCheck(
-            identity: identity, segments: segments.dropLast(isBeingBorn ? 1 : 0).map(\.sequence),
+            identity: identity, segments: segments.dropLast(isLastUnnamed ? 1 : 0).map(\.sequence),
             durableFrame: durableFrame, others: others)
     }
 

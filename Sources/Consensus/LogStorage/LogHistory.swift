@@ -1,18 +1,26 @@
 import Base
 
-/// The result of replaying the log at a start: the state of each group, and any damage.
+/// The result of replaying the write-ahead log when a node starts: the state of each group, and any
+/// damage.
+///
+/// The log consists of frames, each of which is one written batch of records. A *hole* is a place
+/// where frames are missing or unusable.
 struct LogHistory {
     struct Batch {
         let records: [StoredRecord]
         let payloadBytes: Int
     }
 
+    /// The groups that have lost nothing.
     private(set) var groups = SortedMap<ReplicaGroupID, RecoveredGroup>()
+    /// For each of `groups`, which terms its entries have and in which segments they lie.
     private(set) var ledgers = SortedMap<ReplicaGroupID, GroupLedger>()
+    /// The groups that may have lost a vote or an entry in a hole.
     private(set) var affected = SortedMap<ReplicaGroupID, ReplayedGroup>()
     /// Empty if the log is intact.
     private(set) var damage: [LogDamage]
-    /// The last batches, which may never have been synced.
+    /// The last batches, which may have been only in the kernel's cache. Recovery writes them again
+    /// into a new segment.
     private(set) var tail: [Batch] = []
     private var ledgersBeforeTail: SortedMap<ReplicaGroupID, GroupLedger>?
     private var replay: Replay
@@ -26,10 +34,10 @@ struct LogHistory {
             switch piece {
             case .header(let header): replay.meet(header.groups)
             case .hole(let number): replay.meet(hole: number)
-            case .frame(let frame, let home):
+            case .frame(let frame, let source):
                 let isTail = frame.sequence > durable
                 if isTail { ledgersBeforeTail = ledgersBeforeTail ?? replay.ledgers }
-                let records = apply(frame, of: home, at: isTail ? segment : home)
+                let records = apply(frame, of: source, at: isTail ? segment : source)
                 if isTail {
                     tail.append(Batch(records: records, payloadBytes: frame.payload.count))
                 }
@@ -38,29 +46,33 @@ struct LogHistory {
         finish(at: reader.newest.name)
     }
 
+    /// Replays a frame that was read from the segment `source`. `segment` is where its records will
+    /// lie from now on.
     private mutating func apply(
-        _ frame: Frame, of home: UInt64, at segment: UInt64
+        _ frame: Frame, of source: UInt64, at segment: UInt64
     ) -> [StoredRecord] {
         do throws(DecodeFailure) {
             let records = try frame.records()
             let place = RecordPlace(segment: segment, frame: frame.sequence)
             for record in records {
                 guard let objection = replay.apply(record, at: place) else { continue }
-                recordObjection(objection, frame, home)
+                recordObjection(objection, frame, source)
+                // After a hole nothing is known of the group, so the record now contradicts
+                // nothing.
                 _ = replay.apply(record, at: place)
             }
             return records
         } catch {
-            recordObjection("\(error)", frame, home)
+            recordObjection("\(error)", frame, source)
             return []
         }
     }
 
     /// Reports a frame whose checksum is right, but whose records cannot be decoded or contradict
     /// earlier ones. It counts as a hole in the log.
-    private mutating func recordObjection(_ objection: String, _ frame: Frame, _ home: UInt64) {
+    private mutating func recordObjection(_ objection: String, _ frame: Frame, _ source: UInt64) {
         damage.append(
-            LogDamage(SegmentNames.segment(home), offset: frame.offset, objection))
+            LogDamage(SegmentNames.segment(source), offset: frame.offset, objection))
         replay.meet(hole: damage.count - 1)
     }
 
@@ -81,6 +93,7 @@ struct LogHistory {
         }
     }
 
+    /// The state of each group before `tail`, for the header of the new segment.
     var summariesBeforeTail: SortedMap<ReplicaGroupID, GroupSummary> {
         var summaries = SortedMap<ReplicaGroupID, GroupSummary>()
         for (group, ledger) in ledgersBeforeTail ?? SortedMap() {

@@ -1,6 +1,7 @@
 public import Base
 
-/// The cluster and node that a log belongs to. Files of another cluster or node are refused.
+/// The cluster and node that a write-ahead log belongs to. Files of another cluster or node are
+/// refused.
 public struct LogIdentity: Hashable, Sendable {
     /// A hash of the cluster's name, see `LogIdentity.hash(ofClusterName:)`.
     public let cluster: UInt64
@@ -17,8 +18,9 @@ public struct LogIdentity: Hashable, Sendable {
 
     public static func hash(ofClusterName name: String) -> UInt64 { XXH64.hash(Bytes(name)) }
 
-    /// The seed of the checksums in one segment. With it, old frames in a recycled file fail their
-    /// check, because no two segments of a node have the same incarnation and sequence.
+    /// The seed of the checksums in one segment. Segment files are reused. With this seed, the old
+    /// records in such a file fail their check, because no two segments of a node have the same
+    /// incarnation and sequence.
     func nonce(ofSegment sequence: UInt64) -> UInt64 {
         var writer = ByteWriter(reserving: 32)
         writer.write(cluster)

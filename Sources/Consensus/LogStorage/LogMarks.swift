@@ -8,7 +8,7 @@ public import Base
 public struct LogMark: Hashable, Comparable, Sendable, CustomStringConvertible {
     /// How many logs the node has had, this one included.
     public var log: UInt32
-    /// The last durable frame.
+    /// The number of the log's last durable frame, that is, of its last synced batch of records.
     public var frame: UInt64
 
     public init(log: UInt32, frame: UInt64) {
@@ -87,15 +87,17 @@ public struct RollbackVerdict: Hashable, Sendable, ByteCodable {
 ///
 ///    20  log  24  is left  25  peers
 ///
-/// The first 20 bytes are a `FileHeader`, of format 1: programs of that time ignore the file. The
-/// peers are a count of four bytes, then for each one its node (2), its log's number (4) and frame
-/// (8), and its incarnation (8). A file of format 3 ends with the node list, after its length. In
-/// format 4, the cluster's id and the optional verdict follow.
+/// The numbers are byte offsets. The first 20 bytes are a `FileHeader`, with the oldest cluster
+/// format that can express the file. The peers are a count of four bytes, then for each one its
+/// node (2), its log's number (4) and frame (8), and its incarnation (8). A file of format 3 ends
+/// with the node list, after its length. In format 4, the cluster's id and the optional verdict
+/// follow.
 public struct LogMarks: Equatable, Sendable {
     static let magic: UInt64 = 0x0A4B_524D_4B4F_4F52  // "ROOKMRK\n"
     public static let file = FileName(made: "marks")
     private static let unfinished = FileName(made: "marks.unfinished")
 
+    /// The number of this node's log, as in `LogMark.log`.
     public var log: UInt32
     /// The node has abandoned this log and must not use it again, because the cluster went on from
     /// older copies of the other nodes' disks.
@@ -107,9 +109,9 @@ public struct LogMarks: Equatable, Sendable {
     /// A copy of the cluster id in the log's segments, so that a node still knows the id after it
     /// has abandoned its log.
     public var clusterID = ClusterID.unknown
-    /// While there is a verdict, the log must not be used, even if the witness is unreachable. If
-    /// `isLeft` is set as well, the witness belongs to an older cluster of which this node was a
-    /// member.
+    /// The finding that this node's disk was rolled back. While there is one, the log must not be
+    /// used, even if the witness is unreachable. If `isLeft` is set as well, the witness belongs to
+    /// an older cluster of which this node was a member.
     public var verdict: RollbackVerdict?
 
     public init(

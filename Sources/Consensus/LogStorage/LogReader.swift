@@ -1,14 +1,16 @@
 import Base
 import Settings
 
-/// Reads the segments of a data directory, newest first, and joins their frames into one hash
-/// chain. It distinguishes a torn tail, which is a last write that a crash interrupted, from damage
-/// of data that was synced.
+/// Reads the segments of the write-ahead log, newest first, and joins their frames into one chain.
+/// A frame is one written batch of records, and has the hash of the frame before it. It
+/// distinguishes a torn tail, which is a last write that a crash interrupted, from damage of data
+/// that was synced.
 struct LogReader {
     /// One element of the log. `pieces` has them in the order in which they were written.
     enum Piece {
         /// A segment's header, with the state of every group at this point.
         case header(SegmentHeader)
+        /// A frame, and the sequence number of its segment.
         case frame(Frame, in: UInt64)
         /// Frames are missing here. The number is the index of the cause in `damage`.
         case hole(Int)
@@ -57,6 +59,7 @@ struct LogReader {
                 files.contents[name] ?? Bytes(), of: sequence, failure: files.unreadable[name],
                 identity: identity, formats: formats)
             scans.append(scan)
+            // Each segment says which is the oldest segment that recovery still needs.
             if let claim = scan.oldest { oldest = max(oldest ?? claim, claim) }
         }
         scans.reverse()
@@ -104,11 +107,12 @@ struct LogReader {
 
     // MARK: One chain
 
+    /// Fills `pieces` from all segments. `oldest` is the first segment that must exist.
     private mutating func join(oldest: UInt64) {
         var expected = oldest
         for index in scans.indices {
             let scan = scans[index]
-            if scan.sequence > expected { joinNothing(instead: expected) }
+            if scan.sequence > expected { recordMissing(segment: expected) }
             expected = scan.sequence + 1
             joinBeginning(of: scan)
             place = (scan.name, scan.end)
@@ -122,12 +126,13 @@ struct LogReader {
         }
     }
 
-    private mutating func joinNothing(instead sequence: UInt64) {
+    private mutating func recordMissing(segment sequence: UInt64) {
         damage.append(
             LogDamage(SegmentNames.segment(sequence), offset: 0, "a segment is missing"))
         breakChain(damage.count - 1)
     }
 
+    /// Joins a segment's header, and its frames up to the first unreadable place.
     private mutating func joinBeginning(of scan: SegmentScan) {
         if let header = scan.header {
             // A start copies the frames that may not have been synced into its new segment. Drop
@@ -177,6 +182,8 @@ struct LogReader {
 
     /// Decides whether the newest segment ends in a torn tail, which is cut off, or in damage.
     private mutating func joinTail(of scan: SegmentScan) {
+        // `behindEnd` are the valid frames after the first unreadable place. `isLost` means that a
+        // frame which is known to have been durable is missing there.
         let behindEnd = scan.framesBehindEnd()
         var isLost = scan.provesDamage(behindEnd)
         if isPlanted(.damageTakenForTornTail) { isLost = false }
@@ -197,6 +204,7 @@ struct LogReader {
 
     // MARK: Holes
 
+    /// Records a hole, whose cause is the element of `damage` with this index.
     private mutating func breakChain(_ number: Int) {
         pieces.append(.hole(number))
         position = nil

@@ -4,7 +4,7 @@ public import Base
 public enum LogStorageFailure: Error, Hashable, Sendable {
     /// Bytes that were durable are not what was written.
     case damaged(segment: FileName, offset: Int, what: String)
-    /// There are snapshots, and no log at all: it was removed.
+    /// There are snapshots, but no write-ahead log at all: somebody has removed the log.
     case missingSegment(FileName)
     case otherCluster(file: FileName, found: UInt64, expected: UInt64)
     case otherNode(file: FileName, found: NodeID, expected: NodeID)
@@ -13,6 +13,7 @@ public enum LogStorageFailure: Error, Hashable, Sendable {
     case otherFormat(file: FileName, found: Int, supported: ClosedRange<ClusterFormat>)
     /// A snapshot's file is not what was written.
     case damagedSnapshot(file: FileName, what: String)
+    /// The log's settings are invalid, for the reason given.
     case settings(String)
 }
 

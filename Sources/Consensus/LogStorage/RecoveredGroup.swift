@@ -1,6 +1,6 @@
 public import Base
 
-/// One group's Raft state, as recovery has read it from the log.
+/// One group's Raft state, as recovery has read it from the write-ahead log.
 public struct RecoveredGroup: Hashable, Sendable {
     /// The replica's id; `.none` if none was ever created.
     public var replica: ReplicaID

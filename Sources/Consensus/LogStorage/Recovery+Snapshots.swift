@@ -5,12 +5,12 @@ extension Recovery {
     /// is needed if the snapshot's file is damaged or missing, because the entries after a snapshot
     /// are useless without it. No other group is affected.
     ///
-    /// To be called before anything is appended to the log.
+    /// Call this at the node's start, before anything is appended to the write-ahead log.
     ///
     /// - Parameters:
     ///   - file: the snapshot's file, which the report of the damage names.
     ///   - random: for the new replica's id.
-    /// - Returns: the new replica, as `groups` has it from now on.
+    /// - Returns: the new replica, which also replaces the old one in `groups`.
     @discardableResult
     public mutating func startOver(
         _ group: ReplicaGroupID, without file: FileName, because what: String,

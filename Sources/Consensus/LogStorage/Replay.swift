@@ -1,18 +1,20 @@
 import Base
 import Settings
 
-/// Replays the stored records, and keeps the state of each group. It continues after a hole, which
-/// is a place where frames are missing.
+/// Replays the records of the write-ahead log when a node starts, and keeps the state of each
+/// replica group. It continues after a hole, which is a place where frames (written batches of
+/// records) are missing.
 struct Replay {
     private var groups = SortedMap<ReplicaGroupID, ReplayedGroup>()
     private let settings: LogStorageSettings
-    /// The last hole, as an index into the list of damage. Nil again once a segment's header has
-    /// given the state of every group.
+    /// The last hole, as the index of its cause in `LogHistory.damage`. Nil again once a segment's
+    /// header has given the state of every group.
     private var hole: Int?
     private var isAtStart = true
 
     init(settings: LogStorageSettings) { self.settings = settings }
 
+    /// For each group, its state without the entries, and where these are stored.
     var ledgers: SortedMap<ReplicaGroupID, GroupLedger> {
         var ledgers = SortedMap<ReplicaGroupID, GroupLedger>()
         for (group, state) in groups { ledgers[group] = state.ledger }
@@ -25,16 +27,16 @@ struct Replay {
         guard isAtStart || hole != nil else { return }
         isAtStart = false
         hole = nil
-        var met = SortedMap<ReplicaGroupID, ReplayedGroup>()
+        var updated = SortedMap<ReplicaGroupID, ReplayedGroup>()
         for (group, summary) in summaries {
             var state = groups[group] ?? ReplayedGroup()
             state.meet(summary)
-            met[group] = state
+            updated[group] = state
         }
-        groups = met
+        groups = updated
     }
 
-    /// Frames are missing here.
+    /// Records a hole at this point of the log. `number` is the index of its cause.
     mutating func meet(hole number: Int) {
         isAtStart = false
         hole = number

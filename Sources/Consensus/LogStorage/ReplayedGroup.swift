@@ -2,21 +2,22 @@ import Base
 
 /// The state of one group while recovery replays its records.
 ///
-/// A hole is a place where frames of the log are missing. It may have had a vote, or entries that
-/// replaced others. So after a hole the group's state is uncertain (`isLoose`), until a segment's
-/// header repeats it.
+/// A hole is a place where frames (written batches of records) of the write-ahead log are missing.
+/// They may have contained a vote, or entries that replaced others. So after a hole the group's
+/// state is uncertain (`isUncertain`), until a segment's header repeats it.
 struct ReplayedGroup {
-    /// While the state is uncertain, this has only what the records since the hole say.
+    /// The group's term, vote, snapshot and range of entries. While the state is uncertain, this
+    /// has only what the records since the hole say.
     var ledger = GroupLedger()
     /// The entries up to the ledger's last index, without a gap. Older ones may have been removed
     /// with their segments.
     private var entries: [LogEntry] = []
     /// The greatest term of this replica in any intact record or header.
     private var greatestTerm = Term.zero
-    /// The hole to report as the cause if something is missing, as an index into the list of
-    /// damage.
+    /// The hole to report as the cause if something is missing, as an index into
+    /// `LogHistory.damage`.
     private(set) var hole: Int?
-    private var isLoose = false
+    private var isUncertain = false
     /// Whether another hole has followed, so that `entries` may be outdated.
     private var isStale = false
     /// The state before the hole.
@@ -25,6 +26,7 @@ struct ReplayedGroup {
     /// it without a gap.
     private var earlier: Known?
 
+    /// The group's log as it was at one point of the replay.
     private struct Known {
         let ledger: GroupLedger
         let entries: [LogEntry]
@@ -48,20 +50,21 @@ struct ReplayedGroup {
     /// - Parameter hole: the hole after which the group first appears; nil if there is none.
     init(hole: Int? = nil) {
         self.hole = hole
-        isLoose = hole != nil
+        isUncertain = hole != nil
     }
 
     // MARK: Certain and uncertain
 
+    /// Records a hole at this point of the log. `number` is its index in `LogHistory.damage`.
     mutating func meet(hole number: Int) {
-        guard !isLoose else {
+        guard !isUncertain else {
             isStale = true
             return
         }
         known = Known(ledger: ledger, entries: entries)
         if isWhole { earlier = known }
         hole = number
-        isLoose = true
+        isUncertain = true
         ledger = GroupLedger()
         entries = []
     }
@@ -75,8 +78,8 @@ struct ReplayedGroup {
             entries = known.entries
             if isWhole { hole = nil }
         } else {
-            let isSameCopy = known.map { $0.ledger.summary.replica == summary.replica } ?? true
-            if !isSameCopy { self = ReplayedGroup(hole: hole) }
+            let isSameReplica = known.map { $0.ledger.summary.replica == summary.replica } ?? true
+            if !isSameReplica { self = ReplayedGroup(hole: hole) }
             // Keep the entries found since the hole only if they are the end of the group's log.
             if entries.last?.index != summary.lastIndex
                 || ledger.summary.lastFrame != summary.lastFrame
@@ -87,13 +90,13 @@ struct ReplayedGroup {
         }
         greatestTerm = max(greatestTerm, summary.term)
         known = nil
-        isLoose = false
+        isUncertain = false
         isStale = false
     }
 
     /// Whether all entries after the snapshot are here.
     private var isWhole: Bool {
-        guard !isLoose else { return false }
+        guard !isUncertain else { return false }
         let summary = ledger.summary
         guard let first = entries.first else {
             return summary.lastIndex <= max(ledger.snapshotIndex, summary.baseIndex)
@@ -105,12 +108,13 @@ struct ReplayedGroup {
 
     /// - Returns: how the record contradicts earlier ones; nil if it does not.
     mutating func apply(_ record: StoredRecord, at place: RecordPlace) -> String? {
-        let objection = isLoose ? applyLoosely(record) : applyStrictly(record, in: place.segment)
+        let objection =
+            isUncertain ? applyUnchecked(record) : applyChecked(record, in: place.segment)
         ledger.summary.lastFrame = place.frame
         return objection
     }
 
-    private mutating func applyStrictly(_ record: StoredRecord, in segment: UInt64) -> String? {
+    private mutating func applyChecked(_ record: StoredRecord, in segment: UInt64) -> String? {
         switch record {
         case .entries(_, let new): return append(new, in: segment)
         case .hardState(_, let term, let vote): recordHardState(term, vote)
@@ -122,7 +126,8 @@ struct ReplayedGroup {
         return nil
     }
 
-    private mutating func applyLoosely(_ record: StoredRecord) -> String? {
+    /// Applies a record after a hole, where there is no certain state that it could contradict.
+    private mutating func applyUnchecked(_ record: StoredRecord) -> String? {
         if isStale {
             isStale = false
             entries = []

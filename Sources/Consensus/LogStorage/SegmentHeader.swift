@@ -1,21 +1,25 @@
 import Base
 
-/// The header of a segment, which is one file of the log. It names the cluster and the node, and
-/// the segment's place in the hash chain of frames. It also repeats every group's term, vote and
-/// snapshot, so that older segments are needed only for their entries.
+/// The header of a segment, which is one file of the write-ahead log. It names the cluster and the
+/// node, and the segment's place in the chain of frames. A frame is one written batch of records,
+/// and has the hash of the frame before it. It also repeats every group's term, vote and snapshot,
+/// so that older segments are needed only for their entries.
 ///
 ///     0  magic   8  version  12  checksum  16  length  20  node  24  cluster  32  incarnation
 ///    40  sequence  48  nonce  56  capacity  64  first frame  72  chain  80  oldest
 ///    88  durable  96  groups
 ///
-/// The first 20 bytes are a `FileHeader`. From format 4 on, the `ClusterID` follows the groups.
+/// The numbers are byte offsets. The first 20 bytes are a `FileHeader`. From format 4 on, the
+/// `ClusterID` follows the groups.
 struct SegmentHeader {
     static let magic: UInt64 = 0x0A4C_4157_4B4F_4F52  // "ROOKWAL\n"
     private static let bytesMinimum = 104
 
     let format: ClusterFormat
     let identity: LogIdentity
+    /// The segment's number, which is also in its name.
     let sequence: UInt64
+    /// The seed of the frames' checksums, so that old frames in a reused file are invalid.
     private(set) var nonce: UInt64
     /// Bytes of the segment's file.
     let capacity: Int
@@ -25,7 +29,8 @@ struct SegmentHeader {
     let chain: UInt64
     /// The oldest segment that recovery needs.
     let oldest: UInt64
-    /// All frames up to this one were durable before the segment got its name.
+    /// All frames up to this one were durable before the segment got its name. A segment is written
+    /// and synced under a temporary name first.
     let durable: UInt64
     let groups: SortedMap<ReplicaGroupID, GroupSummary>
     var clusterID = ClusterID.unknown
@@ -34,6 +39,7 @@ struct SegmentHeader {
     var position: ChainPosition { ChainPosition(next: firstFrame, hash: chain) }
 
     /// The incarnation field of a header, read without the checksum, so also from a damaged header.
+    /// Nil if the value is implausibly large.
     static func claimedIncarnation(in file: Bytes) -> Incarnation? {
         guard word(in: file, at: 0) == magic, let claimed = word(in: file, at: 32),
             claimed < LogLimits.numbersEnd / 2
@@ -145,7 +151,7 @@ struct SegmentHeader {
         firstFrame = place.position.next
         chain = place.position.hash
         oldest = place.oldest
-        durable = place.position.next - 1 + UInt64(place.framesBornWith)
+        durable = place.position.next - 1 + UInt64(place.initialFrames)
         self.groups = groups
     }
 
@@ -154,7 +160,7 @@ struct SegmentHeader {
         let position: ChainPosition
         let oldest: UInt64
         /// Frames that are written and synced together with the header.
-        let framesBornWith: Int
+        let initialFrames: Int
     }
 }
 

@@ -1,14 +1,14 @@
-/// The names of the log's files. Segments are `wal-` with sixteen hexadecimal digits, and the files
-/// prepared for future segments are `spare-` likewise. A damaged segment is set aside as
-/// `damaged-<n>-wal-…`.
+/// The names of the write-ahead log's files. Segments are `wal-` with sixteen hexadecimal digits,
+/// and the files prepared for future segments are `spare-` likewise. A damaged segment is set aside
+/// as `damaged-<n>-wal-…`.
 public enum SegmentNames {
     /// Whether the file is a segment or a spare one.
     public static func isLogFile(_ name: FileName) -> Bool {
         sequence(ofSegment: name) != nil || number(ofSpare: name) != nil
     }
 
-    /// Whether the file was set aside, as damaged or as one of `LeftFiles`. Recovery needs only its
-    /// name.
+    /// Whether the file was set aside, as damaged or as one of `LeftFiles`. Recovery needs only the
+    /// name of such a file, and not its bytes.
     public static func isSetAside(_ name: FileName) -> Bool {
         number(ofSetAside: name) != nil || LeftFiles.contains(name)
     }

@@ -1,12 +1,14 @@
 import Base
 
-/// The readable content of one segment: its header, and the unbroken chain of frames after it.
+/// The readable content of one segment of the write-ahead log: its header, and the unbroken chain
+/// of frames after it. A frame is one written batch of records. It has the hash of the frame
+/// before, and the number of the last frame that was durable when it was written.
 struct SegmentScan {
     let name: FileName
     let sequence: UInt64
     let file: Bytes
-    /// Nil if the header cannot be read. That is damage, because a segment gets its name only after
-    /// its header is durable.
+    /// Nil if the header cannot be read. That is damage, because a segment is written under a
+    /// temporary name, and renamed only after its header is durable.
     let header: SegmentHeader?
     /// Damage of the file as a whole: a bad header, a read error or a wrong size.
     let objection: LogDamage?
@@ -96,8 +98,9 @@ struct SegmentScan {
     }
 
     /// Searches a segment with an unreadable header for frames. Their checksums depend on the
-    /// header's nonce, so this tries the nonce of each known incarnation. Frames that were copied
-    /// here from another segment match none of them.
+    /// header's nonce, which is derived from the incarnation that wrote the segment. So this tries
+    /// the nonce of each known incarnation. Frames that were copied here from another segment match
+    /// none of them.
     mutating func searchFrames(incarnations: [Incarnation], identity: LogIdentity) {
         guard header == nil else { return }
         let claimed = SegmentHeader.claimedIncarnation(in: file)
@@ -115,8 +118,9 @@ struct SegmentScan {
         min(position.next - 1, frames.reduce(header?.durable ?? 0) { max($0, $1.durable) })
     }
 
-    /// Like `durableFrame`, but allows for a power cut that undoes the segment's renaming. Only a
-    /// frame that was appended later proves that the directory was synced.
+    /// The last frame that survives any crash. It is like `durableFrame`, but allows for a power
+    /// cut that undoes the segment's renaming. Only a frame that was appended later proves that the
+    /// directory was synced.
     var lastingFrame: UInt64 {
         guard let header, position.next - 1 <= header.durable else { return durableFrame }
         return max(header.firstFrame, 1) - 1
@@ -142,7 +146,7 @@ struct SegmentScan {
     /// damage.
     func framesBehindEnd() -> [Frame] {
         guard let header else { return [] }
-        // A segment has fewer frames than bytes.
+        // Any later frame's number is in this range, since a segment has fewer frames than bytes.
         return Frame.search(
             in: file, from: min(end, file.count), nonce: header.nonce,
             sequences: position.next..<position.next + UInt64(file.count))

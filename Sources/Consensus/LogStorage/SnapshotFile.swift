@@ -5,10 +5,11 @@ public import Base
 ///    20  group  24  cluster  32  index  40  term  48  body's length  56  body's CRC-32C
 ///    60  configuration
 ///
-/// The first 20 bytes are a `FileHeader`.
+/// The numbers are byte offsets. The first 20 bytes are a `FileHeader`.
 public struct SnapshotFile: Hashable, Sendable {
     /// The oldest format that can express the body.
     public let format: ClusterFormat
+    /// A hash of the cluster's name.
     public let cluster: UInt64
     public let group: ReplicaGroupID
     /// The last entry that the state contains.
@@ -22,7 +23,7 @@ public struct SnapshotFile: Hashable, Sendable {
 
     static let magic: UInt64 = 0x0A50_4E53_4B4F_4F52  // "ROOKSNP\n"
 
-    /// - Parameter bodyChecksum: the CRC-32C of `body`. Without it, this reads all of the body.
+    /// - Parameter bodyChecksum: the CRC-32C of `body`. If it is nil, the initializer computes it.
     public init(
         format: ClusterFormat = .first, cluster: UInt64, group: ReplicaGroupID, index: LogIndex,
         term: Term, configuration: Bytes, body: [Bytes], bodyChecksum: UInt32? = nil

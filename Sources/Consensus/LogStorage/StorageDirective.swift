@@ -9,7 +9,7 @@ public import Base
 /// it.
 ///
 /// The node survives only one failure, a lack of space on the bulk lane. It then gives up the file
-/// that was being written, and repeats all other directives.
+/// that was being written, and repeats the directives that are about other files.
 public enum StorageDirective: Hashable, Sendable {
     /// Create or truncate the file, fill it with that many zeros, and sync it.
     case create(FileName, zeroFilledBytes: Int)

@@ -2,10 +2,12 @@ public import Base
 
 /// The content of a data directory, as the input of recovery.
 public struct StoredFiles: Sendable {
-    /// The files' bytes, zeros where they cannot be read. Of segments that were set aside, and of
-    /// files that are neither the log's nor snapshots, only the names count.
+    /// The files' bytes, zeros where they cannot be read. Recovery needs the bytes only of
+    /// snapshots and of the write-ahead log's files that are in use. For other files, such as
+    /// damaged segments that were set aside, it looks only at the names.
     public var contents: SortedMap<FileName, Bytes>
-    /// The sizes of files whose bytes were not read: spare segments and history files.
+    /// The sizes of files whose bytes were not read: history files, and the spare files that wait
+    /// to become segments.
     public var unreadBytes: SortedMap<FileName, Int> = SortedMap()
     /// The files for which a read failed.
     public var unreadable: SortedMap<FileName, ReadFailure>

@@ -1,13 +1,15 @@
 import Base
 
-/// A record as it is stored in a frame. It has more fields than a `WriteAheadLogRecord`, such as
-/// the term of a compacted entry, so that replay never needs an entry whose segment has been
-/// removed.
+/// A record as it is stored in a `Frame`, which is one written batch of the write-ahead log. It has
+/// more fields than a `WriteAheadLogRecord`, such as the term of a compacted entry, so that replay
+/// never needs an entry whose segment has been removed.
 enum StoredRecord: Hashable {
     case entries(ReplicaGroupID, [LogEntry])
     case hardState(ReplicaGroupID, term: Term, vote: NodeID?)
+    /// `keepsSuffix` says whether the entries after the snapshot stay in the group's log.
     case snapshot(ReplicaGroupID, SnapshotReference, keepsSuffix: Bool)
     case compacted(ReplicaGroupID, through: LogIndex, term: Term)
+    /// The node has a new replica of the group, so earlier records of the group are void.
     case created(ReplicaGroupID, ReplicaID)
     case removed(ReplicaGroupID)
     /// Fills a frame that has no other record. Such a frame is written because its header confirms

@@ -1,7 +1,8 @@
 public import Base
 import Settings
 
-/// What recovery found, and what must be done before the node takes part.
+/// What a starting node has found in its write-ahead log, and what it must do before it takes part
+/// in the cluster.
 public struct Recovery: Sendable {
     /// A last batch that was being written when the node stopped. Recovery cuts it off.
     public struct TornTail: Hashable, Sendable {
@@ -12,9 +13,10 @@ public struct Recovery: Sendable {
     /// The log takes appends at once, but flushes only after `token` has completed.
     public internal(set) var log: WriteAheadLog
     public internal(set) var groups: SortedMap<ReplicaGroupID, RecoveredGroup>
-    /// To be carried out on the log lane, before anything else and before the node answers anyone.
+    /// To be carried out in the log's own queue of disk operations (the log lane), before anything
+    /// else and before the node answers anyone.
     public let directives: [StorageDirective]
-    /// Completes when `directives` are done.
+    /// Completes when `directives` are done. They begin a new segment, as each start does.
     public let token: StorageToken
     /// Whether there was no log.
     public let isNew: Bool
@@ -66,7 +68,7 @@ extension WriteAheadLog {
         try reader.read(stored, sequences: sequences)
         let history = LogHistory(of: reader, tailInto: newest + 1)
         guard history.damage.isEmpty else {
-            return goOn(history, reader: reader, stored, format, random: random)
+            return resumeDamaged(history, reader: reader, stored, format, random: random)
         }
         return resume(history, reader: reader, stored, format)
     }
@@ -115,7 +117,7 @@ extension WriteAheadLog {
 
     /// Continues a damaged log. All that could be saved is written into a new segment, so that no
     /// old segment is needed any more.
-    private static func goOn(
+    private static func resumeDamaged(
         _ history: LogHistory, reader: LogReader, _ stored: StoredFiles, _ format: ClusterFormat,
         random: SeededRandom
     ) -> Recovery {
@@ -169,8 +171,9 @@ extension WriteAheadLog {
             aside.append((number, SegmentNames.setAside(number, name)))
             directives.append(.rename(name, to: aside[aside.count - 1].name))
         }
-        // While there are `LeftFiles`, the other nodes have not repaired earlier damage yet, and an
-        // old damaged segment may have the last copy of some entries.
+        // Files named `left-…` (`LeftFiles`) exist until the other nodes have repaired earlier
+        // damage. Until then nothing is removed, because an old damaged segment may have the last
+        // copy of some entries.
         if !files.keys.contains(where: LeftFiles.contains) {
             directives += aside.dropLast(max(count, damaged.count)).map { .remove($0.name) }
         }
@@ -198,8 +201,9 @@ extension WriteAheadLog {
         nextSpare = 1
     }
 
-    /// Keeps the spare files of the right size, and removes the others. While space is short, it
-    /// also keeps one smaller file as `remnant`.
+    /// Keeps the spare files, which wait to become segments, if they have the right size, and
+    /// removes the others. While space is short, it also keeps one smaller file as `remnant`, which
+    /// reserves space for later starts.
     private mutating func adoptSpares(
         of stored: StoredFiles, into directives: inout [StorageDirective]
     ) {
@@ -217,9 +221,9 @@ extension WriteAheadLog {
         }
     }
 
-    /// Begins this incarnation's first segment with `tail`: the frames that were found but may
-    /// never have been synced, or that stand in damaged segments. Afterwards the whole log is
-    /// durable, whatever the kernel had kept in memory.
+    /// Begins this incarnation's first segment with `tail`: the batches that were found but may
+    /// never have been synced or, after damage, all that could be saved. Afterwards the whole log
+    /// is durable, whatever the kernel had kept in memory.
     ///
     /// - Parameters:
     ///   - groups: the groups' states before the tail. `ledgers` has those after the tail.
@@ -232,10 +236,10 @@ extension WriteAheadLog {
         for record in tail.flatMap(\.records) { raiseFormat(to: record.format) }
         let bytes = tail.reduce(0) { $0 + Frame.paddedBytes(ofPayload: $1.payloadBytes) }
         let (header, headerBytes) = nextHeader(
-            framesBornWith: tail.count, bytes: bytes, groups: groups,
+            initialFrames: tail.count, bytes: bytes, groups: groups,
             isShortOfSpace ? .scarce : .ordinary)
         let spare = takeSpare(bytes: header.capacity, into: &directives)
-        goOn(in: header)
+        enter(segment: header)
         var writer = ByteWriter(reserving: headerBytes.count + bytes)
         writer.writeRaw(headerBytes)
         for batch in tail {
@@ -243,7 +247,7 @@ extension WriteAheadLog {
         }
         offset = writer.count
         if isReserveSpent { enlargeRemnant(into: &directives) }
-        appendBirth(of: header.sequence, from: spare, bytes: writer.take(), into: &directives)
+        writeSegment(of: header.sequence, from: spare, bytes: writer.take(), into: &directives)
         directives += last
 
         let token = StorageToken(.log, number: nextToken)

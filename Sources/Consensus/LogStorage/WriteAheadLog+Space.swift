@@ -5,12 +5,18 @@ import Settings
 //
 // Spares are files that wait to become segments. They are also the reserve for a full disk: the log
 // continues in them when it cannot create a file.
+//
+// Each start of the node begins a new segment. So that a node can restart on a full disk, the log
+// may keep one smaller file, the `remnant`, whose space it frees for these segments.
+//
+// The *bulk lane* is the node's queue for slow disk operations, which must not delay the log's
+// syncs.
 extension WriteAheadLog {
     enum SegmentSize {
         /// `LogStorageSettings.segmentBytes`.
         case ordinary
-        /// Little more than the segment's first frames. Each start begins a segment, and restarts
-        /// on a full disk must not use up the reserve.
+        /// Little more than the segment's first batches (frames). Each start begins a segment, and
+        /// restarts on a full disk must not use up the reserve.
         case scarce
     }
 
@@ -20,6 +26,7 @@ extension WriteAheadLog {
 
     private var remnantBytesMaximum: Int { min(settings.segmentBytes / 2, 2 << 20) }
 
+    /// Subtracts a file that the log has created from the last measurement of free space.
     mutating func debit(_ bytes: Int) { freeBytes = max(0, freeBytes - bytes) }
 
     /// Whether the disk has too little space for a new spare. One segment's worth must stay free
@@ -42,15 +49,16 @@ extension WriteAheadLog {
         let unwritten = segments[segments.count - 1].capacity - offset
         let left = unwritten + spares.count * settings.segmentBytes
         guard isReserveInUse, left - queuedBytes < settings.segmentBytes / 4 else { return false }
-        // A start may have turned the last spare into `remnant`. That counts too, because the node
-        // must still write the entries with which it registers.
+        // A start may have turned the last spare into `remnant`. Its space counts as reserve too,
+        // because the node must still write the entries with which it registers in the coordination
+        // group.
         let margin = max(min(settings.segmentBytes / 4, 1 << 20), 4 * scarceRoomBytes)
         return (remnant?.bytes ?? 0) - queuedBytes <= margin
     }
 
     /// Frees space for a segment that must be written, by removing `remnant` and, if need be, a
-    /// spare. Whatever has filled the disk would take the rest of the freed space. So a new
-    /// `remnant` keeps enough of it for dozens of starts.
+    /// spare. The program that has filled the disk would take the rest of the freed space. So a new
+    /// `remnant` keeps enough of that space for dozens of starts.
     mutating func releaseReserve(for bytes: Int, into directives: inout [StorageDirective]) {
         var freed = 0
         if let old = remnant.take() {
@@ -111,7 +119,8 @@ extension WriteAheadLog {
     }
 
     /// Segments become free in bursts, and recycling one is cheaper than filling a new spare with
-    /// zeros. So a disk with much space keeps up to four spares more than the reserve.
+    /// zeros. So if the disk has room for 16 segments, the log keeps up to four spares more than
+    /// the reserve.
     private var surplusSparesMaximum: Int {
         settings.spareSegments > 0 && freeBytes / 16 >= settings.segmentBytes ? 4 : 0
     }
@@ -164,7 +173,9 @@ extension WriteAheadLog {
     /// messages.
     public mutating func renewFiles() { renewal = .replaceSpares }
 
-    /// The spares come first, so that the next segment begins in one without old bytes.
+    /// Takes the next step of `renewFiles`. The spares are replaced first, so that the next segment
+    /// begins in a file without old bytes. Then all segments are treated like damaged ones: the log
+    /// continues in a new segment, and gets rid of the old ones as the groups save snapshots.
     private mutating func continueRenewal(into directives: inout [StorageDirective]) {
         let newest = segments[segments.count - 1]
         guard renewal == .replaceSpares else {
@@ -190,7 +201,7 @@ extension WriteAheadLog {
     public mutating func didRunOutOfSpace(
         _ token: StorageToken, into directives: inout [StorageDirective]
     ) {
-        guard let maintenance else { unreachable("\(token) lacks space, no upkeep under way") }
+        guard let maintenance else { unreachable("\(token) lacks space, no maintenance runs") }
         invariant(
             maintenance.token == token, "\(token) lacks space, \(maintenance.token) under way")
         directives += maintenance.created.map(StorageDirective.remove)

@@ -11,9 +11,9 @@ import Settings
 /// record waits for the next batch.
 ///
 /// The log is a sequence of files, called segments, of 32 MiB by default. A batch is stored as one
-/// `Frame`. The log opens no file itself, but returns directives. Those of `flush` and of recovery
-/// belong on the log lane, and those of `maintain` on the bulk lane, so that slow work never queues
-/// in front of a sync.
+/// `Frame`. The log opens no file itself, but returns directives. The node carries them out in two
+/// queues, called lanes. Those of `flush` and of recovery belong on the log lane, and those of
+/// `maintain` on the bulk lane, so that slow work never queues in front of a sync.
 ///
 /// - At most one flush is in flight, so every batch but the last is known to be durable.
 /// - A batch is atomic: after a crash all of its records are there, or none.
@@ -47,6 +47,7 @@ public struct WriteAheadLog: Sendable {
         let token: StorageToken
         /// The last frame in it.
         let frame: UInt64
+        /// The oldest segment that recovery needs once this batch is durable.
         let oldest: UInt64
         var beginsSegment = false
     }
@@ -74,6 +75,7 @@ public struct WriteAheadLog: Sendable {
     var segmentClusterID = ClusterID.unknown
     /// The cluster, the node and the incarnation of this process.
     let identity: LogIdentity
+    /// For each group, its state without the entries, and the segments in which these lie.
     var ledgers: SortedMap<ReplicaGroupID, GroupLedger>
     /// Caches the oldest segment that any group needs, which is `.max` if no group needs one. Nil
     /// if the next batch must compute it again. Without the cache, each batch would visit all
@@ -85,13 +87,14 @@ public struct WriteAheadLog: Sendable {
     private var nonce: UInt64 = 0
     /// Where the next frame goes in the last segment.
     var offset: Int
+    /// The sequence number of the next frame, and the hash of the last one.
     var position: ChainPosition
     /// The last frame that is known to be durable.
     public internal(set) var durableFrame: UInt64
     /// Stands in for `lastingFrame` until the directives of the recovery are done.
     var lastingFrameAtStart: UInt64?
     /// The last frame whose durability a later frame or a header records. Damage up to there cannot
-    /// be mistaken for a torn tail.
+    /// be mistaken for a write that a crash has interrupted.
     var confirmedFrame: UInt64
     /// Whether the current segment got a frame that no directive has synced.
     var hasUnsyncedFrame = false
@@ -101,13 +104,16 @@ public struct WriteAheadLog: Sendable {
     var damagedThrough: UInt64 = 0
     /// Segments up to this one may contain purged texts, so they are removed instead of recycled.
     var discardedThrough: UInt64 = 0
-    /// Segments up to this one become `LeftFiles` when the log no longer needs them; 0 for none.
+    /// After damage, old segments may have the last copy of some entries. So the segments up to
+    /// this one are renamed to `LeftFiles` and kept when the log no longer needs them; 0 for none.
     public var keptThrough: UInt64 = 0
     var renewal: Renewal?
+    /// The batch that is being written; nil if there is none.
     var flight: Flight?
     var queue: [QueuedBatch] = []
     var nextToken: UInt64
 
+    /// Files that wait to become segments. They are also the reserve for a full disk.
     var spares: [FileName]
     /// A small file that reserves space on a full disk. It is given up for the small segments that
     /// restarts begin.
@@ -261,7 +267,7 @@ public struct WriteAheadLog: Sendable {
             durableToken = token
             released = max(released, flight.oldest)
         case .maintenance:
-            guard let maintenance else { unreachable("\(token) completed, no upkeep under way") }
+            guard let maintenance else { unreachable("\(token) completed, no maintenance runs") }
             invariant(
                 maintenance.token == token, "\(token) completed, \(maintenance.token) under way")
             spares += maintenance.recycled + maintenance.created
@@ -342,9 +348,9 @@ public struct WriteAheadLog: Sendable {
         let isHeaderNew = segmentFormat != format || segmentClusterID != clusterID
         let isScarce = isReserveInUse && (spares.isEmpty || isHeaderNew)
         let (header, headerBytes) = nextHeader(
-            framesBornWith: 1, bytes: bytes, groups: summaries, isScarce ? .scarce : .ordinary)
+            initialFrames: 1, bytes: bytes, groups: summaries, isScarce ? .scarce : .ordinary)
         let spare = takeSpare(bytes: header.capacity, into: &directives)
-        goOn(in: header)
+        enter(segment: header)
         var writer = ByteWriter(reserving: headerBytes.count + bytes)
         writer.writeRaw(headerBytes)
         let oldest = writeBatch(batch.records, at: headerBytes.count, into: &writer)
@@ -352,13 +358,13 @@ public struct WriteAheadLog: Sendable {
         // before the segment gets its name.
         confirmedFrame = position.next - 1
         offset = writer.count
-        appendBirth(of: header.sequence, from: spare, bytes: writer.take(), into: &directives)
+        writeSegment(of: header.sequence, from: spare, bytes: writer.take(), into: &directives)
         return oldest
     }
 
     /// Writes and syncs a new segment under its spare name, and then renames it. So a file with a
     /// segment's name always has a durable header.
-    func appendBirth(
+    func writeSegment(
         of sequence: UInt64, from spare: FileName, bytes: Bytes,
         into directives: inout [StorageDirective]
     ) {
@@ -380,12 +386,12 @@ public struct WriteAheadLog: Sendable {
     ///
     /// - Parameter bytes: the size of those frames.
     func nextHeader(
-        framesBornWith frames: Int, bytes: Int, groups: SortedMap<ReplicaGroupID, GroupSummary>,
+        initialFrames frames: Int, bytes: Int, groups: SortedMap<ReplicaGroupID, GroupSummary>,
         _ size: SegmentSize
     ) -> (header: SegmentHeader, bytes: Bytes) {
         let sequence = (segments.last?.sequence ?? 0) + 1
         let place = SegmentHeader.Place(
-            position: position, oldest: oldestNeeded(orElse: sequence), framesBornWith: frames)
+            position: position, oldest: oldestNeeded(orElse: sequence), initialFrames: frames)
         let room = size == .scarce ? scarceRoomBytes : 0
         var capacity = size == .scarce ? 0 : settings.segmentBytes
         while true {
@@ -409,7 +415,8 @@ public struct WriteAheadLog: Sendable {
         return summaries
     }
 
-    mutating func goOn(in header: SegmentHeader) {
+    /// Makes the segment with this header the one to which the log writes.
+    mutating func enter(segment header: SegmentHeader) {
         segments.append(Segment(sequence: header.sequence, capacity: header.capacity))
         nonce = header.nonce
         (segmentFormat, segmentClusterID) = (header.format, header.clusterID)

@@ -5,7 +5,8 @@ public enum WriteAheadLogRecord: Hashable, Sendable {
     /// Consecutive entries. If the log has an entry at the first index already, they replace that
     /// entry and all later ones.
     ///
-    /// - Precondition: not empty, above the group's snapshot, no gap.
+    /// - Precondition: there is at least one entry. The first one comes after the group's snapshot,
+    ///   and leaves no gap in the group's log.
     case entries(ReplicaGroupID, [LogEntry])
     /// The group's term, and whom this node voted for in it.
     case hardState(ReplicaGroupID, term: Term, vote: NodeID?)
