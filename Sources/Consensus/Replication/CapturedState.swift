@@ -1,8 +1,10 @@
 public import Base
 
-/// A copy-on-write view of a replica's state at one log index, for a backup. A worker encodes it.
+/// A copy-on-write view of a replica's state at one log index, for a backup. A worker thread
+/// encodes it.
 public struct CapturedState: MachineSnapshot {
     public let index: LogIndex
+    /// The state's last history flush. The backup needs the history files up to there.
     public let flush: HistoryFlush
     private let time: WallTime
     private let rules: MachineRules
@@ -53,7 +55,7 @@ public struct StateImage: Sendable {
         self.init(time: body.time, rules: rules, machine: body.machine)
     }
 
-    /// What a snapshot file keeps as its body.
+    /// The state as the body of a snapshot file (`SnapshotBody`).
     public var body: [Bytes] {
         var writer = ByteWriter()
         SnapshotBody.begin(time, rules, into: &writer)

@@ -27,7 +27,7 @@ public enum CommandEnvelope {
         }
     }
 
-    /// - Throws: if it is too short for the time.
+    /// - Throws: if the payload is shorter than the 8 bytes of the time.
     @inline(__always) public static func unwrap(
         _ payload: Bytes
     ) throws(DecodeFailure) -> (time: WallTime, command: Bytes) {

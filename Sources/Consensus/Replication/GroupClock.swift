@@ -1,7 +1,8 @@
 public import Base
 
-/// The time according to the wall clocks of a group's voters, as far as its leader knows them. If
-/// it knows fewer than three of them, it uses the clocks of all nodes (see `PeerClocks`).
+/// The time according to the wall clocks of a group's voters, as far as the group's leader knows
+/// them. If the leader knows fewer than three of these clocks, it uses the clocks of all nodes (see
+/// `PeerClocks`).
 ///
 /// The leader stamps each command with a time, the log time, which normally never decreases. But if
 /// most clocks were weeks ahead and are then corrected, log time would stand still for weeks. So

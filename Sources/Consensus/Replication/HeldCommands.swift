@@ -1,16 +1,18 @@
 import Base
 
-/// Commands that the leader cannot propose yet. Each waits for a lookup, which is a worker's read
-/// of the history files, or for an earlier command of its chat.
+/// Commands that the leader cannot propose yet. Each waits for a lookup, or for an earlier command
+/// of its chat. In a lookup, a worker thread reads old entries that the command depends on from the
+/// history files, such as the message that it edits.
 ///
 /// After an overload, thousands of retried messages need a lookup. If the end of each lookup
-/// scanned all held commands, a long backlog would shrink ever more slowly. So it visits only the
-/// commands of its own chat.
+/// scanned all held commands, a long backlog would shrink ever more slowly. So the end of a lookup
+/// visits only the commands of its own chat.
 ///
 /// Invariant: the first command of each chat waits for its lookup, or the chat is in `freedChats`.
 struct HeldCommands: Sendable {
     enum Lookup: Sendable {
         case unneeded
+        /// `flush` is the number of the group's last history flush when the lookup began.
         case running(flush: UInt64)
         /// The command with the lookup's result added. The result is valid until the next history
         /// flush.
@@ -23,6 +25,8 @@ struct HeldCommands: Sendable {
         let request: QueuedRequest
         let chat: ChatID?
         var lookup = Lookup.unneeded
+        /// How many lookups were begun for this command. A history flush makes it repeat its
+        /// lookup.
         var lookupsCount = 0
     }
 
@@ -38,7 +42,8 @@ struct HeldCommands: Sendable {
     var count: Int { commands.count }
     /// Whether a lookup has ended since the last `takeFreed`.
     var hasNews: Bool { !freedChats.isEmpty || !freedCommands.isEmpty }
-    /// After a failed lookup, this stays false until `takeFreed` is called, even without commands.
+    /// Whether nothing is held, and no ended lookup is left to handle. So after a failed lookup,
+    /// this stays false until `takeFreed` is called, even without commands.
     var isEmpty: Bool { commands.isEmpty && !hasNews }
 
     func holds(_ chat: ChatID?) -> Bool { chat.map(queues.contains) ?? false }

@@ -1,15 +1,17 @@
 public import Base
 
 extension MachineRules {
-    /// The retention to use when these wanted rules replace the rules in a group's log.
+    /// The retention to use when these rules, which the cluster's tables ask for, replace the rules
+    /// in a group's log (`logged`).
     ///
     /// A recovery of the coordination group can lose a change of the retention that this group has
     /// logged already. Going back to a shorter retention would then destroy messages that the
     /// operator wanted to keep. So the longer retention wins if a change may have been lost.
     ///
-    /// The revision shows that. A recovery adds more than 2^32 to it, but leaves its lowest 16
-    /// bits, which go on counting changes. A change may be lost if the logged rules have counted at
-    /// least as many as these.
+    /// The settings' `revision`, which grows with each change, shows whether that is possible. A
+    /// recovery adds more than 2^32 to the revision, but leaves its lowest 16 bits, which go on
+    /// counting changes. So a change may be lost if there was a recovery, and `logged` has counted
+    /// at least as many changes as these rules.
     public func retentionSeconds(after logged: MachineRules) -> Int {
         let (wanted, present): (Int, Int) = (
             limits.retentionSeconds, logged.limits.retentionSeconds

@@ -10,10 +10,12 @@ struct PendingProposals: Sendable {
         var index: LogIndex
         var term: Term
         var requester: Requester
+        /// False if the requester wants a reply only when the command fails.
         var needsReply = true
     }
 
     private var items: [Pending] = []
+    /// The elements before this index are removed. They are dropped in batches, which is cheaper.
     private var head = 0
 
     mutating func append(_ pending: Pending) { items.append(pending) }

@@ -3,8 +3,10 @@ import Base
 /// Queries that wait for a linearizable read: first for a quorum to confirm that this node leads,
 /// then for the state machine to apply the index that was committed by then.
 struct PendingReads: Sendable {
-    /// The queries of one iteration of the event loop share one confirmation.
+    /// The queries that wait for the quorum. Those of one iteration of the event loop form a batch,
+    /// which shares one confirmation.
     private var batches: SortedMap<RequestID, [QueuedRequest]> = SortedMap()
+    /// The confirmed batches, each with the log index that must be applied before it is answered.
     private var confirmed: [(index: LogIndex, queries: [QueuedRequest])] = []
     private var lastBatch: UInt64 = 0
 
@@ -53,5 +55,6 @@ struct PendingReads: Sendable {
 struct QueuedRequest: Sendable {
     var requester: Requester
     var payload: Bytes
+    /// False if the requester wants a reply only when its command fails.
     var needsReply = true
 }

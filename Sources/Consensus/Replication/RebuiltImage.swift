@@ -1,8 +1,8 @@
 public import Base
 import Raft
 
-/// The first state of a group that is rebuilt, from a backup or empty, because it has lost every
-/// replica. It has one voter.
+/// The first state of a replica group that has lost every replica, and is therefore rebuilt from a
+/// backup or as an empty group. The rebuilt group begins with one voter.
 public struct RebuiltImage: Sendable {
     public typealias Outcome = Result<RebuiltImage, RebuildFailure>
 
@@ -10,13 +10,16 @@ public struct RebuiltImage: Sendable {
     /// The era of the state's last timeline. An era counts the group's recoveries, so the rebuilt
     /// group must continue in a later one.
     public let era: Era
+    /// The state's last history flush. The replica needs the history files up to there.
     public let flush: HistoryFlush
+    /// The attachment parts that the state needs on the disk.
     public let parts: [AttachmentPart]
+    /// The groups from which this one was split; nil if there are none.
     public let descent: Descent?
 
     /// The image for a replica whose first term is in `era`, so that it can never lead in an older
-    /// era. The snapshot keeps a term of the first era. So the next timeline counts all of the
-    /// snapshot as history from before the loss.
+    /// era. The snapshot itself keeps a term of the first era. A new timeline begins after the last
+    /// entry of an earlier era, so all of the snapshot then counts as history from before the loss.
     public func image(in era: Era) -> SuccessorImage {
         SuccessorImage(material: image.material, restored: image.restored, term: Term(firstOf: era))
     }
@@ -40,7 +43,7 @@ public enum RebuildFailure: Error, Hashable, Sendable, CustomStringConvertible {
     }
 }
 
-/// Makes a `RebuiltImage.Outcome` on a worker.
+/// Makes a `RebuiltImage.Outcome` on a worker thread.
 public struct RebuiltImageMaking<Machine: ReplicatedMachine>: MachineRestoration {
     public enum Source: Sendable {
         /// The bytes of a `CapturedState`.
@@ -49,6 +52,7 @@ public struct RebuiltImageMaking<Machine: ReplicatedMachine>: MachineRestoration
         case empty(Machine, Descent?)
     }
 
+    /// The group and its partitions.
     private let share: GroupShare
     private let source: Source
     private let wanted: MachineRules
@@ -88,6 +92,9 @@ public struct RebuiltImageMaking<Machine: ReplicatedMachine>: MachineRestoration
             } catch {
                 throw .undecodable(error)
             }
+            // The backup must be of this group: not ended by a split, and with the same partitions.
+            // For a group without ancestors, these follow from the number of message groups with
+            // which the cluster began (`shardsCount`, 0 if unknown).
             guard state.rules.end == nil, state.rules.descent?.share ?? share == share,
                 state.rules.descent != nil
                     || [0, rules.shardsCount].contains(state.rules.shardsCount)

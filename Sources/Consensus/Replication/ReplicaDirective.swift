@@ -4,16 +4,17 @@ public import Base
 
 /// What a replica wants done, in array order.
 ///
-/// A worker is a thread beside that of the node's event loop. Large cases and those with
-/// existentials are indirect, so that the frequent ones move cheaply.
+/// A worker is a thread beside that of the node's event loop. *Runs* are history files. Each
+/// "report with" names a `ReplicaEvent`. Large cases and those with existentials are `indirect`, so
+/// that the frequent ones are cheap to move.
 public enum ReplicaDirective: Sendable {
     /// For the node's write-ahead log.
     case record(WriteAheadLogRecord)
-    /// Report with `recordsDidPersist` once everything recorded so far is durable.
+    /// Report with `recordsPersisted` once everything recorded so far is durable.
     case awaitDurability(AwaitedRecords)
     /// A `ReplicaEnvelope` with a Raft message; may be lost.
     case send(Bytes, to: RaftMember)
-    /// Ask the node's rate limiter for permission to send so many bytes of a snapshot. Report it
+    /// Ask the node's rate limiter for permission to send this many bytes of a snapshot. Report it
     /// with `pieceAllowed`.
     case wantPiece(bytes: Int, to: RaftMember)
     /// Send a piece of a snapshot. Pieces arrive in order, unless the link breaks.
@@ -27,8 +28,7 @@ public enum ReplicaDirective: Sendable {
     indirect case lookUp(RequestID, any HistoryReading)
     /// Write the history file of a flush; report with `historyFlushWritten`.
     indirect case flushHistory(any PendingFlush)
-    /// The durable snapshot now includes this flush, so a restart will keep what the history files
-    /// (runs) hold up to it. The files themselves need not stay: from now on they may be merged.
+    /// The durable snapshot now includes this flush, so the history files up to it may be merged.
     /// Later files may not, because a restart trusts files only as far as its snapshot reaches.
     case keepRuns(through: HistoryFlush)
     /// A received snapshot needs the history files up to this flush; report with `runsArrived` or
@@ -52,8 +52,7 @@ public enum ReplicaDirective: Sendable {
     indirect case observeSnapshotFailure(from: RaftMember, DecodeFailure)
     /// Log time was ahead of the voters' clocks and has been set back.
     case observeCorrectedTime(from: WallTime, to: WallTime)
-    /// The entry changes the rules to some that this program does not know. The replica has
-    /// stopped.
+    /// The entry at this index sets rules that this program does not know. The replica has stopped.
     indirect case observeUnknownRules(at: LogIndex, DecodeFailure)
 }
 
@@ -70,7 +69,7 @@ public enum AwaitedRecords: Hashable, Sendable {
 /// Identifies a waiting request: its number on the node that made it.
 public struct Requester: Hashable, Sendable {
     public var node: NodeID
-    /// See `RoutedRequest.isDeferrable`.
+    /// Whether the request may wait briefly, to share a batch with later ones.
     public var isDeferrable: Bool
     public var request: RequestID
 
@@ -105,7 +104,8 @@ public struct SnapshotMaterial: Hashable, Sendable {
     /// The oldest format that can express the body.
     public var format: ClusterFormat { SnapshotBody.format(of: body) }
 
-    /// Without `bodyChecksum` this reads all of the body, which only a worker may do.
+    /// Without `bodyChecksum` this computes the checksum of the whole body. That is slow, so only a
+    /// worker may do it.
     public init(
         group: ReplicaGroupID, position: SnapshotPosition, origin: Origin,
         configuration: RaftConfiguration, body: Bytes, bodyChecksum: UInt32? = nil

@@ -31,6 +31,7 @@ public struct ReplicaEnvelope<Content: ByteCodable>: ByteCodable {
 }
 
 extension ReplicaEnvelope<RaftMessage> {
+    /// Messages of up to 1 KiB share the memory of `arena`, which saves an allocation for each.
     static func encode(
         _ message: RaftMessage, from sender: ReplicaID, to receiver: ReplicaID,
         in arena: inout ByteArena

@@ -11,8 +11,8 @@ public enum ReplicaEvent: Sendable {
     /// The rate limiter lets the next piece of the snapshot go to this follower.
     case pieceAllowed(to: RaftMember)
     case timeAdvanced
-    /// An iteration of the node's event loop has ended. Deferrable requests may wait for up to
-    /// `deferral`, which is positive, to share a batch with later ones.
+    /// An iteration of the node's event loop has ended. Requests that are marked as deferrable may
+    /// wait for up to `deferral`, to share a batch with later ones. `deferral` must be positive.
     case turnEnded(clock: GroupClock, deferral: Duration)
     case recordsPersisted(AwaitedRecords)
     case snapshotEncoded(Bytes, SnapshotPurpose)
@@ -25,14 +25,21 @@ public enum ReplicaEvent: Sendable {
     case arrivalDropped(SnapshotPosition)
     /// The file of the replica's snapshot is damaged.
     case snapshotDamaged
-    /// The result of a `lookUp`; if `isRefusal`, the reply to its command.
+    /// A worker has read what a command needs from the history files (the directive `lookUp`). The
+    /// bytes are the command with that result added or, if `isRefusal`, the reply that refuses it.
     case lookedUp(RequestID, Bytes, isRefusal: Bool)
+    /// The flush's history file is durable. `rows` is the packed state of each chat without the
+    /// flushed entries, for the state machine.
     case historyFlushWritten(HistoryFlush, rows: any Sendable)
+    /// The history files (runs) that a received snapshot needs are on the disk.
     case runsArrived(through: HistoryFlush)
-    /// The history files that the received snapshot needs have been merged with later ones.
+    /// The history files that the received snapshot needs have been merged with later ones on the
+    /// other replicas. So this replica needs a newer snapshot.
     case runsOutdated
     case peerUnreachable(NodeID)
+    /// The node's port refuses connections, so its process is probably gone.
     case peerRefused(NodeID)
+    /// The connection for large transfers to this node, such as snapshots, has broken.
     case bulkLinkLost(NodeID)
     /// The write-ahead log needs a snapshot of this replica, so that it can recycle old segments.
     case snapshotWanted
@@ -50,7 +57,8 @@ public enum ReplicaEvent: Sendable {
     case rulesWanted(MachineRules)
     /// The cluster's tables say that the group, which has these partitions, shall end in a split.
     case endWanted(GroupShare, successors: [GroupShare], clock: GroupClock)
-    /// This replica was just made by a split, from the state of the parent group.
+    /// This replica was just made by a split, from the state of the parent group. If `campaigns`,
+    /// it asks for votes at once.
     case succeeded(campaigns: Bool)
     /// The cluster no longer has the group.
     case retired

@@ -3,6 +3,8 @@ import Raft
 public import Base
 import Settings
 
+/// Connects Raft to the state machine: handles Raft's directives, applies committed entries, and
+/// answers the commands and queries that wait for them.
 extension ReplicaInstance {
     /// Carries out Raft's directives, or translates them into directives of this module.
     mutating func translate(at now: Instant, into directives: inout [ReplicaDirective]) {
@@ -28,9 +30,9 @@ extension ReplicaInstance {
         switch directive {
         case .persist(let write): record(write, into: &directives)
         case .send(let message, let member):
-            let letter = ReplicaEnvelope.encode(
+            let envelope = ReplicaEnvelope.encode(
                 message, from: raft.identity.replica, to: member.replica, in: &arena)
-            directives.append(.send(letter, to: member))
+            directives.append(.send(envelope, to: member))
         case .apply(let entries): apply(entries, into: &directives)
         case .readReady(let batches, let index): reads.confirm(batches, at: index)
         case .readRefused(let batches): refuse(batches, into: &directives)
@@ -84,8 +86,8 @@ extension ReplicaInstance {
         }
     }
 
-    /// The index, time and rules for `apply`. Making it copies the rules, so the entries of a batch
-    /// share one until the rules change.
+    /// The index, time and rules that the state machine gets with a command. Making this value
+    /// copies the rules, so the entries of a batch share one value until the rules change.
     private mutating func presentPosition() -> AppliedPosition {
         // The getter of `rules` copies the whole replica.
         var inForce = loggedRules ?? rules
@@ -93,8 +95,8 @@ extension ReplicaInstance {
         return AppliedPosition(index: applied, time: logTime, rules: inForce)
     }
 
-    /// The result of all commands after the group has ended in a split; nil before. Mutating, so
-    /// that the replica is not copied.
+    /// The result that every command gets once the group has ended in a split; nil before that. It
+    /// is `mutating` only so that the compiler does not copy the replica.
     private mutating func resultOfEnd() -> RequestResult? {
         loggedRules?.end.map { .ended(successors: $0.successors) }
     }
@@ -110,6 +112,7 @@ extension ReplicaInstance {
             unreachable("\(group) \(index) holds a command that no leader wrote: \(error)")
         }
         logTime = max(logTime, time)
+        // Until the log has rules, commands follow the limits in the node's configuration file.
         if case nil = loggedRules { hasFollowedFile = true }
         (position.index, position.time) = (index, logTime)
         if isPlanted(.appliedTwiceAfterRestart), !hasRepeatedCommand {
@@ -129,14 +132,14 @@ extension ReplicaInstance {
         }
     }
 
-    /// Takes what the state machine has recorded while it served queries. `take` must not change
-    /// replicated state.
+    /// Lets `take` remove local results that the state machine has collected while it served
+    /// queries, such as unread counts for app icons. `take` must not change replicated state.
     public mutating func takeFromMachine<Taken>(_ take: (inout Machine) -> Taken) -> Taken {
         take(&machine)
     }
 
-    /// Shows the state machine the answer that a worker has made for the directive `read`, so that
-    /// it can cache it.
+    /// Passes the state machine an answer that a worker thread has read from the history files (the
+    /// directive `read`), so that the state machine can cache the answer.
     public mutating func keep(_ answer: Bytes, of reading: any HistoryReading) {
         machine.keep(answer, of: reading)
     }
@@ -163,6 +166,8 @@ extension ReplicaInstance {
     ) {
         switch observation {
         case .becameLeader:
+            // Continue log time from the newest entry. An entry of an earlier leader may be a flush
+            // that is not applied yet, so hold commands back until the present end of the log.
             stamped = lastTimeInLog()
             (flushes.barrier, flushes.proposedEnd, hasWantedRules) = (raft.lastIndex, .zero, false)
         case .becameFollower:

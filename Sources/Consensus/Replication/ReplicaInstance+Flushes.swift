@@ -19,8 +19,8 @@ struct FlushState: Sendable {
     /// A leader proposes no command before it has applied this index, because the entry there may
     /// be a flush or the group's end.
     var barrier = LogIndex.zero
-    /// The index at which this leader has proposed the group's end. In a group without history,
-    /// commands wait for this instead of `barrier`.
+    /// The index at which this leader has proposed the group's end. In a group that stores no chat
+    /// history, such as a membership group, commands wait for this instead of `barrier`.
     var proposedEnd = LogIndex.zero
     /// The indexes of the last few snapshots since the group's first flush, the oldest first.
     var recentSnapshots: [LogIndex] = []
@@ -35,9 +35,12 @@ extension ReplicaInstance {
     /// Applied flushes whose files are not written yet. Each holds its entries in memory.
     public var unwrittenFlushesCount: Int { flushes.unwritten.count }
 
+    /// Whether so many flushes wait for the disk that the replica must take no more commands, to
+    /// bound its memory.
     var isBackedUp: Bool { flushes.unwritten.count >= 3 }
 
-    /// The other replicas from which this one can fetch history files.
+    /// The other replicas from which this one can fetch history files (runs). While a received
+    /// snapshot waits for its files, these are its sender and the replicas in its configuration.
     public var runSources: [RaftMember] {
         let arrival = snapshots.stalled?.arrival
         let members = arrival?.restored?.configuration.members ?? raft.configuration.members
@@ -59,6 +62,8 @@ extension ReplicaInstance {
             !awaitsServedRules
         else { return }
         let time = stamped
+        // The stamp is the flush's random id. It tells this flush from one with the same number in
+        // another history, such as the one before a restore.
         let words = [term.rawValue, raft.lastIndex.rawValue, UInt64(bitPattern: time.milliseconds)]
         let stamp = words.reduce(raft.identity.replica.rawValue) { XXH64.hash($1, seed: $0) }
         let payload = CommandEnvelope.wrap(machine.flushCommand(stamp: stamp), at: time)
@@ -82,7 +87,9 @@ extension ReplicaInstance {
     }
 
     /// The flush's history file is durable. If a snapshot is due, it is taken of the state at the
-    /// flush, which has no entries and so is the smallest.
+    /// flush, which has no entries in memory and so is the smallest.
+    ///
+    /// - Parameter rows: the packed state of each chat without the flushed entries.
     mutating func historyFlushWritten(
         _ flush: HistoryFlush, rows: any Sendable, into directives: inout [ReplicaDirective]
     ) {
@@ -96,6 +103,7 @@ extension ReplicaInstance {
         if let pendingFlush = machine.pendingFlush {
             directives.append(.flushHistory(pendingFlush))
         }
+        // A snapshot is due if the log since the last one is larger than the new one would be.
         let isDue = snapshots.bytesSince > adopted.rowBytes
         if adopted.wantsSnapshot || isDue && isReplaying { snapshots.isWanted = true }
         if snapshots.isWanted || isDue, canKeepSnapshot(at: written.position.index) {
@@ -108,7 +116,8 @@ extension ReplicaInstance {
         keepSnapshotIfDue(into: &directives)
     }
 
-    /// How far the log may be cut after a snapshot at `index`, at most to `usual`.
+    /// The index up to which the log may be compacted after a snapshot at `index`. It is at most
+    /// `usual`, which is the index without regard to followers.
     ///
     /// Flushes make snapshots frequent. A follower that is a moment behind, or that installs an
     /// earlier snapshot, would need a new snapshot each time. So the leader keeps the entries that

@@ -17,7 +17,7 @@ extension ReplicaInstance {
     private static var lookupsMaximum: Int { 4 }
 
     /// Starts the lookups that the commands need. Afterwards `queued` has only the commands that
-    /// may be proposed now, those that were held first.
+    /// may be proposed now. Commands that were held come before new ones.
     mutating func passLookups(
         _ queued: inout [QueuedRequest], at time: WallTime,
         into directives: inout [ReplicaDirective]
@@ -70,7 +70,8 @@ extension ReplicaInstance {
         }
     }
 
-    /// Begins the lookup that the command needs now. Returns false if it has had too many.
+    /// Begins the lookup that the command needs now. Returns false if the command has had too many
+    /// lookups.
     private mutating func lookUp(
         for command: inout HeldCommands.Command, at time: WallTime,
         into directives: inout [ReplicaDirective]
@@ -92,7 +93,8 @@ extension ReplicaInstance {
         return true
     }
 
-    /// - Parameter isRefusal: `bytes` are the reply instead of the command.
+    /// A worker has finished a lookup. `bytes` are the command with the result added or, if
+    /// `isRefusal`, the reply that refuses the command.
     mutating func lookupEnded(
         _ lookup: RequestID, with bytes: Bytes, isRefusal: Bool,
         into directives: inout [ReplicaDirective]
@@ -101,7 +103,7 @@ extension ReplicaInstance {
         directives.append(.reply(failed.request.requester, .done(bytes)))
     }
 
-    /// This replica no longer leads.
+    /// Refuses all held commands, because this replica no longer leads.
     mutating func refuseHeld(into directives: inout [ReplicaDirective]) {
         for command in held.takeAll() {
             directives.append(.reply(command.request.requester, .notLeader(leader: leader)))

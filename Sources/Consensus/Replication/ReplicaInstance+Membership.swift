@@ -1,7 +1,8 @@
 public import Base
 public import Raft
 
-/// Changes of the group's configuration and leader.
+/// Passes changes of the group's configuration and leader on to Raft; `RaftInstance` documents each
+/// method. `translate` then handles the directives that Raft has returned.
 extension ReplicaInstance {
     public mutating func change(
         _ change: ConfigurationChange, unableToStore: [NodeID] = [], at now: Instant,
@@ -27,7 +28,8 @@ extension ReplicaInstance {
 
     public mutating func setDelays(_ delays: RaftDelays) { raft.setDelays(delays) }
 
-    /// The replica is about to be removed: the outcome of waiting requests is unknown.
+    /// Answers all waiting requests, because the replica has stopped or is about to be removed.
+    /// Commands that are already in the log get `unknown`, and all others `notLeader`.
     public mutating func abandon(into directives: inout [ReplicaDirective]) {
         while let waiting = pending.removeFirst() {
             directives.append(.reply(waiting.requester, .unknown))

@@ -160,7 +160,8 @@ extension ReplicaInstance {
         let known = max(applied, raft.firstIndex.previous)
         var last = raft.lastIndex
         while last > known {
-            // Nearly always, the last entry or the one before it has a time.
+            // Search backwards, 16 entries at a time. Nearly always, the last entry or the one
+            // before it has a time.
             let first = max(known.next, LogIndex(last.rawValue - min(last.rawValue, 15)))
             for entry in raft.entries(from: first, through: last).reversed() {
                 do throws(DecodeFailure) {

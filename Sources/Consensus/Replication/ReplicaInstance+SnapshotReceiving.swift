@@ -4,6 +4,14 @@ import Base
 import Settings
 
 /// A follower receives a snapshot in pieces, and replaces its state with it.
+///
+/// The snapshot that is being received is the `arrival`. It goes through these steps:
+///
+/// - Its pieces are collected. Each answer tells the sender at which offset to continue.
+/// - A worker thread decodes (restores) it.
+/// - It waits, as `stalled`, until the node has fetched the history files (runs) that it needs.
+/// - It is saved as a file, and recorded in the write-ahead log.
+/// - When that record is durable, it replaces the state.
 extension ReplicaInstance {
     /// The buffer for a snapshot is reserved in full, because growing would copy it. The size comes
     /// from a peer, so the reservation has this limit: four times the size at which a group splits
@@ -27,7 +35,7 @@ extension ReplicaInstance {
             return
         }
         guard piece.isIntact else {
-            return answer(piece, .goOn, next: has(piece), to: sender, into: &directives)
+            return answer(piece, .goOn, next: heldBytes(of: piece), to: sender, into: &directives)
         }
         if piece.offset == 0, snapshots.arrival?.isOf(piece) != true {
             snapshots.dropArrival(into: &directives)
@@ -36,10 +44,11 @@ extension ReplicaInstance {
                 from: sender, position: piece.position, totalBytes: piece.totalBytes,
                 checksum: piece.checksum, received: ByteWriter(reserving: capacity), lastPiece: now)
         }
-        guard piece.offset == has(piece), var arrival = snapshots.arrival, arrival.isOf(piece)
+        guard piece.offset == heldBytes(of: piece), var arrival = snapshots.arrival,
+            arrival.isOf(piece)
         else {
             // Tell the sender at which offset to continue.
-            return answer(piece, .goOn, next: has(piece), to: sender, into: &directives)
+            return answer(piece, .goOn, next: heldBytes(of: piece), to: sender, into: &directives)
         }
         snapshots.arrival = nil
         arrival.from = sender
@@ -50,18 +59,18 @@ extension ReplicaInstance {
             finishArrival(&arrival, into: &directives)
         } else {
             snapshots.arrival = arrival
-            answer(piece, .goOn, next: has(piece), to: sender, into: &directives)
+            answer(piece, .goOn, next: heldBytes(of: piece), to: sender, into: &directives)
         }
     }
 
     /// How many bytes of the piece's snapshot are here.
-    private func has(_ piece: SnapshotPiece) -> UInt64 {
+    private func heldBytes(of piece: SnapshotPiece) -> UInt64 {
         guard let arrival = snapshots.arrival, arrival.isOf(piece) else { return 0 }
         return UInt64(arrival.received.count)
     }
 
-    /// A complete snapshot is being saved. A sender of the same one is told when it is installed;
-    /// a sender of another one must wait.
+    /// Handles a piece that arrives while a complete snapshot is being decoded or saved. A sender
+    /// of that same snapshot gets its answer when it is installed. Any other snapshot is refused.
     private mutating func receiveWhileInstalling(
         _ piece: SnapshotPiece, from sender: RaftMember, into directives: inout [ReplicaDirective]
     ) {
@@ -136,6 +145,7 @@ extension ReplicaInstance {
         }
     }
 
+    /// The files besides history files for which the snapshot must wait, such as attachment parts.
     private func awaited(of restored: SnapshotState<Machine>.Restored) -> FlushedContents {
         if isPlanted(.installedWithoutParts) { return FlushedContents() }
         return restored.contents.value
@@ -150,6 +160,7 @@ extension ReplicaInstance {
         guard let (arrival, body) = snapshots.stalled, let restored = arrival.restored,
             restored.machine.lastFlush == flush, snapshots.arrival?.isWhole != true
         else { return }
+        // While the snapshot waited for its files, the log may have caught up with it.
         guard flush.number == 0 || arrival.position.index > raft.commitIndex else {
             return dropStalledArrival(into: &directives)
         }

@@ -4,9 +4,10 @@ import Settings
 
 /// A leader sends a snapshot to followers that need entries which it has compacted.
 ///
-/// It encodes its state once for all followers that wait; this is the offer. Each follower gets it
-/// in pieces. The next piece is sent when the one before was answered and the node's rate limit
-/// allows it. The answer names the offset at which to continue, so an interrupted transfer resumes.
+/// The leader encodes its state once for all followers that wait. The code calls that encoded
+/// snapshot the *offer*. Each follower gets it in pieces. The next piece is sent when the one
+/// before was answered and the node's rate limit allows it. The answer names the offset at which to
+/// continue, so an interrupted transfer resumes.
 extension ReplicaInstance {
     /// If a follower asks this often in a row for bytes that it was sent, the transfer ends. Raft
     /// starts another one later.
@@ -19,7 +20,7 @@ extension ReplicaInstance {
             // A follower refuses a snapshot whose history files have been merged with later ones,
             // so a refused snapshot must be made anew.
             let isOutdated = offer.isRefused && machine.lastFlush.number > 0
-            if leadsOn(from: offer.position), !isOutdated {
+            if logContinues(from: offer.position), !isOutdated {
                 return begin(offer.position, to: member, at: now, into: &directives)
             }
             for (other, transfer) in snapshots.transfers
@@ -37,11 +38,11 @@ extension ReplicaInstance {
     }
 
     /// Whether the log still holds what follows `position`.
-    private func leadsOn(from position: SnapshotPosition) -> Bool {
+    private func logContinues(from position: SnapshotPosition) -> Bool {
         raft.firstIndex <= position.index.next
     }
 
-    /// The state is encoded: every follower that waits for it gets it.
+    /// A worker has encoded the state. Starts the transfer to each follower that waits for it.
     mutating func offer(
         _ stream: SnapshotStream, at position: SnapshotPosition, _ now: Instant,
         into directives: inout [ReplicaDirective]
@@ -122,7 +123,7 @@ extension ReplicaInstance {
         translate(at: now, into: &directives)
     }
 
-    // MARK: Ends
+    // MARK: Ending transfers
 
     /// The connection for large transfers to `node` broke. Raft asks for a snapshot again when the
     /// follower responds. Both sides keep their bytes, so the transfer then resumes.
@@ -153,7 +154,7 @@ extension ReplicaInstance {
         }
     }
 
-    /// This replica no longer leads.
+    /// Drops all transfers, because this replica no longer leads.
     mutating func forgetTransfers(into directives: inout [ReplicaDirective]) {
         snapshots.transfers = SortedMap()
         snapshots.dropOffer(into: &directives)

@@ -3,7 +3,9 @@ import Raft
 import Base
 import Settings
 
-/// A replica saves (keeps) snapshots of its own state, so that its log can be compacted.
+/// A replica saves snapshots of its own state, so that its log can be compacted. The code says that
+/// it *keeps* a snapshot. The *replay* is the applying of the log that the replica found at its
+/// start.
 extension ReplicaInstance {
     // MARK: Keeping
 
@@ -51,16 +53,19 @@ extension ReplicaInstance {
     /// flushed entries, so it waits until their history files are written.
     mutating func keepSnapshot(into directives: inout [ReplicaDirective]) {
         guard canKeepSnapshot(at: applied) else { return }
-        var hasAllRuns = flushes.unwritten.isEmpty
-        if isPlanted(.snapshotBeforeRun) { hasAllRuns = true }
-        guard hasAllRuns else {
+        var hasAllFiles = flushes.unwritten.isEmpty
+        if isPlanted(.snapshotBeforeRun) { hasAllFiles = true }
+        guard hasAllFiles else {
             snapshots.isWanted = true
             return
         }
         keep(encodingOfState, at: appliedPosition, flush: machine.lastFlush, into: &directives)
     }
 
-    /// A damaged snapshot is replaced even during the replay, which may wait long for a majority.
+    /// Whether a snapshot at `index` may begin now. It may not while another one is being saved, or
+    /// while a received one is being installed. It must also be newer than the last one, and wait
+    /// for the end of the replay. But a damaged snapshot is replaced at once, because the replay
+    /// may wait long for a majority.
     func canKeepSnapshot(at index: LogIndex) -> Bool {
         let last = raft.snapshotPosition?.index ?? .zero
         return !snapshots.isKeeping && snapshots.arrival?.isWhole != true
@@ -73,6 +78,7 @@ extension ReplicaInstance {
     ) {
         snapshots.keeping = flush
         (snapshots.isWanted, snapshots.isDamaged) = (false, false)
+        // The log that is kept for the followers that get a snapshot has grown by these bytes.
         let loggedBytes = snapshots.bytesSince
         snapshots.offer?.logBytesLeft -= loggedBytes
         snapshots.bytesSince = 0
@@ -80,7 +86,8 @@ extension ReplicaInstance {
         directives.append(.encode(.keep(position), encoding))
     }
 
-    /// The last snapshot found no space. The next one has the newest state.
+    /// The disk had no space for the last snapshot, and has space again. Begins a new snapshot, of
+    /// the present state.
     mutating func keepPostponedSnapshot(into directives: inout [ReplicaDirective]) {
         (snapshots.keeping, snapshots.isWanted) = (nil, true)
         keepSnapshot(into: &directives)
@@ -91,7 +98,7 @@ extension ReplicaInstance {
         keepSnapshot(into: &directives)
     }
 
-    /// The state as it is now, for a worker.
+    /// The state as it is now, for a worker thread to encode.
     var encodingOfState: SnapshotEncoding {
         SnapshotEncoding(
             configuration: raft.configuration(at: applied), time: logTime, rules: loggedRules,
@@ -148,6 +155,8 @@ extension ReplicaInstance {
         }
     }
 
+    /// The log's record of the snapshot is durable. So the history files that it covers may be
+    /// merged (`keepRuns`), and the log may be compacted.
     mutating func snapshotIsKept(
         _ position: SnapshotPosition, at now: Instant, into directives: inout [ReplicaDirective]
     ) {

@@ -2,7 +2,8 @@ import Base
 import Raft
 import Settings
 
-/// A split ends a group, and creates two successors from its state; `GroupEnd` explains why.
+/// A split ends a group, and creates two successors from its state, each with half of its
+/// partitions. A `GroupShare` names a group and its partitions.
 ///
 /// The end is logged as a change of the rules, so every later snapshot has it too. From that index
 /// on, the state and the rules no longer change. So each replica makes the same successors, however
@@ -54,6 +55,7 @@ extension ReplicaInstance {
     /// Reports the end once, and has a voter make its successors. It waits until all history files
     /// are written, because the successors' snapshots leave out the entries of those files.
     mutating func reportEndIfDue(into directives: inout [ReplicaDirective]) {
+        // The successors get these rules without the end, and with their list of ancestors.
         guard !hasReportedEnd, loggedRules?.end?.index != nil, flushes.unwritten.isEmpty,
             var rules = loggedRules, let end = rules.end.take()
         else { return }

@@ -42,10 +42,12 @@ extension ReplicaInstance {
         return term.era
     }
 
+    /// Whether the rules have a timeline that began after the last recovery or restore.
     private func isCurrent(_ rules: MachineRules?) -> Bool {
         rules?.timelines.isCurrent(in: timelineEra) == true
     }
 
+    /// The timeline to begin. Its id is a hash that is as good as random, and never 0.
     private func timeline(after earlier: Timelines, at time: WallTime) -> Timeline {
         let words = [term.rawValue, raft.lastIndex.rawValue, UInt64(bitPattern: time.milliseconds)]
         let hash = words.reduce(raft.identity.replica.rawValue) { XXH64.hash($1, seed: $0) }
@@ -55,6 +57,7 @@ extension ReplicaInstance {
             era: timelineEra, shared: shared, time: time)
     }
 
+    /// Why the new timeline begins, and the last log index that it shares with the one before.
     private func origin(after earlier: Timelines) -> (Timeline.Cause, shared: LogIndex) {
         if let index = earlier.restoredAt { return (.restore, index) }
         guard earlier.current == nil else { return (.recovery, lastIndexOfEarlierEras) }

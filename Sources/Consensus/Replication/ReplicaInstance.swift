@@ -13,13 +13,13 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public let group: ReplicaGroupID
     public internal(set) var raft: RaftInstance
     public internal(set) var machine: Machine
-    /// The last entry that the machine has seen.
+    /// The last entry that was applied to the state machine.
     public internal(set) var applied: LogIndex
     /// The log time at `applied`. The leader stamps each command with this time, so all replicas
     /// see the same one.
     public internal(set) var logTime: WallTime
-    /// How often a received snapshot has replaced the state. That produces no effects, so callers
-    /// watch this count.
+    /// How often a received snapshot has replaced the state. A snapshot produces no effects, so
+    /// callers that must notice it watch this count.
     public internal(set) var installationsCount = 0
     /// The effects of applied commands, until the node calls `takeEffects`.
     var effects: [Machine.Effect] = []
@@ -49,6 +49,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     let settings: ReplicaSettings
     /// The limits from the configuration file. They apply until the log has rules.
     let limits: MachineLimits
+    /// The directives that Raft has returned, until `translate` handles them.
     var raftDirectives: [RaftDirective] = []
     var raftBuffers = DoubleBuffer<RaftDirective>()
     /// The last log time that this node gave to a command as a leader.
@@ -69,9 +70,12 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     private var payloads: [Bytes] = []
     /// Memory for replies and small messages, which are sent in the same turn.
     var arena = ByteArena()
+    /// Commands that wait for a read of the history files, or for an earlier command of their chat.
     var held = HeldCommands()
     var flushes = FlushState()
+    /// Proposed commands whose requesters wait for the result.
     var pending = PendingProposals()
+    /// Queries that wait until a quorum has confirmed the leadership.
     var reads = PendingReads()
     var snapshots = SnapshotState<Machine>()
     /// Used only by a planted fault, a deliberate bug for tests of the simulator.
@@ -138,8 +142,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public var hasAppliedOwnTerm: Bool { appliedTerm == term }
 
     /// The facts that the node reads from every replica in every turn. The getter changes nothing.
-    /// It is mutating because the compiler might otherwise copy the replica, which costs more than
-    /// the turn.
+    /// It is mutating because the compiler might otherwise copy the replica, which would cost more
+    /// than the rest of the turn.
     public var pulse: ReplicaPulse {
         mutating get {
             let deadline = Instant.earliest(
@@ -172,7 +176,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
 
     /// Hands the commands and queries of this turn to Raft.
     ///
-    /// - Parameter clock: for log time.
+    /// - Parameter clock: gives the log time for the commands.
     mutating func endTurn(
         clock: GroupClock, deferral: Duration, at now: Instant,
         into directives: inout [ReplicaDirective]
@@ -201,7 +205,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
         // heartbeats then share network frames.
         let interval = deferral.nanoseconds
         readDeferralEnd = now + .nanoseconds(interval - abs(now.nanoseconds % interval))
-        // A sole voter needs no round, and so has answered already.
+        // A sole voter needs no heartbeats, and has answered already. So deferring would save
+        // nothing.
         isDeferringReads = reads.hasUnconfirmed
     }
 
@@ -375,7 +380,8 @@ public struct ReplicaRecovery: Sendable {
     public var raft: RaftRecovery
     /// The body of the snapshot at `raft.snapshot`.
     public var snapshotBody: Bytes?
-    /// What a `StoredRestoration` has made of that body; without it the replica decodes it.
+    /// The state machine, if a `StoredRestoration` has already decoded it from that body. If this
+    /// is nil, the replica decodes the body itself.
     var restored: (any Sendable)?
 
     public init(raft: RaftRecovery, snapshotBody: Bytes?, restored: (any Sendable)? = nil) {

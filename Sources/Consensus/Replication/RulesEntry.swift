@@ -1,7 +1,7 @@
 public import Base
 
-/// The payload of a log entry that changes the rules, which are the version and limits that `apply`
-/// follows.
+/// The payload of a log entry that changes the rules, which are the version and limits that a state
+/// machine follows when it applies commands.
 public struct RulesEntry: Hashable, Sendable {
     public var rules: MachineRules
     /// If set, the entry sets log time back to this value, because it had run ahead of the voters'

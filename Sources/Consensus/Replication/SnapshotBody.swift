@@ -1,6 +1,7 @@
 import Base
 
-/// What a snapshot keeps of a replica besides the configuration.
+/// The content of a snapshot, apart from Raft's configuration: the log time, the rules and the
+/// state machine.
 ///
 /// | format | bytes |
 /// | --- | --- |
@@ -44,6 +45,8 @@ struct SnapshotBody {
 
     /// The oldest format that can express the body.
     static func format(of bytes: Bytes) -> ClusterFormat {
+        // The first number is little-endian, so byte 7 has its sign. For a negative number, the
+        // negated lowest byte is the format.
         let isFirst = bytes.count < 8 || bytes.withUnsafeBytes { $0[7] < 0x80 }
         return isFirst ? .first : ClusterFormat(0 &- bytes[0])
     }

@@ -27,7 +27,7 @@ public struct SnapshotPiece: Hashable, Sendable, ByteCodable {
         self.bytes = bytes
     }
 
-    /// Whether the bytes are those that were sent. A piece that is not is asked for again.
+    /// Whether the bytes match their checksum. If not, the follower asks for the piece again.
     public var isIntact: Bool { CRC32C.checksum(of: bytes) == pieceChecksum }
 
     /// More than any memory holds, so a piece that claims a larger snapshot is invalid.

@@ -23,7 +23,7 @@ public struct SnapshotRateLimiter: Sendable {
 
     private static let burst = Duration.milliseconds(20)
 
-    /// 0 lets everything through at once.
+    /// 0 means no limit.
     private let bytesPerSecondMaximum: Int
     private var waiting: [Ticket] = []
     private var freeAt = Instant(nanoseconds: 0)

@@ -1,9 +1,10 @@
 public import Base
 import Raft
 
-/// A received snapshot, which a worker decodes, because a large state would stall the event loop.
+/// A received snapshot, which a worker thread decodes, because a large state would stall the event
+/// loop.
 struct SnapshotRestoration<Machine: ReplicatedMachine>: MachineRestoration {
-    /// The state, and what a snapshot file keeps as its body.
+    /// The decoded state, and the bytes to save as the body of the snapshot's file.
     typealias Outcome = Result<(SnapshotState<Machine>.Restored, body: Bytes), DecodeFailure>
 
     let group: ReplicaGroupID

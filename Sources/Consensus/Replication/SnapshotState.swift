@@ -24,6 +24,7 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
     var offer: Offer?
     /// The position of the offer that a worker encodes.
     var encoding: SnapshotPosition?
+    /// On a follower: the snapshot that is being received or installed.
     var arrival: Arrival?
     /// A received and decoded snapshot that waits for its history files. A newer one may arrive
     /// meanwhile.
@@ -31,7 +32,8 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
 
     var isKeeping: Bool { keeping != nil }
 
-    /// encoding ──▶ queued(offset) ◀──▶ sent(offset), until done, refused or too late
+    /// The sending of the offer to one follower. After the encoding, each piece is queued and then
+    /// sent, until the follower has all, refuses the snapshot or answers too late.
     struct Transfer: Sendable {
         enum Phase: Sendable {
             case encoding
@@ -47,6 +49,7 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
         var repeats = 0
     }
 
+    /// A snapshot that the leader has encoded once, for all followers that need one.
     struct Offer: Sendable {
         var position: SnapshotPosition
         var stream: SnapshotStream
@@ -54,7 +57,8 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
         var isRefused = false
         var lastUse: Instant
         /// How many more bytes of log the leader keeps for the followers that get this snapshot.
-        /// Each snapshot that the leader saves subtracts the log since the previous one.
+        /// Whenever the leader saves a snapshot of its own, it subtracts the bytes logged since the
+        /// previous one. Below 0, sending a newer snapshot would be cheaper than sending that log.
         var logBytesLeft: Int
     }
 
@@ -94,12 +98,15 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
         }
     }
 
+    /// A received snapshot that a worker has decoded.
     struct Restored: Sendable {
         var machine: Machine
+        /// What the state needs on the disk besides its history files, such as attachment parts.
         var contents: RestoredContents
         var logTime: WallTime
         var rules: MachineRules?
         var configuration: RaftConfiguration
+        /// The size of the snapshot's body.
         var bytes: Int
         var bodyChecksum: UInt32
     }

@@ -1,8 +1,8 @@
 import Raft
 import Base
 
-/// A snapshot as it goes to a follower: the configuration as of its position, the log's time there,
-/// the machine's bytes.
+/// A snapshot as it goes to a follower: the group's configuration at the snapshot's index, followed
+/// by a `SnapshotBody` with the log time, the rules and the state machine.
 struct SnapshotStream: Hashable, Sendable {
     /// All bytes of the stream, which are sent in pieces.
     let bytes: Bytes
@@ -14,8 +14,8 @@ struct SnapshotStream: Hashable, Sendable {
     /// A snapshot file has this CRC-32C of `body` in its header.
     let bodyChecksum: UInt32
 
-    /// Takes bytes that agree with `checksum` already. Without `bodyChecksum` it reads all of the
-    /// body, which only a worker may do.
+    /// Takes bytes that agree with `checksum` already. Without `bodyChecksum` it computes the
+    /// checksum of the whole body. That is slow, so only a worker thread may do it.
     init(_ bytes: Bytes, checksum: UInt32, bodyChecksum: UInt32? = nil) throws(DecodeFailure) {
         var reader = ByteReader(bytes)
         configuration = try reader.read()
@@ -25,7 +25,8 @@ struct SnapshotStream: Hashable, Sendable {
         self.bodyChecksum = bodyChecksum ?? CRC32C.checksum(of: body)
     }
 
-    /// Takes what a worker made of a `SnapshotEncoding`.
+    /// Takes the output of `SnapshotEncoding`: the stream, followed by two checksums of 4 bytes
+    /// each.
     init(encoded: Bytes) throws(DecodeFailure) {
         guard encoded.count >= 8 else { throw .invalid(what: "an encoded snapshot", offset: 0) }
         var trailer = ByteReader(encoded.suffix(from: encoded.count - 8))
@@ -42,8 +43,8 @@ struct SnapshotEncoding: MachineSnapshot {
     let time: WallTime
     let rules: MachineRules?
     let state: any MachineSnapshot
-    /// Better too high than too low: unused pages cost no memory, but a buffer that grows is
-    /// copied.
+    /// The capacity to reserve for the output. Better too high than too low: unused pages cost no
+    /// memory, but a buffer that grows is copied.
     let bytesEstimate: Int
 
     /// Writes the stream, its checksum, and the checksum of its body.

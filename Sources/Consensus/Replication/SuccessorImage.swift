@@ -6,15 +6,17 @@ import Raft
 public struct SuccessorImage: Sendable {
     /// Its first snapshot. It is the same on all voters.
     public let material: SnapshotMaterial
-    /// The state in that snapshot, for `ReplicaRecovery`.
+    /// The state machine of that snapshot, already decoded, for `ReplicaRecovery`.
     public let restored: any Sendable
     /// The replica's first term.
     public let term: Term
 }
 
-/// Makes a `SuccessorImage` on a worker. Requests for its partitions wait meanwhile.
+/// Makes a `SuccessorImage` on a worker thread, from the final state of the group that was split.
+/// Requests for the successor's partitions wait meanwhile.
 struct SuccessorMaking<Machine: ReplicatedMachine>: MachineRestoration {
     let parent: Machine
+    /// The successor and its partitions.
     let share: GroupShare
     let position: SnapshotPosition
     let configuration: RaftConfiguration

@@ -2,7 +2,8 @@ import Base
 import Raft
 import Settings
 
-/// What all routes of a node have in common.
+/// What all routes of a node have in common. A route (`GroupRoute`) holds the node's requests to
+/// one replica group.
 struct RoutingEnvironment: Sendable {
     let own: NodeID
     var nodes: [NodeID]
@@ -12,7 +13,7 @@ struct RoutingEnvironment: Sendable {
 }
 
 /// This node's requests to one replica group. They wait in three queues, called lanes, each of
-/// which keeps its order.
+/// which keeps its order: the node's own requests, users' queries, and users' commands.
 ///
 /// Retries must not reorder requests. Suppose that n2 refuses message 1 because it does not lead,
 /// and is elected just before message 2 arrives. Message 2 would then be stored first. So requests
@@ -20,8 +21,8 @@ struct RoutingEnvironment: Sendable {
 /// of its stream. Once every request of the stream has an answer, the refused ones go out again in
 /// their old order, as the next stream.
 ///
-/// Users' requests leave only as fast as their `RequestWindow` allows. Those that wait too long are
-/// refused.
+/// Each lane of users has a window (`RequestWindow`), which limits the requests that are sent and
+/// not answered. Those that wait too long are refused.
 ///
 /// When the group has ended in a split, the route waits for the answers to its last stream. Then
 /// the router hands the waiting requests over to the groups that succeed it.
@@ -29,20 +30,23 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     typealias Directive = RequestRouter<Purpose>.Directive
 
     struct Waiting: Sendable {
+        /// The caller's own value, which it gets back with the result.
         let purpose: Purpose
         var kind: RoutedRequest.Kind
         var payload: Bytes
+        /// Whether the request may be retried if its outcome is unknown.
         var repetition: Repetition
         let lane: LaneKind
         let isDeferrable: Bool
-        /// Nil for a request to the group as a whole, which no successor can answer.
+        /// The partition that the request is about, which selects the successor after a split. Nil
+        /// for a request to the group as a whole, which no successor can answer.
         var partition: PartitionID?
         let submittedAt: Instant
         /// When its caller stops waiting, at `deadline` or earlier.
         let wantedUntil: Instant
         let deadline: Instant
         var state: State
-        /// A leader may have put it into its log.
+        /// Whether an earlier attempt may have reached a leader's log.
         var mayHaveHappened = false
 
         /// Marks the request as sent and returns it. It is not inlined, so that the compiler does
@@ -73,7 +77,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     var successors: [GroupShare]?
     /// Whether the successors have got the requests, and get all new ones.
     private(set) var hasHandedOver = false
-    /// By `LaneKind`.
+    /// Indexed by `LaneKind`.
     private var lanes: InlineArray<3, RouteLane<Purpose>>
     /// Where requests go. It can differ from `followedLeader` while the connection is broken.
     private var target: NodeID? {
@@ -92,6 +96,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     /// The node to which this stream goes.
     private var destination: NodeID?
     private var retryAt: Instant?
+    /// Streams in a row that have ended without a known leader. Each lengthens the next delay.
     private var failures = 0
     /// Chooses the next node to try while no leader is known.
     private var guesses = 0
@@ -133,6 +138,8 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         return min(earliest, retryAt)
     }
 
+    /// Tells the windows how long an answer takes without any queue.
+    ///
     /// - Parameter quorum: the measured delays of the group's fastest majority.
     mutating func expect(_ quorum: RaftDelays.Delay) {
         for lane in lanes.indices { lanes[lane].expect(quorum) }
@@ -140,7 +147,8 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
 
     // MARK: Requests
 
-    /// The waiting requests that count against the limit of this lane. Users' lanes share theirs.
+    /// The waiting requests that count against the limit of this lane. The two lanes of users share
+    /// one limit.
     func waitingCount(beside lane: LaneKind) -> Int {
         let ownCount = lanes[LaneKind.own.rawValue].waiting.count
         return lane == .own ? ownCount : waitingCount - ownCount
@@ -165,8 +173,9 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
             for lane in lanes.indices { lanes[lane].window?.clear() }
         }
         if leaderSince == nil, target != nil { leaderSince = now }
-        // The fixed shares are divided among all routes that load the same node. A voter serves the
-        // routes of all nodes to one group, and may lead several groups.
+        // Each window begins with a share of a fixed budget, which is divided among all routes that
+        // load the same node. That node gets the requests of all nodes for one group, and may lead
+        // several groups.
         let routesCount = max(environment.nodes.count, environment.busyRoutesCount * voters.count)
         for lane in lanes.indices {
             while lanes[lane].waiting.hasQueued {
@@ -188,8 +197,8 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
             let request = lanes[lane].overdue(leaderSince: since, at: now)
         else { return false }
         // An earlier attempt may have succeeded.
-        let isInDoubt = lanes[lane].waiting[request]?.mayHaveHappened == true
-        finish(request, isInDoubt ? .unknown : .overloaded, into: &directives)
+        let isUncertain = lanes[lane].waiting[request]?.mayHaveHappened == true
+        finish(request, isUncertain ? .unknown : .overloaded, into: &directives)
         return true
     }
 
@@ -202,6 +211,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         if let retryAt, now < retryAt { return nil }
         if let target { return target }
         let isVoter = voters.contains(environment.own)
+        // A voter tries itself every second time, because it may have become the leader.
         if isVoter, guesses.isMultiple(of: 2) { return environment.own }
         let guess = isVoter ? guesses / 2 : guesses
         if guess < voters.count { return voters[guess] }
@@ -377,8 +387,8 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         for lane in lanes.indices {
             while refuseOverdue(in: lane, at: now, into: &directives) {}
             while let (request, expired) = lanes[lane].waiting.first, expired.deadline <= now {
-                let isInDoubt = expired.mayHaveHappened || expired.state != .queued
-                finish(request, isInDoubt ? .unknown : .notLeader(leader: nil), into: &directives)
+                let isUncertain = expired.mayHaveHappened || expired.state != .queued
+                finish(request, isUncertain ? .unknown : .notLeader(leader: nil), into: &directives)
             }
             lanes[lane].window?.timeDidAdvance(to: now)
         }

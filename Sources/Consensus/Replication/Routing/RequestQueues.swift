@@ -1,10 +1,11 @@
 import Base
 
-// For arrays that hold requests in ascending order, and lose most of them at the front.
+// Helpers for arrays that serve as queues of requests. The requests are in ascending order, and
+// most are removed at the front.
 
 extension Array {
-    /// Removes the used elements before `head` once they are half of the array. Removing them one
-    /// by one would move all the others every time.
+    /// Removes the used elements before `head` once they are half of the array and at least 64, or
+    /// all of it. Removing them one by one would move all the others every time.
     @inline(__always) mutating func removeUsed(before head: inout Int) {
         guard head == count || head >= 64 && head * 2 >= count else { return }
         removeFirst(head)
@@ -13,7 +14,8 @@ extension Array {
 }
 
 extension Range<Int> {
-    /// The position in this range whose request is `wanted`.
+    /// The position in this range whose request is `wanted`. `request` gives the request at a
+    /// position.
     @inline(__always) func position(of wanted: RequestID, request: (Int) -> RequestID) -> Int? {
         guard let first else { return nil }
         if request(first) == wanted { return first }

@@ -20,7 +20,7 @@ public enum RequestResult: Hashable, Sendable {
     /// node does not know the group.
     case ended(successors: [GroupShare])
 
-    /// The body of a reply section.
+    /// The result as it is sent back to the node that made the request.
     public func encoded(for request: RequestID) -> Bytes {
         var writer = ByteWriter(reserving: 32)
         encode(for: request, into: &writer)

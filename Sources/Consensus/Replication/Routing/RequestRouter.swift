@@ -26,8 +26,9 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
         case handedOver(ReplicaGroupID, to: [GroupShare])
     }
 
-    /// The numbers of the streams that one node has sent here for one group. `GroupRoute` explains
-    /// streams.
+    /// The numbers of the streams that one node has sent here for one group. A stream is a series
+    /// of requests. Once one of them is refused, so are the rest, and the sender sends them again
+    /// in their old order as a new stream. So no request overtakes another.
     private struct Arrivals: Sendable {
         var newest: UInt64 = 0
         /// The newest stream in which this node refused a request.
@@ -41,6 +42,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     }
 
     private var environment: RoutingEnvironment
+    /// A route holds this node's waiting requests to one group.
     private var routes: SortedMap<ReplicaGroupID, GroupRoute<Purpose>> = SortedMap()
     /// The next deadline of each route that has waiting requests. Idle routes are left out, so the
     /// event loop never visits them.
@@ -53,8 +55,8 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// - Parameters:
     ///   - nodes: all nodes of the cluster. Any of them may know where a group has moved.
     ///   - groups: the voters of each group, as far as known.
-    ///   - first: no earlier incarnation of this node may have used the numbers that follow, since
-    ///     peers may still answer its requests.
+    ///   - first: requests get the numbers after this one. No earlier incarnation of this node may
+    ///     have used them, since peers may still answer its requests.
     public init(
         own: NodeID, nodes: [NodeID] = [], groups: SortedMap<ReplicaGroupID, [NodeID]>,
         numberedFrom first: UInt64, settings: RouterSettings
@@ -98,8 +100,9 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// Requests of this node that have no result yet.
     public var waitingCount: Int { routes.values.reduce(0) { $0 + $1.waitingCount } }
 
-    /// The time since which at least half of the routes with users' commands have had one queued
-    /// for a known leader; nil if fewer have. One slow leader among many therefore does not count.
+    /// Since when users' commands have been queueing here because the leaders are too slow. That
+    /// must be so for at least half of the groups for which this node has such commands, so one
+    /// slow leader among many does not count. Nil if it is so for fewer.
     public var commandsQueuedSince: Instant? {
         let busyCount = routes.values.count(where: \.hasCommands)
         let times = routes.values.compactMap(\.commandsQueuedSince).sorted()
@@ -116,9 +119,11 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// - Parameter nodes: all nodes of the cluster, this one too.
     public mutating func nodesChanged(to nodes: [NodeID]) { environment.nodes = nodes }
 
-    /// Lets the windows allow for slow disks and links. Call it about once a second.
+    /// Lets the limits on unanswered requests (`RequestWindow`) grow with slow disks and links.
+    /// Call it about once a second.
     ///
-    /// - Parameter quorumDelay: the measured delays of the fastest majority of some voters.
+    /// - Parameter quorumDelay: returns the measured delays of the fastest majority of the given
+    ///   voters.
     public mutating func followDelays(_ quorumDelay: ([NodeID]) -> RaftDelays.Delay) {
         for group in deadlines.keys { routes.update(group) { $0.expect(quorumDelay($0.voters)) } }
     }
@@ -182,6 +187,8 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     ) {
         lastRequest += 1
         let request = RequestID(lastRequest)
+        // The outer nil means that the group has no route, and the inner that the request is
+        // queued.
         let refusal: RequestResult?? = withRoute(of: group, at: now) { route, environment, out in
             if isPlanted(.requestPassesParent), let successors = route.successors {
                 return .ended(successors: successors)
@@ -203,9 +210,10 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
             return enqueue(waiting, for: next, at: now)
         }
         // An earlier attempt may have succeeded.
-        let isInDoubt = waiting.mayHaveHappened && result == .overloaded
+        let isUncertain = waiting.mayHaveHappened && result == .overloaded
         let submitted = SubmittedRequest(group: group, kind: waiting.kind, payload: waiting.payload)
-        directives.append(.finished(waiting.purpose, isInDoubt ? .unknown : result, of: submitted))
+        directives.append(
+            .finished(waiting.purpose, isUncertain ? .unknown : result, of: submitted))
     }
 
     private mutating func handOver(_ group: ReplicaGroupID, at now: Instant) {

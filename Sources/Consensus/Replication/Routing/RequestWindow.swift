@@ -4,9 +4,9 @@ import Settings
 /// Limits the requests that one node has sent to a leader and that have no answer yet.
 ///
 /// Without a limit, an overloaded leader would queue requests until they time out, and then work
-/// only for clients that have given up. So the window is a small fixed share, plus as many requests
-/// as the leader answers for this node in the target delay of 200 ms. If it answers 1,000 a second,
-/// that adds 200 requests.
+/// only for clients that have given up. So the limit, or window, is a small fixed share, plus as
+/// many requests as the leader answers for this node in the target delay of 200 ms. If it answers
+/// 1,000 a second, that adds 200 requests.
 ///
 /// If the leader is the bottleneck, the windows of all nodes together therefore hold about 200 ms
 /// of its work, however many nodes there are. Otherwise a window doubles in each round trip.
@@ -29,11 +29,13 @@ struct RequestWindow: Sendable {
 
     /// How long requests should queue at the leader.
     private static var queueNanoseconds: Int64 { 200_000_000 }
-    /// A longer queue would endanger the nodes' sessions with the coordination service, whose
-    /// renewals use the same links.
+    /// The longest tolerable time in the leader's queue. A longer one would endanger the nodes'
+    /// sessions with the coordination service, whose renewals use the same links.
     private static var longQueueNanoseconds: Int64 { 1_000_000_000 }
-    /// The fixed shares of all routes that use the same nodes add up to this.
+    /// A route is one node's requests to one group. The fixed shares of all routes to the same
+    /// leader's node add up to this.
     private static var shared: Load { Load(count: 512, bytes: 4 << 20) }
+    /// The fixed share has room for at least this many requests.
     private static var shareCountMinimum: Int { 4 }
     private static var halvingsMaximum: Int { 10 }
 
@@ -46,7 +48,9 @@ struct RequestWindow: Sendable {
     /// In the order of the requests. Those before `head` are free.
     private var places: [Place] = []
     private var head = 0
+    /// The requests that are sent and not answered.
     private var taken = Load()
+    /// The total of all answered requests.
     private var answered = Load()
     /// The part of the window beyond the fixed share. It follows the leader's measured rate.
     private var earned = Load()
@@ -54,6 +58,7 @@ struct RequestWindow: Sendable {
     private var halvingsCount = 0
     /// The last time that a place was taken or freed.
     private var lastChange = Instant(nanoseconds: 0)
+    /// Whether one request may pass although the window is full, see `nextProbe`.
     private var mayProbe = false
     /// How long the slowest of the recent answers took. It falls by an eighth of the time that
     /// passes, or the window would swing between a long queue and none.
@@ -65,9 +70,11 @@ struct RequestWindow: Sendable {
         overtakenNanoseconds = overtaken.nanoseconds
     }
 
-    /// An overloaded node also measures longer syncs and round trips, so their effect is limited.
+    /// An overloaded node also measures longer syncs and round trips, so they count for at most 0.3
+    /// of the time-out.
     private var usualNanosecondsMaximum: Int64 { timeoutNanoseconds / 10 * 3 }
 
+    /// Sets how long an answer takes without any queue.
     mutating func expect(_ usual: Duration) {
         usualNanoseconds = min(usual.nanoseconds, usualNanosecondsMaximum)
     }
@@ -85,8 +92,9 @@ struct RequestWindow: Sendable {
     }
 
     /// The fixed shares of all routes together, in requests. With slow disks and links a window
-    /// grows slowly, so it must begin larger. If the leader is too slow even for the fixed shares,
-    /// they shrink with the square of the delay.
+    /// grows slowly, so it must begin larger: the shares grow by their normal size for each 500 ms
+    /// of the usual delay. If the leader is too slow even for the fixed shares, they shrink with
+    /// the square of the delay.
     private var sharedCount: Int {
         let usual = Int(usualNanoseconds / 1_000_000)
         let count = (Self.shared.count + Self.shared.count * usual / 500) >> halvingsCount
@@ -96,7 +104,7 @@ struct RequestWindow: Sendable {
         return Self.scale(once, to: tolerated, from: delayNanoseconds)
     }
 
-    /// - Precondition: `request` is greater than all since `clear`.
+    /// - Precondition: `request` is greater than all requests since the last `clear`.
     mutating func take(for request: RequestID, bytes: Int, at now: Instant) {
         let pause = now.nanoseconds - lastChange.nanoseconds
         // After a pause the measured rate is outdated, because other nodes may use the leader's
@@ -159,7 +167,8 @@ struct RequestWindow: Sendable {
 
     // MARK: Streams and time
 
-    /// The stream has ended, so no answer is due any more.
+    /// Frees all places, because the router begins a new series of requests (a stream), and expects
+    /// no more answers to the old ones.
     mutating func clear() {
         (places, head, taken) = ([], 0, Load())
         forgetRate()

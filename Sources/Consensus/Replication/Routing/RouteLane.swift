@@ -4,7 +4,7 @@ import Settings
 
 /// The three queues (lanes) of the requests to one group. They are sent in this order.
 enum LaneKind: Int, CaseIterable, Sendable {
-    /// The node's own requests. Their callers limit their number, so they have no window.
+    /// The node's own requests. Their callers limit their number, so they need no `RequestWindow`.
     case own
     case queries
     case commands
@@ -18,7 +18,8 @@ enum LaneKind: Int, CaseIterable, Sendable {
     }
 }
 
-/// The requests of one lane to one group, and the window through which they leave.
+/// The requests of one lane to one group, and the window that limits how many of them are sent and
+/// not answered yet.
 struct RouteLane<Purpose: Sendable>: Sendable {
     private let kind: LaneKind
     var waiting = WaitingRequests<Purpose>()
@@ -37,8 +38,9 @@ struct RouteLane<Purpose: Sendable>: Sendable {
             }
     }
 
-    /// A request takes a round trip to the leader, and one from there to its quorum. A command also
-    /// waits for the running sync, and then for its own.
+    /// Tells the window how long an answer takes without any queue. A request takes a round trip to
+    /// the leader, and one from there to its quorum. A command also waits for the running sync, and
+    /// then for its own.
     mutating func expect(_ quorum: RaftDelays.Delay) {
         window?.expect(quorum.roundTrip * 2 + (kind == .commands ? quorum.sync * 2 : .zero))
     }
@@ -51,8 +53,9 @@ struct RouteLane<Purpose: Sendable>: Sendable {
             var sent = waiting.sendNextQueued(to: group, in: stream)
         else { return nil }
         window?.take(for: sent.request, bytes: sent.payload.count, at: now)
-        // The request that fills the window must not be deferred, or the queued requests would wait
-        // for the deferral too. It takes the earlier deferred ones along.
+        // A deferrable request may be held back briefly, to share a batch. The request that fills
+        // the window must not be, or the queued requests would wait that long too. Sending it at
+        // once also sends the earlier ones that are held back.
         if sent.isDeferrable, window?.hasRoom(among: routesCount) == false {
             sent.isDeferrable = false
         }
@@ -68,8 +71,9 @@ struct RouteLane<Purpose: Sendable>: Sendable {
     }
 
     /// When the first queued request is refused as `overloaded`: after half of its caller's
-    /// time-out, or earlier if its answer would come too late. Time without a leader is no sign of
-    /// overload, so it does not count.
+    /// time-out, or earlier if its answer would come too late, going by the recent delays plus a
+    /// quarter. But it waits for at least a twentieth of the time-out. Time without a leader is no
+    /// sign of overload, so it does not count.
     private func refusalTime(leaderSince: Instant) -> Instant? {
         guard let first = waiting.nextQueued, let delay = window?.delayNanoseconds else {
             return nil

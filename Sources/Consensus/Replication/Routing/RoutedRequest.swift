@@ -5,8 +5,8 @@ public struct RoutedRequest: Hashable, Sendable {
     public enum Kind: UInt8, Hashable, Sendable {
         /// Goes into the group's log.
         case command = 0
-        /// Like a command, but answered only when the chat's message group has applied the change
-        /// that it decides.
+        /// A command for a membership group that changes a chat, such as the removal of a member.
+        /// It is answered only when the chat's message group has applied that change too.
         case decision = 1
         /// A linearizable read.
         case query = 2
@@ -17,14 +17,15 @@ public struct RoutedRequest: Hashable, Sendable {
 
     public var request: RequestID
     public var group: ReplicaGroupID
-    /// The number of the request's stream. To keep the order, a receiver that has refused one
-    /// request refuses all later requests of the same stream.
+    /// The sender numbers each series of its requests to a group, called a stream. To keep the
+    /// order, a receiver that has refused one request refuses all later requests of the same
+    /// stream.
     public var stream: UInt64
     public var kind: Kind
     public var payload: Bytes
-    /// The result may be a little late. On a busy node the request and its result therefore travel
-    /// with the next frame, a command joins the next append, and a query may wait for the next
-    /// round of heartbeats.
+    /// Whether the result may be a little late, which saves work on a busy node. The request and
+    /// its result then travel together with later messages, a command joins the next append to the
+    /// log, and a query may wait for the next round of heartbeats.
     public var isDeferrable: Bool
 
     public init(
@@ -39,7 +40,7 @@ public struct RoutedRequest: Hashable, Sendable {
         self.isDeferrable = isDeferrable
     }
 
-    /// Everything but the group, which the frame's section names.
+    /// Encodes everything but the group, which the enclosing message between the nodes names.
     public func encoded() -> Bytes {
         var writer = ByteWriter(reserving: 24 + payload.count)
         encode(into: &writer)
@@ -82,7 +83,8 @@ public enum Repetition: Hashable, Sendable {
 /// How the router treats one request.
 public struct RequestHandling: Sendable {
     public enum Origin: Hashable, Sendable {
-        /// Users decide how many of these there are. They wait for a window, and may be refused.
+        /// Users can cause any number of these. So they are sent only as fast as the leader
+        /// answers, and may be refused.
         case user
         /// The node's own requests, whose number the caller limits. They overtake the waiting
         /// requests of users.

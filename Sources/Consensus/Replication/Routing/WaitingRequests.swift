@@ -1,14 +1,18 @@
 import Base
 
-/// The requests of one lane that have no result yet, in the order in which they were made.
+/// One queue (lane) of this node's requests to a replica group: those that have no result yet, in
+/// the order in which they were made. A request is *queued* until it is sent, and again when it has
+/// to be retried.
 ///
-/// New ones come at the end, and most are removed at the front, so neither moves the others.
+/// New ones come at the end, and most are removed at the front, so neither operation moves the
+/// other elements.
 struct WaitingRequests<Purpose: Sendable>: Sendable {
     /// Copies of a request's times. Reading them from the request itself would copy the whole
     /// request.
     struct Summary: Sendable {
         let request: RequestID
         let submittedAt: Instant
+        /// When the caller stops waiting, at `deadline` or earlier.
         let wantedUntil: Instant
         let deadline: Instant
     }
