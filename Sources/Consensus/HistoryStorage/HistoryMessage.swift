@@ -6,11 +6,14 @@ public struct HistoryMessage: Hashable, Sendable {
     public enum Content: Hashable, Sendable {
         /// Which history file covers this flush?
         case wantRun(flush: UInt64)
+        /// The answer to `wantRun`: the file's name and size.
         case run(Run)
         case wantPiece(RunName, offset: Int, count: Int)
         case piece(RunName, offset: Int, Bytes)
+        /// Asks for the block of a history file that has this entry, or for an attachment part.
         case wantChunks(FlushedPlace)
-        /// A list of `EntryChunk`.
+        /// The answer to `wantChunks`: an encoded list of `EntryChunk`, each a few entries of one
+        /// chat.
         case chunks(Bytes)
         /// The replica has no intact copy of what was asked for.
         case nothing
@@ -18,20 +21,21 @@ public struct HistoryMessage: Hashable, Sendable {
         case gone
         /// Users search the group, so its history files need indexes. It has no answer.
         case searched
-        /// The replica has asked all others in vain for these flushes. In an answer about an
-        /// attachment part, the range has only that part's flush.
+        /// The answering replica lacks these flushes too, and has asked all others for them in
+        /// vain. In an answer about an attachment part, the range has only that part's flush.
         case lost(ClosedRange<UInt64>)
         /// A copy of this history file has arrived damaged, so the receivers verify theirs. It has
         /// no answer.
         case suspect(RunName)
         /// A node without a replica has these files, and wants to remove them.
         case offer([HistoryFile])
+        /// The leader's answer to `offer`, which says which files may be removed.
         case offerReply(OfferReply)
         /// As of this flush, the part is in the bucket or removed. Unlike with `gone`, a later
         /// flush may bring it back to the disks.
         case unneeded(atFlush: UInt64)
 
-        // Only with the feature `damagedRunsLent`:
+        // These two are sent only if the cluster format has the feature `damagedRunsLent`.
 
         /// Like `wantRun`, but a damaged history file will do if no intact one covers the flush.
         case wantAnyRun(flush: UInt64)
@@ -49,7 +53,7 @@ public struct HistoryMessage: Hashable, Sendable {
     public static let pieceBytesMaximum = 1 << 20
     static let offeredFilesMaximum = 256
 
-    /// The job of the replica that asks. The answer repeats it.
+    /// Identifies the task of the replica that asks. The answer repeats it.
     public let job: HistoryJob
     public let content: Content
 
@@ -142,7 +146,7 @@ extension HistoryMessage: ByteCodable {
 extension ByteReader {
     fileprivate mutating func readFlushRange() throws(DecodeFailure) -> ClosedRange<UInt64> {
         let (first, last): (UInt64, UInt64) = try readFields()
-        try expect(first <= last && last < 1 << 62, "seals \(first) to \(last)")
+        try expect(first <= last && last < 1 << 62, "flushes \(first) to \(last)")
         return first...last
     }
 
@@ -161,7 +165,7 @@ extension AttachmentPart {
     }
 }
 
-/// Reads a block for another replica.
+/// Reads the block of a history file that has the entry at `place`, for another replica.
 struct ChunkReading: HistoryReading {
     let place: FlushedPlace
 
@@ -178,7 +182,7 @@ struct ChunkReading: HistoryReading {
         return writer.take()
     }
 
-    /// Nil unless the bytes are chunks, and one contains the entry.
+    /// Decodes the result of `run`. Nil unless one of the chunks contains the entry at `place`.
     func chunks(in bytes: Bytes) -> [EntryChunk]? {
         var reader = ByteReader(bytes.detached())
         do throws(DecodeFailure) {

@@ -1,19 +1,21 @@
 public import Base
 public import LogStorage
 
-/// What happened to the files of a node, for operators.
+/// What happened to a node's history files (runs) and attachment parts, for operators.
 public enum HistoryObservation: Hashable, Sendable {
     case wrote(Run)
     case fetched(Run, from: NodeID)
     case damaged(FileName, what: String)
     /// The file is whole again, or others have replaced it.
     case repaired(FileName)
-    /// A file in the data directory is not used, such as a copy from another history's backup.
+    /// A file in the data directory is not used, such as a copy from a backup whose messages differ
+    /// from the group's present history.
     case refused(FileName, reason: String)
     /// No replica could read an entry, so a request was refused.
     case unreadable(ReplicaGroupID, FlushedPlace)
     /// The bucket has not supplied an attachment part that was moved there.
     case coldReadFailed(FileName, what: String)
+    /// The disk has no space for this history file, so writing it is postponed.
     case outOfSpace(RunName)
     /// A search index is damaged, missing, or of another version of the program.
     case indexDropped(FileName, what: String)

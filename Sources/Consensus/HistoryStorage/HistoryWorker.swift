@@ -2,7 +2,8 @@ import Base
 import LogStorage
 public import Settings
 
-/// One step of a job, for a `HistoryWorker`.
+/// One step of a task (job) of the `HistoryStore`, which a `HistoryWorker` does on another thread.
+/// A *run* is a history file.
 public struct HistoryWork: Sendable {
     /// Who waits for a step. Each urgency should have threads of its own.
     public enum Urgency: Sendable {
@@ -17,15 +18,22 @@ public struct HistoryWork: Sendable {
 
     enum Step: Sendable {
         case read(FlushedReading, in: [Run], cluster: UInt64)
+        /// Reads bytes of a history file, for another replica or a backup.
         case copy(RunFile, Range<Int>)
         case readPart(AttachmentPart)
+        /// Reads one byte, only so that the node can time the disk.
         case probe(FileName, offset: Int)
         case flush(RunFlusher)
         case merge(RunMerger)
         case index(IndexWriter)
+        /// Builds a history file from this node's own files and the bytes fetched from other
+        /// replicas.
         case assemble(RunAssembler, fetched: Bytes)
+        /// Lists the data directory, to find copies that an operator has put there.
         case list(RunScope)
+        /// Verifies the checksums of the next stretch of a history file.
         case check(RunScanner)
+        /// Verifies the write-ahead log and the snapshots.
         case checkLog(LogCheck)
     }
 
@@ -37,8 +45,10 @@ public struct HistoryWork: Sendable {
 public struct HistoryResult: Sendable {
     enum Outcome: Sendable {
         case bytes(Bytes)
+        /// The entry or attachment part at this place could not be read.
         case unreadable(FlushedPlace, RunDamage?)
-        /// The last piece comes with `rows`: the group's chats without the flushed entries.
+        /// `piece` is the next bytes of the file. The last piece comes with `rows`: the packed
+        /// state of the group's chats without the flushed entries.
         case flushed(RunFlusher, piece: Bytes, rows: (any Sendable)?)
         case merged(RunMerger, piece: Bytes)
         case indexed(IndexWriter, piece: Bytes)
@@ -55,8 +65,8 @@ public struct HistoryResult: Sendable {
     let indexDamage: RunDamage?
 }
 
-/// A read of flushed entries, with the chunks that other replicas have sent in place of damaged
-/// ones.
+/// A read of flushed entries, with the chunks (stretches of one chat's entries) that other replicas
+/// have sent in place of damaged ones.
 struct FlushedReading: Sendable {
     let reading: any HistoryReading
     var borrowed: [[EntryChunk]] = []
@@ -168,6 +178,7 @@ public struct HistoryWorker: Sendable {
         if let last = flushed.indexes.map(\.name.last.number).max(),
             let version = reading.indexer?.version
         {
+            // A search uses the indexes to skip the entries that cannot match.
             reading.narrow(through: last) {
                 indexes.answer(
                     $0, in: flushed.indexes, cluster: cluster, version: version, from: files)

@@ -6,11 +6,13 @@ import Settings
 struct BucketHealth: Sendable {
     typealias Failure = (reason: String, since: Instant, last: Instant)
 
-    /// This leaves one second of `readingTimeout` to ask the other replicas instead.
+    /// A download may take 8 s (`HistoryStore.readingTimeout`). This leaves one second to ask the
+    /// other replicas instead.
     private static let usualTimeout: Duration = .seconds(7)
     private static let silentTimeout: Duration = .milliseconds(500)
     private static let silentRequestsMaximum = 4
     private static let failedPartsMaximum = 64
+    /// A failure or a timeout is forgotten this long after it last happened.
     private static let failureLifetime: Duration = .seconds(60)
 
     /// A failure of the bucket as a whole. Any successful read ends it.
@@ -44,7 +46,8 @@ struct BucketHealth: Sendable {
 
     mutating func recordTimeout(at now: Instant) { (lastTimeout, isSilent) = (now, true) }
 
-    /// Call it also for an object that comes too late for its download.
+    /// Records that the bucket has sent an object. Call it even if the object comes too late for
+    /// its download.
     mutating func recordArrival() { isSilent = false }
 
     mutating func recordSuccess(of part: AttachmentPart) {

@@ -1,7 +1,7 @@
 import Base
 
-/// A node's memory for cold parts, which are attachment parts that have moved into the bucket. It
-/// has those that were read last, and those that are read ahead for a download.
+/// A node's memory for cold parts, which are attachment parts that have moved into the bucket. The
+/// cache has the parts that were read last, and those that are read ahead for a download.
 ///
 /// A part that is read ahead has a reserved place until its download takes it. In one common
 /// cache, many downloads would evict each other's parts, and read them again and again.
@@ -15,7 +15,7 @@ struct ColdCache: Sendable {
 
     /// At most 28 MiB, for eight downloads at full speed. Further ones read fewer parts ahead.
     private static let reservationsMaximum = 64
-    /// A download that has not taken its part by then is slow or has ended.
+    /// A download that has not taken its part after this time is slow or has ended.
     private static let reservationLifetime: Duration = .seconds(3)
 
     private let bytesMaximum: Int
@@ -34,7 +34,8 @@ struct ColdCache: Sendable {
         return index.flatMap { endReservation(at: $0) } ?? recent.use(part)
     }
 
-    /// Returns whether the part should be read ahead.
+    /// Reserves a place for the part, unless it is here already or no place is free. Returns
+    /// whether it did, and the caller then reads the part ahead.
     mutating func reserve(_ part: AttachmentPart, at now: Instant) -> Bool {
         while let first = reservations.first, first.until <= now { _ = endReservation(at: 0) }
         guard reservations.count < Self.reservationsMaximum, recent.use(part) == nil,

@@ -11,22 +11,28 @@ public struct ColdCounts: Hashable, Sendable {
 }
 
 /// Reads cold parts, which are attachment parts that have moved into an S3 bucket. That takes no
-/// worker, and needs no replica on this node.
+/// worker thread, and needs no replica on this node. A part is read for clients' *downloads*, or
+/// for its *return* to the disk when a group stops using the bucket.
 ///
 ///     queued ──▶ requested ──▶ checked ──▶ handed to the downloads, or written to the disk
 ///                    └─ failed or late: the replicas are asked, since one may have the file
 extension HistoryStore {
     struct ColdReading: Sendable {
+        /// What the job waits for: the bucket, another replica, the disk, or the end of a pause.
+        /// Only a return has the last two stages.
         enum Stage: Sendable { case bucket, replicas, writing, resting }
 
         let part: AttachmentPart
         let group: ReplicaGroupID
+        /// The bucket's address.
         let address: String
         /// When the download began. Nil if no client waits, because the part is being copied back
         /// to the disk.
         let start: Instant?
         var stage = Stage.bucket
+        /// The downloads that wait: each caller's id for its request, and the bytes that it wants.
         var waiters: [(ticket: UInt64, range: Range<Int>)] = []
+        /// How many replicas have been asked.
         var askedCount = 0
 
         var isReturn: Bool { start == nil }
@@ -37,7 +43,9 @@ extension HistoryStore {
         var cache: ColdCache
         /// The job that reads each part for downloads. Only used for look-ups.
         var downloads: [AttachmentPart: HistoryJob] = [:]
+        /// The jobs that copy parts back to the disk.
         var returns: [HistoryJob] = []
+        /// The jobs whose requests to the bucket are not sent yet.
         var queue: [HistoryJob] = []
         /// The running requests to the bucket. Each counts until it ends, even if its job has given
         /// up.
@@ -47,7 +55,8 @@ extension HistoryStore {
         var counts = ColdCounts()
     }
 
-    /// Further downloads are refused at once, so that a hung bucket cannot crowd out other work.
+    /// The most downloads that may wait. Further ones are refused at once, so that a hung bucket
+    /// cannot hold up other work.
     private static var waitersMaximum: Int { 512 }
 
     public var coldCounts: ColdCounts { cold.counts }
@@ -57,7 +66,8 @@ extension HistoryStore {
         cold.health.failure
     }
 
-    /// A part whose object downloads have found missing or wrong twice, and within the last minute.
+    /// A part whose object in the bucket was missing or wrong in two downloads, the later one
+    /// within the last minute.
     public var partLostByBucket: AttachmentPart? { cold.health.lostPart }
 
     // MARK: Downloads

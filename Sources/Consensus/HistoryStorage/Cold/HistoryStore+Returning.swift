@@ -2,18 +2,20 @@ public import Base
 import LogStorage
 
 /// Copies attachment parts back from the bucket to the disk, when a group stops using its bucket. A
-/// flush names the parts that must return.
+/// history flush names the parts that must return. A part is *cold* while it is in the bucket and
+/// needs no file.
 ///
-/// These parts have jobs of their own, and do not count as a `HistoryShortfall`. So repairs,
-/// received snapshots and a node's readiness do not wait for the bucket.
+/// These parts have jobs of their own, and do not count as missing history (`HistoryShortfall`). So
+/// repairs, received snapshots and a node's readiness do not wait for the bucket.
 extension HistoryStore {
+    /// How many parts are copied at the same time.
     private static var returnsMaximum: Int { 8 }
     private static var returnRetryDelay: Duration { .seconds(1) }
 
     /// Whether the replica could do without the bucket, also after a restart.
     ///
     /// - Parameter flush: the flush that has ordered the cold parts back.
-    /// - Parameter counts: whether a part that is not here matters.
+    /// - Parameter counts: says for a part that is not on the disk whether the replica needs it.
     public func hasAllParts(
         of group: ReplicaGroupID, keptThrough flush: UInt64, where counts: (AttachmentPart) -> Bool
     ) -> Bool {
@@ -23,8 +25,8 @@ extension HistoryStore {
             && !state.parts.missing.contains(where: counts)
     }
 
-    /// Records which parts a flush moves into the bucket or back. Call it for each flush that no
-    /// received snapshot has overtaken.
+    /// Records which parts a flush moves into the bucket or back. Call it for each flush, unless
+    /// the replica has meanwhile installed a snapshot that includes the flush.
     mutating func followBucket(_ changes: FlushChanges, at flush: UInt64, of group: ReplicaGroupID)
     {
         groups.update(group) { $0.parts.followBucket(changes, at: flush) }
@@ -72,6 +74,8 @@ extension HistoryStore {
         return nil
     }
 
+    /// Writes a part that has been fetched. If `bytes` is nil, the job pauses and ends, and a later
+    /// job tries again.
     mutating func writeReturned(
         _ bytes: Bytes?, _ job: HistoryJob, _ reading: ColdReading, at now: Instant
     ) {
@@ -95,6 +99,7 @@ extension HistoryStore {
         if add(reading.part, for: reading.group) { recordRepair(of: reading.part.file) }
     }
 
+    /// Pauses the job before it ends. It keeps its slot meanwhile, which limits the rate of copies.
     private mutating func rest(_ job: HistoryJob, _ reading: ColdReading, until end: Instant) {
         var reading = reading
         reading.stage = .resting

@@ -2,10 +2,10 @@ import Base
 import LogStorage
 
 /// The layout of the search index of one history file (run). It is an inverted index: it maps the
-/// key of each word, which is a number, to the spans that contain the word. A span is one chunk of
-/// a chat's entries, or one edited message. The index consists of segments, each for a few MiB of
-/// the history file. That bounds the writer's memory, and lets a search skip the segments without
-/// its chats.
+/// key of each word, which is a number, to the spans that contain the word. A span is one chunk
+/// (about 2 KiB) of a chat's entries, or one edited message. The index consists of segments, each
+/// for a few MiB of the history file. That bounds the writer's memory, and lets a search skip the
+/// segments without its chats.
 ///
 ///     keys     pages of keys, ascending, each with the spans that have it    ┐
 ///     spans    pages of `spansInPage` spans, in the history file's order     │ for each segment
@@ -13,8 +13,10 @@ import LogStorage
 ///     table    where the heads are
 ///     footer   as in a history file
 ///
-/// Numbers are varints, except for checksums. Keys, chats and postings are delta-encoded. A posting
-/// refers to a span: it is twice the span's number, plus 1 if the span is that of an edit.
+/// A segment may drop the low bits of its keys, which makes it smaller but gives more false
+/// matches. Numbers are varints, except for checksums. Keys, chats and postings are delta-encoded.
+/// A posting refers to a span: it is twice the span's number, plus 1 if the span is that of an
+/// edit.
 enum IndexLayout {
     static let prefix = "search-"
     static let spansInPage = 256
@@ -40,8 +42,8 @@ extension RunName {
     }
 }
 
-/// The positions in a chat that one chunk covers. The span of an edit has the position of the
-/// edited message, and count 0.
+/// The positions (sequence numbers) in a chat that one chunk covers. The span of an edit has the
+/// position of the edited message, and count 0.
 struct IndexSpan: Sendable {
     let chat: ChatID
     let first: UInt64

@@ -7,6 +7,10 @@ import LogStorage
 /// An edit in a newer file can add words to a message in an older one. So an index is useful only
 /// if all newer files have one too. The reader goes from the newest file backwards, and stops at
 /// the first one without a usable index. All older entries count as possible matches.
+///
+/// An index consists of segments (`IndexLayout`). A segment maps each word's key to its postings,
+/// which refer to spans. A span is a few consecutive entries of one chat, or one edit. A segment's
+/// head says where its pages of keys and of spans are, and the file's table where the heads are.
 struct IndexReader: Sendable {
     private struct Segment {
         let file: RunFile
@@ -28,7 +32,7 @@ struct IndexReader: Sendable {
         func hash(into hasher: inout Hasher) { hasher.combine(offset &<< 32 ^ Int(checksum)) }
     }
 
-    /// After so many segments, a search uses no further index.
+    /// After this many segments, a search uses no further index.
     private static let segmentsMaximum = 4_096
 
     private var tables: AgingCache<Run, (file: RunFile, heads: [IndexPlace])>
@@ -66,6 +70,7 @@ struct IndexReader: Sendable {
             for segment in segments {
                 try addMatches(of: question, in: segment, files, to: &answer)
             }
+            // The flushes up to `flush` have no usable index.
             if flush > 0 { try addEarlier(of: question.chats, than: segments, files, to: &answer) }
             return answer
         } catch {
@@ -79,6 +84,7 @@ struct IndexReader: Sendable {
         to answer: inout IndexAnswer
     ) throws(RunDamage) {
         let (size, wanted) = (IndexLayout.spansInPage, UInt8(question.words.count))
+        // For each span, how many of the words it has so far. It matches when it has all.
         var counts = [UInt8](repeating: 0, count: segment.head.spans.count * size)
         var matches: [Int] = []
         for (number, word) in question.words.enumerated() {
@@ -203,7 +209,7 @@ extension RunFile {
 }
 
 extension [ChatID] {
-    /// The array must be sorted.
+    /// The chat's index in this array, which must be sorted.
     fileprivate func place(of chat: ChatID) -> Int? {
         let place = indices.lowerBound { self[$0] < chat }
         return place < count && self[place] == chat ? place : nil

@@ -1,12 +1,15 @@
 import Base
 import Settings
 
-/// Makes the search index of a history file, one segment in each step.
+/// Makes the search index of a history file, one segment in each step. A segment covers a few MiB
+/// of the file. It maps each word's key, a number, to the spans that contain the word. A span is
+/// one chunk of a chat's entries, or one edit. `IndexLayout` describes the bytes.
 struct IndexWriter: Sendable {
     /// The choices for how many low bits to drop from the keys. With shorter keys, more words share
     /// a key, so the index is smaller but gives more false matches. A segment gets the longest keys
     /// with which it takes at most a third of the bytes that it covers.
     private static let droppedBits: [UInt8] = [4, 28, 40, 46, 52, 58, 64]
+    /// A segment covers this many times `HistorySettings.stepBytes` of the history file.
     private static let stepsInSegment = 4
     /// A segment's share of the table and the footer.
     private static let tableBytes = 48
@@ -14,6 +17,7 @@ struct IndexWriter: Sendable {
     private var scanner: RunScanner
     private var indexer: any ChunkIndexer
     private let segmentBytes: Int
+    /// Where the directory (head) of each finished segment is.
     private var heads: [IndexPlace] = []
     /// The total size of the pieces returned so far.
     private var offset = 0
@@ -73,6 +77,8 @@ struct IndexWriter: Sendable {
 
 /// The keys of some neighbouring chunks of a history file.
 private struct IndexSegment {
+    /// The spans that have one key, as encoded differences between their postings. A posting is
+    /// twice the span's number, plus 1 for an edit. `last` is the last posting that was written.
     private struct Postings {
         let key: IndexKey
         var last = 0

@@ -2,8 +2,10 @@ import Base
 
 /// A page of keys from a search index (see `IndexLayout`), with restart points.
 ///
-/// Each key is stored as a distance from the one before. A restart point lets a search begin near
-/// its word instead of at the start of the page.
+/// A key is a number that stands for a word. Each key is stored as its distance from the one
+/// before, followed by its postings: numbers that refer to the places with that word. So the page
+/// can only be decoded in order. A restart point lets a search begin near its word instead of at
+/// the start of the page.
 struct KeyPage: Sendable {
     private struct RestartPoint: Sendable {
         /// The key from which the distance at `offset` counts.
@@ -11,6 +13,7 @@ struct KeyPage: Sendable {
         let offset: Int
     }
 
+    /// The distance between two restart points.
     private static let restartBytes = 128
 
     private let bytes: Bytes

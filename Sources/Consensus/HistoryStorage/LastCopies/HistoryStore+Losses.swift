@@ -5,7 +5,10 @@ public import Base
 ///
 /// A received snapshot does not wait for lost files. Otherwise one lost file would keep the group
 /// from ever getting a new replica. The new replica begins without the file, and goes on asking for
-/// it. A wrong verdict costs no data, because no file is removed on account of it.
+/// it. Taking a file for lost by mistake costs no data, because nothing is removed for that reason.
+///
+/// A *run* is a history file, and a *hole* is a range of flushes without an intact one. A received
+/// snapshot is *awaited* while the replica fetches its files.
 extension HistoryStore {
     /// - Parameter hasOneHistory: the group was never recovered from a lost majority. So none of
     ///   its history files can contain messages that a recovery gave up.
@@ -16,7 +19,8 @@ extension HistoryStore {
     /// Whether a replica here needs a file that no other has supplied.
     public var hasLostFiles: Bool { groups.values.contains(where: \.isUnsupplied) }
 
-    /// The answer to a question for a history file that this replica does not have.
+    /// The answer to another replica that asks for a flush which this replica has in no file:
+    /// `lost` if this replica has asked all others for it in vain, and otherwise `nothing`.
     func denial(ofFlush flush: UInt64, in group: ReplicaGroupID) -> HistoryMessage.Content {
         guard let last = groups[group]?.runs.flush.number, flush <= last,
             let flushes = shortfall(of: group)?.unsuppliedFlushes.first(where: {
@@ -52,6 +56,7 @@ extension HistoryStore {
         for run in unconfirmedLastCopies(of: group) {
             switch wantedHistory(of: group).verdict(on: run.name) {
             case .belongs: groups.update(group) { $0.runs.add(run, isConfirmed: true) }
+            // The file has flushes beyond the snapshot, so the replica needs a newer snapshot.
             case .ahead: return directives.append(.outdated(group))
             // The file contradicts one that this loop has just taken.
             case .foreign, .unrelated: break
@@ -74,6 +79,7 @@ extension HistoryStore.Group {
         if !lostFlushes.contains(flushes) { lostFlushes.append(flushes) }
     }
 
+    /// Whether both this replica and another one have asked in vain for each missing flush.
     fileprivate var lacksOnlyLostRuns: Bool {
         runs.flushesToAskFor.allSatisfy { flush in
             unsupplied.contains(flush) && lostFlushes.contains { $0.contains(flush) }

@@ -3,13 +3,16 @@ import LogStorage
 import Settings
 
 /// Decides when a node may delete the files of a group whose replica has left it. Such a group is
-/// called an orphan. Its files may be the last intact copies, so the node offers them to the
-/// group's leader. It deletes a file only when the leader has released it, and sends the leader
-/// those that it lacks.
+/// called an orphan. Its history files (runs) and attachment parts may be the last intact copies,
+/// so the node offers them to the group's leader. It deletes a file only when the leader has
+/// released it, and sends the leader those that it lacks.
 ///
 /// Nothing about this is stored. After a restart the node offers what is left.
 extension HistoryStore {
     struct Offering: Sendable {
+        /// A leader's answer about a file. `released`: the node may delete it. `wanted`: the leader
+        /// lacks it and will fetch it. `retained`: the leader lacks it but cannot use it now, so
+        /// the node must keep it.
         enum Verdict: Sendable { case released, wanted, retained }
 
         /// Identifies this series of offers, and the replies repeat it. A reply to an earlier
@@ -45,7 +48,8 @@ extension HistoryStore {
     private static var offeredRunsMaximum: Int { 16 }
     /// An orphan may have 100,000 parts. Looking at all for each offer would stall the node.
     private static var sampledPartsMaximum: Int { 1_024 }
-    /// Longer than a leader needs to read the history files of one offer, with default settings.
+    /// If no file is released for this long, all of the orphan's files are reported as kept. It is
+    /// longer than a leader needs to read the history files of one offer, with default settings.
     private static var releaseTimeout: Duration { .seconds(3_600) }
 
     /// Offers the orphan's files, and discards it when none is left. Call it about once a second.
@@ -70,8 +74,8 @@ extension HistoryStore {
         return state.allRuns(and: state.parts.sampleSpare(Self.sampledPartsMaximum, using: &random))
     }
 
-    /// Drops what all readers have released, or a replica here has taken over. It looks at all
-    /// history files, but only at the parts among `files`.
+    /// Deletes the files that all readers have released, or that a replica here has taken over. It
+    /// looks at all history files, but only at the parts among `files`.
     private mutating func dropReleased(among files: [HistoryFile], of orphan: ReplicaGroupID) {
         guard var state = groups[orphan], let offering = state.offering else { return }
         let isReleased = { (file: HistoryFile) in
@@ -101,8 +105,8 @@ extension HistoryStore {
     }
 
     /// Whether a replica on this node uses the file, and no other group needs it. That happens
-    /// after a start, which lists a successor's trimmed files under the parent whose number is in
-    /// their names.
+    /// after a start, which lists files by the group number in their names. After a split, a
+    /// successor's copy of a file with only its own chats still has the parent's number.
     private func hasItsOnlyReaderHere(_ run: Run) -> Bool {
         groups.contains { $1.runs.intact.contains(run) && !scope(of: $0).shares(run.name) }
     }

@@ -1,17 +1,19 @@
 public import Base
 import Settings
 
-/// A node that has lost its replica offers its files to the leader before it deletes them. The
-/// leader releases a file only after it has read its own copy. Having the file listed as intact is
-/// not enough: a start assumes that of every file, even of one that was found damaged before.
+/// A node whose replica has moved away offers its history files (runs) and attachment parts to the
+/// group's leader before it deletes them. The leader releases a file only after it has read its own
+/// copy. Having the file listed as intact is not enough: a start assumes that of every file, even
+/// of one that was found damaged before.
 ///
 ///     offer ──▶ reply: what is wanted or unused ──▶ own files read ──▶ reply: what is released
 ///
 /// A replica also verifies a history file when another replica has received a damaged copy of it,
-/// and at a start, before it removes smaller files in favour of that one.
+/// and at a start, before it removes smaller files whose flushes that file covers.
 extension HistoryStore {
     struct Offer: Sendable {
         let files: [HistoryFile]
+        /// The offering node's id for the offer, which the reply repeats.
         let question: HistoryJob
         let peer: RunPeer
     }
@@ -21,11 +23,12 @@ extension HistoryStore {
         let offer: Offer?
         /// The files to read. The last element is being read.
         var waiting: [HistoryFile]
+        /// The files that were read and are intact.
         var passed: [HistoryFile] = []
         var scanner: RunScanner?
     }
 
-    /// How long a node counts as a source after it has offered a wanted file.
+    /// How long a node counts as a source of files (a lender) after it has offered a wanted file.
     private static var lenderTimeout: Duration { .seconds(30) }
 
     /// The nodes without a replica that have files which this replica lacks.
@@ -67,8 +70,9 @@ extension HistoryStore {
         return unread
     }
 
-    /// A start may find a history file beside smaller ones with its flushes. Usually a crash has
-    /// interrupted a merge. But the file may also be a damaged copy that an operator has put there.
+    /// Checks each history file that a start has found beside smaller ones with the same flushes,
+    /// before those are removed. Usually a crash has interrupted a merge. But the file may also be
+    /// a damaged copy that an operator has put there.
     mutating func verifyDisplacingRuns(of group: ReplicaGroupID, at now: Instant) {
         let names = groups[group]?.runs.intact.map(\.name) ?? []
         let larger = names.filter { name in names.contains { $0 != name && name.contains($0) } }
@@ -88,7 +92,8 @@ extension HistoryStore {
         }
     }
 
-    /// Does nothing while the replica verifies other files: the request will be repeated.
+    /// Starts reading and checking the files. Does nothing while the replica verifies other files,
+    /// because the request will be repeated.
     mutating func verify(
         _ files: [HistoryFile], of group: ReplicaGroupID, for offer: Offer?, at now: Instant
     ) {

@@ -7,14 +7,14 @@ extension AttachmentPart {
     /// Whether the file is a part, finished or not.
     public static func isPart(_ file: FileName) -> Bool { file.text.hasPrefix(namePrefix) }
 
-    /// Nil for all other files, unfinished parts included.
+    /// The part that this file name stands for. Nil for all other files, unfinished parts included.
     public init?(_ file: FileName) { self.init(name: file.text) }
 
     public var file: FileName { FileName(made: name) }
 
     var unfinishedFile: FileName { FileName(made: file.text + RunName.unfinishedSuffix) }
 
-    /// Its bytes; nil if the file is missing or damaged.
+    /// The part's bytes; nil if the file is missing or damaged.
     public func read(from files: some RunFiles) -> Bytes? {
         do throws(UnreadableFile) {
             let bytes = try files.read(file, 0..<Int(bytesCount))

@@ -6,12 +6,16 @@ import Settings
 ///
 ///     asked ──▶ written ──▶ the next one
 ///       └─ no answer: the next replica is asked. After all of them, the next part has its turn
+///
+/// The store fetches parts that the replica's own state needs (`missing`), and parts for which a
+/// received snapshot waits (`lacking`).
 extension HistoryStore {
     struct PartFetching: Sendable {
         /// The group that needs the part. After a split, the part's name may have the number of an
         /// ancestor.
         let group: ReplicaGroupID
         var part: AttachmentPart
+        /// Selects the replica to ask. Each retry takes the next one.
         var attempt: Int
         /// How many requests for this part have failed.
         var failures = 0
@@ -79,8 +83,8 @@ extension HistoryStore {
             guard flushes.contains(part.flush), let parts = groups[fetching.group]?.parts,
                 parts.lacking.contains(part), !parts.lost.contains(part)
             else { return fail(job, fetching, at: now) }
-            // Trust that verdict. Asking all replicas for each of many lost parts would stall the
-            // new replica.
+            // The other replica has asked all in vain. Trust it. Asking all replicas for each of
+            // many lost parts would stall the new replica.
             groups.update(fetching.group) { $0.parts.recordLost(part) }
             fetching.failures = 0
             jobs[job] = .partFetching(fetching)
@@ -129,7 +133,8 @@ extension HistoryStore {
         pause(job, until: now + Self.retryDelay)
     }
 
-    /// The answer to a question for a part; nil if this node should try to read its file.
+    /// The answer to another replica that asks for a part which this node does not need or has
+    /// lost; nil if this node should try to read its file.
     func denial(of part: AttachmentPart, in group: ReplicaGroupID) -> HistoryMessage.Content? {
         if isLost(part, in: group) { return .lost(part.flush...part.flush) }
         guard let state = groups[group], part.flush <= state.runs.flush.number,

@@ -5,8 +5,8 @@ import Settings
 /// are missing, and which may be removed. A part is a file with a range of an attachment's bytes.
 /// It is cold once it has moved into the bucket, and then needs no file.
 struct PartSet: Sendable {
-    /// A set of parts, grouped by the flush that wrote them, so that no change moves many. Each
-    /// list is ascending.
+    /// A set of parts, grouped by the flush that wrote them, so that an insertion or removal moves
+    /// few elements. Each list is ascending.
     struct Index: Sendable {
         private var flushes = SortedMap<UInt64, [AttachmentPart]>()
 
@@ -22,14 +22,15 @@ struct PartSet: Sendable {
 
         private func position(of part: AttachmentPart) -> Int? {
             guard let list = flushes[part.flush] else { return nil }
-            // The order ignores the group, so different parts can have the same rank.
+            // The order of parts ignores their group, so different parts can be equal in that
+            // order.
             let start = list.indices.lowerBound { list[$0] < part }
             let found = list[start...].firstIndex { $0 == part || $0 > part }
             return found.flatMap { list[$0] == part ? $0 : nil }
         }
 
-        /// Checks from the end, which fails soonest: parts are fetched in ascending order, so the
-        /// untried ones are there.
+        /// Begins at the end, where a difference is most likely: parts are fetched in ascending
+        /// order, so those that have not been tried yet are last.
         func isSubset(of other: Index) -> Bool {
             flushes.values.reversed().allSatisfy { $0.reversed().allSatisfy(other.contains) }
         }
@@ -111,11 +112,13 @@ struct PartSet: Sendable {
     private(set) var bucket: String?
     /// The parts that the state needs, and that are being copied back from the bucket.
     private(set) var returning = Index()
+    /// The last result of `nextReturning`.
     private var lastReturning: AttachmentPart?
     /// The last flush that has evicted parts to the bucket. A start with an older snapshot needs
     /// their files.
     private var cooledFlush: UInt64 = 0
 
+    /// Whether all parts for which a received snapshot waits are lost, so that it need not wait.
     var lacksOnlyLostParts: Bool { lacking.isSubset(of: lost) }
 
     /// Whether `all` is empty.
@@ -128,9 +131,10 @@ struct PartSet: Sendable {
         removed.isEmpty && [spare, missing, lacking, returning].allSatisfy { $0.first == nil }
     }
 
-    /// All that may have a file.
+    /// All parts that may have a file.
     var all: [AttachmentPart] { stored.all + damaged.all + spare.all + removed.values.joined() }
 
+    /// Whether the part's file is here and not known to be damaged.
     func has(_ part: AttachmentPart) -> Bool { stored.contains(part) || spare.contains(part) }
 
     /// Whether it is one of `all`.
@@ -138,10 +142,12 @@ struct PartSet: Sendable {
         has(part) || damaged.contains(part) || removed.values.contains { $0.contains(part) }
     }
 
+    /// Whether the replica's state needs the part on the disk.
     func needs(_ part: AttachmentPart) -> Bool {
         stored.contains(part) || missing.contains(part) || returning.contains(part)
     }
 
+    /// Whether the part has to be fetched.
     func wants(_ part: AttachmentPart) -> Bool {
         missing.contains(part) || lacking.contains(part) || returning.contains(part)
     }
@@ -170,12 +176,13 @@ struct PartSet: Sendable {
         lost.insert(part)
     }
 
-    /// Up to `count` intact parts of a closed replica, and as many damaged ones.
+    /// Up to `count` intact parts of a group that has no replica here (see `close`), and as many
+    /// damaged ones.
     func sampleSpare(_ count: Int, using random: inout SeededRandom) -> [AttachmentPart] {
         damaged.sample(count, using: &random) + spare.sample(count, using: &random)
     }
 
-    /// Forgets a part of a closed replica, so that its file can be removed.
+    /// Forgets a part of a group that has no replica here, so that its file can be removed.
     mutating func dropSpare(_ part: AttachmentPart) {
         spare.remove(part)
         damaged.remove(part)
@@ -277,6 +284,7 @@ struct PartSet: Sendable {
 
     // MARK: The bucket
 
+    /// Records which parts a flush has made cold, and which it has ordered back from the bucket.
     mutating func followBucket(_ changes: FlushChanges, at flush: UInt64) {
         bucket = changes.bucket
         var absent: [AttachmentPart] = []

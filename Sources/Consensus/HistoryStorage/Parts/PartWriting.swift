@@ -4,8 +4,8 @@ package import LogStorage
 /// Writes the attachment parts of a flush in steps. Written at once, they would delay the syncs of
 /// the write-ahead log, so there are pauses (rests) between the steps.
 ///
-/// But flushes that queue up would stop the group's messages. So the pauses end after half of the
-/// time that lay between this flush and the previous one.
+/// But if flushes queue up, the group stops taking messages. So there are pauses only for half of
+/// the interval between the previous flush and this one. The rest is then written at once.
 package struct PartWriting: Sendable {
     private static let stepBytes = 256 << 10
     /// A split waits for the flush, so there are no more pauses after this time.

@@ -3,7 +3,7 @@
 struct AgingCache<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     private typealias Generation = [Key: (value: Value, bytes: Int)]
 
-    /// About what a key and its slot take.
+    /// The approximate memory that each value needs beyond its own bytes, for its key and its slot.
     private static var slotBytes: Int { 256 }
 
     private let bytesMaximum: Int

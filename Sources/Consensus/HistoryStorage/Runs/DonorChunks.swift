@@ -1,17 +1,17 @@
 import Base
 
-/// Finds the chunks of a history file (run) that is being fetched in other history files of this
-/// node, the donors. For example, a file with the flushes 1 to 8 has the same chunks as the files
-/// of the single flushes.
+/// Saves network traffic when a history file (run) is fetched, by finding its chunks in other
+/// history files of this node, the donors. A chunk is about 2 KiB of one chat's entries. For
+/// example, a file with the flushes 1 to 8 has the same chunks as the files of the single flushes.
 ///
-/// The chunks must be asked for in ascending order of chat and position. Damaged pages and blocks
-/// are skipped.
+/// The chunks must be asked for in ascending order of chat and position. A file stores them in
+/// blocks, and each page of its directory lists some blocks. Damaged pages and blocks are skipped.
 struct DonorChunks: Sendable {
     typealias Place = (chat: ChatID, seq: SequenceNumber)
 
     private struct Donor: Sendable {
         let file: RunFile
-        /// Nil before the first read.
+        /// The pages that are not read yet; nil before the first read.
         var pages: ArraySlice<PagePlace>?
         var chunks: ArraySlice<EntryChunk> = []
 

@@ -8,7 +8,9 @@ public import Base
 /// may order another purge at flush 6. A recovery, or a return to copied data directories, does the
 /// same. Only a flush's stamp differs: a random id that stands for the whole history up to that
 /// flush. So a file belongs to the history if the group has both stamps in its name: that of the
-/// file's last flush, and that of the flush at which it was purged.
+/// file's last flush, and that of the flush at which it was purged. The number of the latter is the
+/// file's `generation`. The name also has the `lineage`, which is the stamp of the group's first
+/// flush.
 ///
 /// The state has no stamps of flushes from before format 7. A file of such flushes is accepted
 /// unless one of the group's other files contradicts it.
@@ -17,7 +19,8 @@ public struct KnownHistory: Sendable {
         case belongs
         /// The file depends on a flush that the group has not reached, so nothing can be said yet.
         case ahead
-        /// The file is outside the group's `RunScope`. Another group may need it.
+        /// The file is neither the group's own nor inherited in a split (`RunScope`). Another group
+        /// may need it.
         case unrelated
         /// The file is of another history, such as the one that a restore gave up.
         case foreign(reason: String)
@@ -49,8 +52,8 @@ public struct KnownHistory: Sendable {
         if let reason = objection(to: name.last) { return .foreign(reason: reason) }
         guard hasOwnPurge(name) else {
             return .foreign(
-                reason: "it was purged at a seal \(name.generation) of another history than that of"
-                    + " \(scope.group)")
+                reason: "it was purged at a flush \(name.generation) of another history than that"
+                    + " of \(scope.group)")
         }
         return name.reach <= flush.number ? .belongs : .ahead
     }
@@ -67,11 +70,12 @@ public struct KnownHistory: Sendable {
         case .belongs where name.generation > flush.number:
             // The group's own purges up to that number would skip the file, and leave deleted texts
             // in it.
-            "it was purged at seal \(name.generation), and \(scope.group) has only \(flush.number)"
+            "it was purged at flush \(name.generation), and \(scope.group) has only \(flush.number)"
         case .belongs where name.purgeStamp == nil && stamps?[name.generation] != nil:
-            "it was purged at a seal \(name.generation) of another history"
+            "it was purged at a flush \(name.generation) of another history"
         case .belongs: nil
-        case .ahead: "it needs seal \(name.reach), and \(scope.group) has only \(flush.number) here"
+        case .ahead:
+            "it needs flush \(name.reach), and \(scope.group) has only \(flush.number) here"
         case .unrelated: "it is from another split than that which made \(scope.group)"
         case .foreign(let reason): reason
         }
@@ -80,14 +84,15 @@ public struct KnownHistory: Sendable {
     private func objection(to other: HistoryFlush) -> String? {
         if let stamp = other.number == flush.number ? flush.stamp : stamps?[other.number] {
             guard stamp != other.stamp else { return nil }
-            return "its seal \(other.number) is of another history than that of \(scope.group)"
+            return "its flush \(other.number) is of another history than that of \(scope.group)"
         }
         return runs.first { $0.last.number == other.number && $0.last != other }
-            .map { "its seal \(other.number) is of another history than that in \($0)" }
+            .map { "its flush \(other.number) is of another history than that in \($0)" }
     }
 
-    /// A history file that was purged before format 7 has no stamp to compare. It passes, because
-    /// the group may have accepted it earlier, and it may be the only copy.
+    /// Whether the file's purge was ordered in this history. A history file that was purged before
+    /// format 7 has no stamp to compare. It passes, because the group may have accepted it earlier,
+    /// and it may be the only copy.
     private func hasOwnPurge(_ name: RunName) -> Bool {
         guard let stamps, name.purgeStamp != nil, name.generation <= flush.number else {
             return true

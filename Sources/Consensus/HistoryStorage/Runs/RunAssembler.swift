@@ -12,9 +12,9 @@ import LogStorage
 ///
 /// - If this node has a damaged copy of the history file, the table and each page and block come
 ///   from that copy, unless their checksum is wrong.
-/// - Otherwise a block begins with the chunks that other files of this node have (its donors), and
-///   only its rest is fetched. If its checksum is wrong then, the chunks may be of another history
-///   or purge, and the whole block is fetched.
+/// - Otherwise a block begins with the chunks (stretches of one chat's entries) that other files of
+///   this node have (its donors), and only its rest is fetched. If its checksum is wrong then, the
+///   chunks may be of another history or purge, and the whole block is fetched.
 /// - What was fetched whole and is wrong stays wanted, so that the next replica can supply it.
 ///
 /// These are the stages. In `directories`, the assembler gets the next few pages.
@@ -25,6 +25,7 @@ struct RunAssembler: Sendable {
     enum Verdict: Sendable {
         /// The table, or all pages or blocks of the step, are intact.
         case accepted
+        /// The step has not shown whether the sender's copy is intact.
         case undecided
         /// The replica that sent them has a damaged copy.
         case damaged

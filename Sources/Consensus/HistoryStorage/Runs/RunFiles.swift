@@ -1,7 +1,7 @@
 public import Base
 public import LogStorage
 
-/// The data directory as a worker reads it.
+/// The data directory as a worker thread reads it, for its history files (runs).
 public protocol RunFiles {
     /// The bytes at `range`; fewer only at the end of the file.
     func read(_ file: FileName, _ range: Range<Int>) throws(UnreadableFile) -> Bytes
@@ -26,11 +26,14 @@ struct RunDamage: Error, Hashable, Sendable {
     let what: String
 }
 
-/// Reads the table, pages and blocks of one history file (run), and verifies their checksums.
+/// Reads the table, pages and blocks of one history file (run), and verifies their checksums. A
+/// block has some entries of one chat, in chunks. A page lists some blocks, the table lists all
+/// pages, and the footer says where the table is (see `RunLayout`).
 struct RunFile: Sendable {
     let run: Run
     /// The file to read. It differs from the name in `run` during a fetch, and for a search index.
     let file: FileName
+    /// A hash of the cluster's name, which is in the file's header.
     let cluster: UInt64
 
     init(_ run: Run, in file: FileName? = nil, cluster: UInt64) {
@@ -74,7 +77,7 @@ struct RunFile: Sendable {
         }
     }
 
-    /// What the footer says of the table.
+    /// Reads the table's place and checksum from the footer.
     func tablePlace(
         from files: some RunFiles
     ) throws(RunDamage) -> (range: Range<Int>, checksum: UInt32) {

@@ -17,8 +17,8 @@ enum RunLayout {
     static let footerBytes = 12
     /// Enough for a history file of a TiB. A damaged footer must not make a reader load more.
     static let tableBytesMaximum = 1 << 30
-    /// A page ends with the block that reaches this size, so that a merge holds little of each
-    /// history file.
+    /// A page lists blocks until they add up to this size. A merge holds one page with its blocks
+    /// of each input in memory, so this keeps its memory small.
     static let pageSpanBytes = 256 << 10
 
     static func header(of name: RunName, cluster: UInt64) -> Bytes {
@@ -55,7 +55,7 @@ struct BlockPlace: Sendable {
     let first: SequenceNumber
     var count: UInt64
     /// In a chat's first block: the last flush before this history file with entries of the chat.
-    /// Else 0.
+    /// Otherwise 0. Readers follow these numbers to skip the files without the chat.
     let previousFlush: UInt64
     var range: Range<Int>
     var checksum: UInt32
@@ -76,6 +76,7 @@ struct BlockPlace: Sendable {
         from reader: inout ByteReader, covering span: Range<Int>
     ) throws(DecodeFailure) -> [BlockPlace] {
         var blocks: [BlockPlace] = []
+        // A row takes at least 9 bytes.
         blocks.reserveCapacity(reader.left / 9)
         var (chat, offset) = (UInt64(0), span.lowerBound)
         while !reader.isAtEnd {
@@ -114,7 +115,9 @@ struct PagePlace: Sendable {
     /// The chat of the page's last block. `end` is the position after that block's last entry.
     let chat: ChatID
     let end: SequenceNumber
+    /// The bytes of the blocks that the page lists.
     let blocks: Range<Int>
+    /// The bytes of the page itself.
     let range: Range<Int>
     let checksum: UInt32
 
@@ -158,8 +161,9 @@ extension ByteReader {
 }
 
 extension ByteReader {
-    /// Reads how many positions a chunk covers. That can exceed its length in bytes, because a
-    /// chunk of a chat's index of edits and reactions leaves out outdated tree nodes.
+    /// Reads how many positions a chunk covers. That can exceed its length in bytes, because not
+    /// all chunks hold entries. A chat's index of its edits and reactions is a tree whose nodes are
+    /// stored in chunks too, and these leave out the nodes that are outdated.
     mutating func readChunkCount() throws(DecodeFailure) -> Int {
         let count = try readVarint()
         try expect(count <= Int32.max, "a chunk of \(count) positions")

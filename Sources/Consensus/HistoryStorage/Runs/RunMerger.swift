@@ -1,8 +1,8 @@
 import Base
 import Settings
 
-/// Merges neighbouring history files (runs) into one by copying their chunks. It verifies the
-/// checksums, so damage is never copied.
+/// Merges neighbouring history files (runs) into one by copying their chunks, each about 2 KiB of
+/// one chat's entries. It verifies the checksums, so damage is never copied.
 ///
 /// If the output's name has a range of partitions, the chats of all other partitions are left out.
 struct RunMerger: Sendable {
@@ -17,6 +17,8 @@ struct RunMerger: Sendable {
     private(set) var writer: RunWriter
     private let settings: HistorySettings
     private let partitions: PartitionRange?
+    /// If set, the merge also removes deleted texts. The inputs have been through the purges that
+    /// were ordered up to the flush `cleanThrough`.
     var purge: (texts: any HistoryPurge, cleanThrough: UInt64)?
 
     init(of runs: [Run], into name: RunName, cluster: UInt64, settings: HistorySettings) {

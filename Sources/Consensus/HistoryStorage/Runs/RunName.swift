@@ -8,11 +8,13 @@ public import LogStorage
 ///         [-<generation>[-<stamp of the purge>]][-p<first partition>-<last partition>]
 ///
 /// A stamp is the random id of a flush, and the lineage is the stamp of the group's first flush.
+/// The generation identifies the last purge that has rewritten the file.
 public struct RunName: Hashable, Sendable, CustomStringConvertible {
     static let prefix = "history-"
     static let unfinishedSuffix = ".unfinished"
 
     public let group: ReplicaGroupID
+    /// The number of the file's first flush.
     public let first: UInt64
     public let last: HistoryFlush
     /// The number of the flush at which the file's last purge was ordered; 0 if it was never
@@ -31,7 +33,7 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
         group: ReplicaGroupID, first: UInt64, last: HistoryFlush, generation: UInt64 = 0,
         purgeStamp: UInt64? = nil, partitions: PartitionRange? = nil
     ) {
-        invariant(first >= 1 && first <= last.number, "a run of seals \(first) to \(last.number)")
+        invariant(first >= 1 && first <= last.number, "the flushes \(first) to \(last.number)")
         self.group = group
         self.first = first
         self.last = last
@@ -46,7 +48,7 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
         hasher.combine(last.stamp ^ (first &<< 32) ^ UInt64(group.rawValue))
     }
 
-    /// Nil for all other files, unfinished history files included.
+    /// Parses a file name. Nil for all other files, unfinished history files included.
     public init?(_ file: FileName) {
         guard file.text.hasPrefix(Self.prefix) else { return nil }
         var parts = file.text.split(separator: "-", omittingEmptySubsequences: false)
@@ -73,8 +75,8 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
         guard self.file == file else { return nil }
     }
 
-    /// Whether the file is a history file, an index or a part, finished or not. A start reads none
-    /// of them.
+    /// Whether the file is a history file, an index or a part, finished or not. A starting node
+    /// needs only the names and sizes of such files.
     public static func isHistory(_ file: FileName) -> Bool {
         file.text.hasPrefix(prefix) || file.text.hasPrefix(IndexLayout.prefix)
             || AttachmentPart.isPart(file)
@@ -112,11 +114,13 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
             && (flushes != other.flushes || (generation, other.width) >= (other.generation, width))
     }
 
+    /// How many partitions the file has; `.max` if it has all of its group.
     private var width: Int { partitions?.count ?? .max }
 }
 
 extension RunName: ByteCodable {
-    /// Flags in the field `first`, so that names without these additions keep their encoding.
+    /// Bits in the encoding of `first`, which say that a generation or a range of partitions
+    /// follows. So names without these additions keep their old encoding.
     private static let generationBit: UInt64 = 1 << 63
     private static let partitionsBit: UInt64 = 1 << 62
     /// A flag of the same kind in the field `generation`.
@@ -139,7 +143,7 @@ extension RunName: ByteCodable {
         let (group, word): (UInt32, UInt64) = (try reader.read(), try reader.read())
         let first = word & ~(Self.generationBit | Self.partitionsBit)
         let last: HistoryFlush = try reader.read()
-        try reader.expect(first >= 1 && first <= last.number, "seals \(first) to \(last.number)")
+        try reader.expect(first >= 1 && first <= last.number, "flushes \(first) to \(last.number)")
         let purge: UInt64 = word & Self.generationBit == 0 ? 0 : try reader.read()
         let purgeStamp = purge & Self.purgeStampBit == 0 ? nil : try reader.read(UInt64.self)
         var partitions: PartitionRange?

@@ -1,7 +1,8 @@
 import Base
 
-/// Finds entries in the history files (runs) of a group. It caches the tables and directory pages
-/// that it has read.
+/// Finds entries in the history files (runs) of a group. A file has the entries in blocks of
+/// chunks, and a directory of two levels: a table of pages, each of which lists some blocks. The
+/// reader caches the tables and pages that it has read.
 ///
 /// A quiet chat has entries in few of the files, so trying them all would be slow. Instead, the
 /// chat's state names the last flush with its entries, and its first block in each file names the
@@ -75,6 +76,7 @@ struct RunReader: Sendable {
         return found
     }
 
+    /// Tries each of the files, the newest first.
     private mutating func search(
         _ runs: [Run], for place: FlushedPlace, cluster: UInt64, from files: some RunFiles
     ) -> [EntryChunk]? {

@@ -1,9 +1,11 @@
 import Base
 
-/// Reads a whole history file in order, one page with its blocks at a time, and checks every byte.
+/// Reads a whole history file in order, and checks every byte. Each step reads one page of the
+/// file's directory, with the blocks that it lists. A block consists of chunks, each a few entries
+/// of one chat.
 struct RunScanner: Sendable {
     let file: RunFile
-    /// Nil before the first read.
+    /// The pages that are not read yet; nil before the first read.
     private var pages: ArraySlice<PagePlace>?
     /// How far the file has been read.
     private(set) var offset = 0
@@ -33,7 +35,7 @@ struct RunScanner: Sendable {
         return chunks
     }
 
-    /// Checks about so many more bytes.
+    /// Reads and checks about `bytes` more bytes.
     mutating func check(bytes: Int, from files: some RunFiles) throws(RunDamage) {
         let end = offset + bytes
         while !isAtEnd, offset < end { _ = try nextChunks(from: files) }

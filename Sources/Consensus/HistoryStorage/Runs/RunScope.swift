@@ -11,9 +11,9 @@ public import Base
 /// So both successors read the parent's files where they are. Such a file is shared. The rule is
 /// that every flush was made by exactly one group, and its files bear that group's number for ever.
 /// No merge joins the flushes of two groups. So a file's name and the group's `Descent` say whether
-/// the group can use the file, and no manifest is needed. For example, if `g100` ended after flush
-/// 20, its successor `g2000` reads flushes 1 to 20 from files of `g100`, and later flushes from its
-/// own.
+/// the group can use the file, and no list of files has to be stored. For example, if `g100` ended
+/// after flush 20, its successor `g2000` reads flushes 1 to 20 from files of `g100`, and later
+/// flushes from its own.
 ///
 /// Sharing for ever would make each new replica of a successor fetch the other successor's chats
 /// too. It would also keep texts on the disk that the other successor has purged. So each successor
@@ -24,7 +24,7 @@ public import Base
 /// `HistoryStore+Sharing.swift` has the rules for when a shared file may change or go.
 public struct RunScope: Hashable, Sendable {
     public let group: ReplicaGroupID
-    /// Nil if the group has made all its flushes itself.
+    /// The group's partitions and its ancestors; nil if it did not come from a split.
     public let descent: Descent?
 
     public init(of group: ReplicaGroupID, descent: Descent?) {

@@ -1,12 +1,15 @@
 import Base
 import Settings
 
-/// Encodes a history file (run) from its chunks, piece by piece.
+/// Encodes a history file (run) piece by piece. Its input is chunks, each about 2 KiB of one chat's
+/// entries. It groups them into blocks, lists the blocks in pages, and lists the pages in a table
+/// (see `RunLayout`).
 ///
 /// Blocks are cut greedily from a chat's first chunk on. So the bytes depend on the chunks alone,
 /// not on the merges that led to the history file.
 struct RunWriter: Sendable {
     private let blockBytes: Int
+    /// The most blocks that one page lists.
     private let pageBlocks: Int
     private let headerChecksum: UInt32
     private var piece = ByteWriter()
@@ -15,6 +18,7 @@ struct RunWriter: Sendable {
     /// The blocks of the directory page that is being filled. The last block may still grow.
     private var blocks: [BlockPlace] = []
     private var table = ByteWriter()
+    /// The chat of the last chunk, and the position after that chunk's last entry.
     private var last: (chat: ChatID, end: SequenceNumber)?
     private(set) var isFinished = false
 

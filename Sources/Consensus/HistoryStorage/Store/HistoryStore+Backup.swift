@@ -11,8 +11,8 @@ public struct UnwrittenRuns: Sendable {
     /// The files with their bytes, ascending. This encodes every entry, so call it on a worker. It
     /// reads no file.
     public func encode() -> [(run: Run, bytes: Bytes)] {
-        flushers.map { name, first in
-            var (flusher, file) = (first, ByteWriter())
+        flushers.map { name, initial in
+            var (flusher, file) = (initial, ByteWriter())
             while !flusher.writer.isFinished { file.writeRaw(flusher.nextPiece()) }
             let bytes = file.take()
             return (Run(name, bytes: bytes.count), bytes)
@@ -20,7 +20,7 @@ public struct UnwrittenRuns: Sendable {
     }
 }
 
-/// A backup copies history files as they are.
+/// Gives a backup the list of a group's history files and their bytes, which it copies unchanged.
 extension HistoryStore {
     /// The history files that a snapshot at `flush` needs; nil while one is being written or
     /// fetched.

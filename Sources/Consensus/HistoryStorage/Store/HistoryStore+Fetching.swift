@@ -12,6 +12,10 @@ import Settings
 ///
 /// If no replica supplies an intact copy, all are asked again for their damaged ones. Only then
 /// does a flush count as unsupplied.
+///
+/// A `RunAssembler` builds the file if some of its bytes can come from this node's own files
+/// (donors), or if the copies may be damaged. A *hole* is a range of flushes without an intact
+/// file. A received snapshot is *awaited* while the replica fetches its files.
 extension HistoryStore {
     struct Fetching: Sendable {
         let group: ReplicaGroupID
@@ -47,7 +51,7 @@ extension HistoryStore {
         /// Whether a replica has named the file since the awaited snapshot last changed. Only then
         /// is it known to belong to that snapshot's history.
         var isConfirmed = true
-        /// This node's history files that have some of the same chunks, which need not be fetched.
+        /// This node's history files that have some of the same entries, which need not be fetched.
         var donors: [RunName] = []
         /// Nil if an intact copy is fetched without donors, and while a worker has it.
         var assembler: RunAssembler?
@@ -62,9 +66,9 @@ extension HistoryStore {
     }
 
     static var retryDelay: Duration { .milliseconds(100) }
-    /// Enough to ask each of the largest number of voters.
+    /// A job gives up after this many failures in a row, which is enough to ask every voter.
     static var failuresMaximum: Int { Limits.votersMaximum }
-    /// After so many failures, the job asks again which file covers the flush, because the other
+    /// After this many failures, the job asks again which file covers the flush, because the other
     /// replicas may have merged it differently.
     private static var failuresBeforeNaming: Int { 4 }
     private static var damagedCopiesMaximum: Int { 3 }
@@ -74,7 +78,8 @@ extension HistoryStore {
     }
 
     /// How many bytes to ask for at once. Small pieces are requested together, so that each does
-    /// not cost a round trip.
+    /// not cost a round trip. Together they have up to 256 KiB, or what the rate limit allows in
+    /// 0.1 s.
     private var roundBytes: Int {
         let rate = transfer.snapshotBytesPerSecondMaximum
         let bytes = min(256 << 10, rate > 0 ? rate / 10 : .max)
@@ -86,6 +91,7 @@ extension HistoryStore {
         delayFetches(for: bytes, at: now)
     }
 
+    /// Counts the bytes towards the rate limit. After an idle time, a burst of `retryDelay` passes.
     private mutating func delayFetches(for bytes: Int, at now: Instant) {
         fetchesFreeAt =
             max(fetchesFreeAt, now + (.zero - Self.retryDelay))
@@ -225,6 +231,8 @@ extension HistoryStore {
     ) -> Download {
         let group = fetching.group
         var download = Download(run: run, output: RunOutput(fetching: run.name))
+        // Continue a half-fetched copy of this file. Remove this group's half-fetched file if it
+        // has some of the same flushes but cannot be continued.
         for (id, state) in groups {
             guard let partial = state.partial,
                 id == group

@@ -8,7 +8,8 @@ extension HistoryStore {
         var output: RunOutput
         /// Nil while a worker has the flusher.
         var flusher: RunFlusher?
-        /// The group's chats without the flushed entries. A worker packs them in the last step.
+        /// The packed state of each chat without the flushed entries, which the state machine takes
+        /// over when the file is durable. A worker makes it in the last step.
         var rows: (any Sendable)?
         /// The flush's attachment parts; nil once they are written.
         var parts: PartWriting?
@@ -79,7 +80,7 @@ extension HistoryStore {
             groups.update(name.group) { $0.flushing = nil }
             directives.append(.observe(.outOfSpace(name)))
             return end(job)
-        case .worked, .answered: unreachable("\(name) is sealed, and got \(event)")
+        case .worked, .answered: unreachable("\(name) is flushed, and got \(event)")
         }
         jobs[job] = .flushing(flushing)
     }
@@ -93,7 +94,8 @@ extension HistoryStore {
         let newChanges = groups.update(run.name.group) { state -> FlushChanges? in
             state.flushing = nil
             let changes = state.unwritten.removeFirst().changes
-            // A received snapshot may have overtaken the flush.
+            // The flush is not new if the replica has meanwhile installed a snapshot that includes
+            // it.
             let isNew = run.name.last.number > state.runs.flush.number
             for added in changes.addedParts { state.parts.add(added.part, isNew: isNew) }
             state.parts.remove(changes.removedParts, by: run.name.last.number)
@@ -105,8 +107,9 @@ extension HistoryStore {
             followBucket(changes, at: run.name.last.number, of: run.name.group)
         }
         recordPurge(of: run.name.group, after: generation)
-        // Tidy up before reporting the flush. Files of an abandoned history must be gone before a
-        // snapshot covers their flushes, or the next start might trust them.
+        // Tidy up before reporting the flush. Files with messages that a recovery or a restore gave
+        // up must be gone before a snapshot covers their flushes, or the next start might trust
+        // them.
         proceed(at: now)
         directives.append(.observe(.wrote(run)))
         directives.append(.flushed(run.name.group, run.name.last, rows: rows))

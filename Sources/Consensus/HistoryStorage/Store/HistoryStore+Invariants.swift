@@ -1,6 +1,6 @@
 import Base
 
-// Rules that hold between two events:
+// Rules that hold between any two events of the store. A job is one of its tasks, such as a merge.
 //
 // - Each job that the store or a group waits for exists, and `nextDeadline` misses no timer.
 //   Otherwise flushes, merges or repairs would stop for good.

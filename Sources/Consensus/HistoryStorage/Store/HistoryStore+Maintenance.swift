@@ -2,8 +2,9 @@ import Base
 import LogStorage
 import Settings
 
-/// After most events the store looks for work in its groups. It skips a group that had none and has
-/// not changed since, so that an event costs little more on a node with many groups.
+/// After most events the store looks for work in its groups: history files (runs) and attachment
+/// parts to write, fetch or remove. It skips a group that had no work and has not changed since, so
+/// that an event costs little more on a node with many groups.
 ///
 /// The flag `mayHaveWork` is read through `update`, because a subscript would copy the whole
 /// `Group`.
@@ -28,7 +29,14 @@ extension HistoryStore {
         return dirty
     }
 
+    /// Removes the group's files that are no longer needed, and reports repairs. It also reports
+    /// `arrived` once a received snapshot has the files that it awaits.
+    ///
+    /// A *hole* is a range of flushes without an intact file. A file is *ahead* while it is not
+    /// known to belong to the replica's history, and *displaced* once a larger file has replaced
+    /// it.
     private mutating func tidy(_ group: ReplicaGroupID, at now: Instant) {
+        // No part may be removed during a backup, or while a split is under way on this node.
         if !isMergingPaused, groups[group].map(isFrozen) == false {
             let parts = groups.update(group) {
                 $0.parts.takeUseless(keptThrough: $0.runs.keptCount, awaited: $0.runs.awaited)
@@ -73,7 +81,7 @@ extension HistoryStore {
         for name in runs.map(\.name)
         where name.last.number <= history.flush.number && history.scope.includes(name) {
             let isMissed = holes.contains(where: name.flushes.overlaps)
-            let early = "it was here before the replica had its seals, so copy it again"
+            let early = "it was here before the replica had its flushes, so copy it again"
             guard let reason = history.refusal(of: name) ?? (isMissed ? early : nil) else {
                 continue
             }
@@ -81,8 +89,8 @@ extension HistoryStore {
         }
     }
 
-    /// Removes a half-fetched history file when others cover its flushes, or when a purge covers
-    /// it.
+    /// Removes a half-fetched history file when others cover its flushes, when it is of another
+    /// cluster's group, or when a purge would have to rewrite it.
     private mutating func tidyPartial(of state: inout Group, holes: [ClosedRange<UInt64>]) {
         guard let partial = state.partial else { return }
         let (name, wanted) = (partial.name, state.runs.wanted)

@@ -15,15 +15,19 @@ extension HistoryStore {
         /// Nil while a worker has the merger.
         var merger: RunMerger?
         let inputs: [Run]
+        /// The rate limit allows the next step at this time.
         var nextStep = Instant(nanoseconds: 0)
     }
 
     /// While the log's syncs are slow, merging goes this many times slower.
     private static var yieldFactor: Int { 4 }
 
-    /// Records whether the group has a purge newer than `generation`. Its end must be reported even
-    /// if this node rewrites no file, because it has fetched purged ones: the report makes the node
-    /// replace its log, which still has the texts.
+    /// Records whether the group has a purge newer than `generation`. A purge's generation is the
+    /// number of the flush that ordered it.
+    ///
+    /// The end of a purge must be reported even if this node rewrites no file, having fetched files
+    /// that were purged already. The report makes the node replace its write-ahead log, which still
+    /// has the texts.
     mutating func recordPurge(of group: ReplicaGroupID, after generation: UInt64) {
         if groups[group]?.purgeGeneration ?? 0 > generation { isPurging = true }
     }
@@ -54,8 +58,9 @@ extension HistoryStore {
         work(job, .merge(merger), .maintenance)
     }
 
-    /// Chooses the next merge, which is usually the smallest. But a shared file that another group
-    /// has trimmed already comes first, so that it can be removed.
+    /// Chooses the next merge, which is usually the smallest. But a file that two successors of a
+    /// split share comes first if the other one has trimmed it already, so that it can be removed.
+    /// A merge needs twice the size of its inputs as free space.
     private mutating func nextMerge() -> (group: ReplicaGroupID, runs: [Run])? {
         var smallest: (group: ReplicaGroupID, runs: [Run])?
         for group in dirtyGroups() {
@@ -79,9 +84,9 @@ extension HistoryStore {
         return state.group == group ? merging : nil
     }
 
-    /// Whether the group has no purge left to do. While a snapshot is awaited the answer is no,
-    /// because it may bring another purge. So a node that catches up replaces its log once, instead
-    /// of once for each group.
+    /// Whether the group has no purge left to do. While a received snapshot waits for its files the
+    /// answer is no, because that snapshot may bring another purge. So a node that catches up
+    /// replaces its log once, instead of once for each group.
     private func isPurged(_ group: ReplicaGroupID) -> Bool {
         guard let state = groups[group] else { return true }
         return state.purgeGeneration <= state.runs.keptCount && state.runs.awaited == nil

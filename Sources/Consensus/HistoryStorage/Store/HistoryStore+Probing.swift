@@ -15,8 +15,8 @@ extension HistoryStore {
         work(nextJob(), .probe(place.file, offset: place.offset), .reading)
     }
 
-    /// Each byte is equally likely, so most probes go to the large old history files, which are
-    /// seldom cached.
+    /// A random byte of the history files (runs). Each byte is equally likely, so most probes go to
+    /// the large old history files, which are seldom cached.
     private mutating func placeInRuns() -> Place? {
         let runs: [Run] = groups.values.flatMap(\.runs.intact)
         var offset: Int = random.below(max(runs.reduce(0) { $0 + $1.bytes }, 1))

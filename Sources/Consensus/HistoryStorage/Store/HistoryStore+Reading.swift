@@ -5,6 +5,8 @@ public import Base
 /// a client does not wait for the repair.
 extension HistoryStore {
     struct Reading: Sendable {
+        /// Who gets the result: a caller on this node, with its id for the request, or a job of
+        /// another replica.
         enum Reader: Sendable {
             case node(ticket: UInt64)
             case peer(RunPeer, HistoryJob)
@@ -16,7 +18,9 @@ extension HistoryStore {
         let deadline: Instant
         /// The history files that the worker was given.
         var runs: [Run] = []
+        /// The entry that the worker could not read.
         var missing: FlushedPlace?
+        /// Selects the replica to ask. Each retry takes the next one.
         var attempt: Int
         var failures = 0
     }
@@ -45,11 +49,13 @@ extension HistoryStore {
                 deadline: now + Self.readingTimeout, attempt: attempt))
     }
 
+    /// Another replica may also read from files that this node's former replica has left behind.
     private func readableRuns(for reading: Reading) -> [Run] {
         guard case .peer = reading.reader else { return runs(of: reading.group) }
         return runs(of: reading.group) + orphanedRuns(wantedBy: reading.group)
     }
 
+    /// Gives the reading to a worker, with the group's present history files (runs).
     private mutating func run(_ job: HistoryJob, _ reading: Reading) {
         var reading = reading
         reading.runs = readableRuns(for: reading)
@@ -92,6 +98,8 @@ extension HistoryStore {
         }
     }
 
+    /// Asks another replica for the missing block, or fails the reading. A reading for another
+    /// replica never borrows, because that replica asks the others itself.
     private mutating func borrow(_ job: HistoryJob, _ reading: Reading, at now: Instant) {
         guard let place = reading.missing, case .node = reading.reader,
             reading.flushed.borrowedChunks(at: place) == nil, now < reading.deadline,

@@ -2,7 +2,9 @@ public import Base
 public import LogStorage
 import Settings
 
-/// A scrub reads all files slowly, so that damage is found while other replicas are intact.
+/// A scrub reads all files slowly, so that damage is found while other replicas are intact. It
+/// checks the write-ahead log and the snapshots first, then the history files (runs), and then the
+/// attachment parts.
 extension HistoryStore {
     struct Scrub: Sendable {
         let job: HistoryJob
@@ -22,6 +24,7 @@ extension HistoryStore {
 
     /// Begins a scrub, in place of one that is under way.
     public mutating func beginScrub(at now: Instant) {
+        // `nextScrub` is nil until the store has begun its work.
         guard nextScrub != nil else { return }
         if let scrub { end(scrub.job) }
         // Several replicas may read one file.
@@ -43,7 +46,7 @@ extension HistoryStore {
         updateDeadline()
     }
 
-    /// The answer to `wantLogCheck`; nil without a log.
+    /// Takes the node's answer to the directive `wantLogCheck`. `check` is nil if it has no log.
     public mutating func scrub(_ check: LogCheck?, at now: Instant) {
         guard let job = scrub?.job else { return }
         guard let check else { return checkNext(job) }

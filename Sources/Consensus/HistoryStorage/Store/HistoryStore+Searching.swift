@@ -1,9 +1,9 @@
 import Base
 import LogStorage
 
-/// While no replica supplies a history file (run) or an attachment part, the node looks for it in
-/// its own directory. An operator may have put a copy from a backup there. The node reports each
-/// copy that it refuses.
+/// While no replica supplies a missing history file (run) or attachment part, the node searches its
+/// own data directory for it. That has nothing to do with users' searches for messages. An operator
+/// may have put a copy from a backup there. The node reports each copy that it refuses.
 ///
 ///     listed ──▶ earlier removals done ──▶ each file checked, and taken ──▶ pause ──▶ again
 extension HistoryStore {
@@ -49,8 +49,8 @@ extension HistoryStore {
             searching.parts = parts.filter(state.parts.missing.contains)
             searching.failed.removeAll { !searching.runs.contains($0.file.run) }
             jobs[job] = .searching(searching)
-            // Wait for pending removals, because the list may have a file of an abandoned history
-            // that is about to go.
+            // Wait for pending removals, because the list may have a file that is about to be
+            // removed, with messages that a recovery gave up.
             return directives.append(.disk([.synchronizeDirectory, .complete(job.token)]))
         case .written, .outOfSpace: break
         case .worked(.checked(let scanner)) where searching.isRepeat || !scanner.isAtEnd:

@@ -1,13 +1,15 @@
 import Base
 import Settings
 
-/// Answers to the questions of other replicas.
+/// Answers other replicas that fetch history files (runs), single blocks or attachment parts from
+/// this node.
 extension HistoryStore {
     /// A piece of a history file on its way to another replica.
     struct Copying: Sendable {
         let group: ReplicaGroupID
         let name: RunName
         let offset: Int
+        /// The other replica's id for its question, which the answer repeats.
         let question: HistoryJob
         let peer: RunPeer
     }
@@ -44,6 +46,7 @@ extension HistoryStore {
                 Copying(
                     group: group, name: name, offset: offset, question: question.job, peer: peer))
             let range = offset..<min(offset + count, run.bytes)
+            // Keep the file for further questions, unless this is its last piece.
             let isLent = range.upperBound < run.bytes
             let loan = isLent ? Loan(name: name, until: now + loanDuration) : nil
             groups.update(group) { $0.loans[peer.node] = loan }
@@ -77,7 +80,7 @@ extension HistoryStore {
     }
 
     /// The history files that must not be removed yet: those that other replicas are fetching, and
-    /// those from which this node's own fetch takes chunks.
+    /// those from which this node's own fetch copies entries (its donors).
     func runsInUse(_ state: Group, at now: Instant) -> [RunName] {
         var names = state.loans.values.filter { $0.until > now }.map(\.name)
         // A loan ends when the last piece is requested, but a worker must still read that piece.

@@ -2,7 +2,9 @@ public import Base
 import LogStorage
 import Settings
 
-/// After a split, several replicas of a node read the same history files; `RunScope` explains why.
+/// After a split, several replicas of a node read the same history files (runs). Both successors
+/// use the parent's files where they are, because dividing them would make clients wait (see
+/// `RunScope`).
 ///
 /// If each replica removed the files that it no longer needs, the first successor to trim a file,
 /// by copying out its own chats, would destroy the other's history. So each group lists the files
@@ -37,7 +39,8 @@ extension HistoryStore {
     // MARK: Taking files
 
     /// Adds to the group's lists the files that its state needs and that other groups have here.
-    /// The history files count as unconfirmed, like those that a start finds.
+    /// The history files count as unconfirmed, like those that a start finds: they are not read
+    /// until they are known to belong to the group's history.
     ///
     /// - Parameter flush: the replica has the history files up to here, or fetches them.
     mutating func inherit(
@@ -66,7 +69,7 @@ extension HistoryStore {
         }
     }
 
-    /// Whether a history file that another node's replica has offered is on this disk already, so
+    /// Whether a history file that another node's replica has named is on this disk already, so
     /// that `group` need not fetch it.
     func isAtHand(_ run: Run, for group: ReplicaGroupID) -> Bool {
         let isDamaged = groups[group]?.runs.damaged.contains(run) == true
@@ -83,8 +86,8 @@ extension HistoryStore {
     }
 
     /// If two successors share a fetched file, lists it under their ancestor too, as a start would.
-    /// The file may become the last copy of the other successor's chats, so no trim begins before
-    /// that successor has released it.
+    /// The file may become the last copy of the other successor's chats, so no trim begins until
+    /// that successor's leader has confirmed that it does not need the file.
     mutating func listUnderAncestor(_ run: Run, fetchedBy group: ReplicaGroupID) {
         let ancestor = run.name.group
         guard scope(of: group).shares(run.name), groups[ancestor]?.isOpen != true else { return }
@@ -93,8 +96,8 @@ extension HistoryStore {
 
     // MARK: Letting files go
 
-    /// Removes each of these history files unless a group lists it, or a job is about to give a
-    /// file its name.
+    /// Removes each of these history files unless a group lists it, or a job is just renaming a new
+    /// file to that name.
     mutating func release(_ runs: [Run]) {
         guard !runs.isEmpty else { return }
         let named = jobs.keys.compactMap(output).filter(\.isNamed).map(\.name)

@@ -15,11 +15,13 @@ public struct HistoryCounts: Hashable, Sendable {
     /// Files that were found damaged.
     public var damagedCount: UInt64 = 0
     public var repairedCount: UInt64 = 0
-    /// Blocks that other replicas have lent.
+    /// Blocks and attachment parts that reads got from other replicas, because this node could not
+    /// read them.
     public var peerReads: UInt64 = 0
 }
 
-/// What one replica lacks of its group's history. It fetches all of that.
+/// What one replica lacks of its group's history. It fetches all of that. A *run* is a history
+/// file.
 public struct HistoryShortfall: Hashable, Sendable {
     public let group: ReplicaGroupID
     /// The flushes that need a history file and have no intact one, ascending.

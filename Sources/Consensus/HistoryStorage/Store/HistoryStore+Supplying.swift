@@ -8,7 +8,8 @@ public enum SupplyOrder: Sendable {
     case begin(ReplicaGroupID, runs: [Run], parts: [AttachmentPart])
     /// Exactly the bytes that the store has asked for.
     case take(Bytes)
-    /// Removes the group's other history files, which a replica would take for its own.
+    /// Removes the group's other history files. They may have messages that the backup lacks, and
+    /// the new replica would take them for its own.
     case clear
     /// The files stay like any others of the group.
     case end
@@ -28,8 +29,8 @@ public enum SupplyReport: Hashable, Sendable {
 }
 
 /// Receives the history files (runs) and attachment parts of a group that is rebuilt from a backup,
-/// one file at a time. They are listed like the files that a start finds, until the group has a
-/// replica.
+/// one file at a time. Until the group has a replica, the store treats them like files that it has
+/// found at its start: it keeps them, but does not read from them.
 ///
 ///     is it here? ──no──▶ pieces ──▶ checked ──▶ named ──▶ the next one
 ///          └─yes──▶ checked ──intact─────────────────────────────┘
@@ -67,7 +68,7 @@ extension HistoryStore {
         return (job, state)
     }
 
-    /// `Directive.supply` follows.
+    /// Carries out the order. The answer follows as the directive `supply`.
     public mutating func handle(_ order: SupplyOrder) {
         switch order {
         case .begin(let group, let runs, let parts):
@@ -188,6 +189,7 @@ extension HistoryStore {
         beginFile(job, state)
     }
 
+    /// Records the present file in the group's lists, which keeps it from being removed.
     private mutating func list(_ state: Supplying) {
         groups.update(state.group) { group in
             if let run = state.run { group.runs.add(run, isConfirmed: false) }
@@ -198,8 +200,9 @@ extension HistoryStore {
     // MARK: The end
 
     /// Removes the group's other history files. They may be of the lost history and have the same
-    /// flush numbers, and a replica trusts a file if its state has no stamp to check it by. So they
-    /// must be gone for good before the log records the new replica.
+    /// flush numbers, and a replica trusts a file if its state lacks the random id (stamp) of that
+    /// file's flush, as a state from an old backup does. So they must be gone for good before the
+    /// log records the new replica.
     private mutating func clear(_ job: HistoryJob, _ state: Supplying) {
         var state = state
         guard isWhole(state), var group = groups[state.group] else { return failSupply(.disturbed) }

@@ -13,7 +13,7 @@ public struct HistoryJob: Identifier {
 
 /// The chat history on one node's disk, for all its message groups. It consists of history files,
 /// which the code calls runs, and of attachment parts. The store writes, reads, merges, indexes,
-/// fetches and scrubs them. `HistoryStorage.md` follows one file through its life.
+/// fetches and scrubs them. `HistoryStorage.md` follows one file from its flush to its removal.
 ///
 /// The store does no I/O itself. Each task is a job, which waits for exactly one thing at a time: a
 /// worker thread, the disk, another replica or a timer.
@@ -22,9 +22,9 @@ public struct HistoryStore: Sendable {
     public enum Directive: Sendable {
         /// For the disk's bulk lane, the queue for all writes but those of the log.
         case disk([StorageDirective])
-        /// Report with `completed(_:with:at:)`.
+        /// Have a worker thread do this step. Report with `completed(_:with:at:)`.
         case work(HistoryJob, HistoryWork)
-        /// Report with `completed(_:with:at:)`, too.
+        /// Send this request to the S3 bucket. Report with `completed(_:with:at:)`.
         case bucket(HistoryJob, ObjectRequest)
         /// Send it to one of the group's other replicas. `attempt` selects the replica.
         case ask(ReplicaGroupID, HistoryMessage, attempt: Int)
@@ -35,9 +35,10 @@ public struct HistoryStore: Sendable {
         case offer(ReplicaGroupID, HistoryMessage)
         /// The result of `read`. If `isRefusal`, nobody could read the entries.
         case read(ticket: UInt64, Bytes, isRefusal: Bool)
-        /// The history file of a flush is durable.
+        /// The history file of a flush is durable. `rows` is the packed state of each chat without
+        /// the flushed entries, for the state machine.
         case flushed(ReplicaGroupID, HistoryFlush, rows: any Sendable)
-        /// All history files up to the awaited flush are durable.
+        /// All files that a received snapshot was waiting for (see `expect`) are durable.
         case arrived(ReplicaGroupID, HistoryFlush)
         /// Other replicas have merged the awaited snapshot's last flush with later ones, so the
         /// replica needs a newer snapshot.
@@ -45,7 +46,7 @@ public struct HistoryStore: Sendable {
         /// A scrub begins. Call `scrub(_:at:)` with the node's other files.
         case wantLogCheck
         case logChecked([LogDamage])
-        /// The answer to a `SupplyOrder`.
+        /// The answer to a `SupplyOrder`, by which an operator supplies files from a backup.
         case supply(SupplyReport)
         case observe(HistoryObservation)
     }
@@ -58,15 +59,19 @@ public struct HistoryStore: Sendable {
         case indexing(Indexing)
         case fetching(Fetching)
         case partFetching(PartFetching)
+        /// Looks in the data directory for copies that an operator has put there.
         case searching(Searching)
         case reading(Reading)
+        /// Reads an attachment part from the bucket.
         case coldReading(ColdReading)
+        /// Sends a piece of a history file to another replica.
         case copying(Copying)
         case supplying(Supplying)
         case verifying(Verifying)
         case scrubbing
     }
 
+    /// The end of what a job has waited for: a worker, the disk, a timer (`woke`) or an answer.
     enum JobEvent: Sendable {
         case worked(HistoryResult.Outcome)
         case written
@@ -80,6 +85,7 @@ public struct HistoryStore: Sendable {
     struct Group: Sendable {
         var runs = RunSet() { didSet { mayHaveWork = true } }
         var parts = PartSet() { didSet { mayHaveWork = true } }
+        /// The last purge that the group's log has ordered.
         var purge: (any HistoryPurge)? { didSet { mayHaveWork = true } }
         /// The stamps, or random ids, of the group's flushes up to `runs.flush`.
         var stamps = FlushStamps()
@@ -132,8 +138,10 @@ public struct HistoryStore: Sendable {
         var isUnsupplied: Bool { !unsupplied.isEmpty || parts.unsupplied.first != nil }
     }
 
+    /// A hash of the cluster's name.
     let cluster: UInt64
     let settings: HistorySettings
+    /// Fetches use the piece size and the rate limit of snapshot transfers.
     let transfer: ReplicaSettings
     let indexer: (any ChunkIndexer)?
     var random: SeededRandom
@@ -157,8 +165,10 @@ public struct HistoryStore: Sendable {
     /// When all bytes fetched so far would have arrived at the permitted rate. The next fetch waits
     /// until then.
     var fetchesFreeAt = Instant(nanoseconds: 0)
+    /// `isAmple` is false while the disk is low.
     var space = (freeBytes: Int.max, isAmple: true)
     var directives = DirectiveQueue<Directive>()
+    /// The state of reads from the bucket.
     private var boxedCold: Boxed<ColdState>
     var cold: ColdState {
         get { boxedCold.read { copy $0 } }
@@ -170,7 +180,7 @@ public struct HistoryStore: Sendable {
     public internal(set) var isOutOfSpace = false
     /// The cluster's format, as far as this node knows it.
     public var format: ClusterFormat = .first
-    /// Merging slows down while this is set.
+    /// Whether the syncs of the write-ahead log are slow. Merging then slows down.
     public var isLogSlow = false
     /// No merge begins and no part is removed while this is set: a backup needs the files of the
     /// states that it has captured.
@@ -256,6 +266,7 @@ public struct HistoryStore: Sendable {
     ) {
         groups[group, default: Group()].isOpen = true
         inherit(contents, after: .none, by: group)
+        // Begin with a random replica, so that the nodes do not all ask the same one.
         let attempt = random.below(64)
         let history = KnownHistory(in: scope(of: group), through: flush, stamps: contents.stamps)
         groups.update(group) {
@@ -269,7 +280,7 @@ public struct HistoryStore: Sendable {
         resumeIndexing(of: group)
     }
 
-    /// The replica was removed. Its readings still get an answer.
+    /// The replica was removed. Its running reads still get an answer.
     public mutating func close(_ group: ReplicaGroupID, at now: Instant) {
         guard var state = groups[group] else { return }
         for case let job? in [state.flushing, state.fetching, mergingJob(of: group)] {
@@ -313,7 +324,8 @@ public struct HistoryStore: Sendable {
         proceed(at: now)
     }
 
-    /// The replica's durable snapshot reaches `flush`.
+    /// Records that the replica's durable snapshot now includes `flush`, so the files up to there
+    /// may be merged.
     public mutating func keep(_ flush: HistoryFlush, of group: ReplicaGroupID, at now: Instant) {
         let generation = groups[group]?.purgeGeneration ?? 0
         groups.update(group) {
@@ -402,7 +414,7 @@ public struct HistoryStore: Sendable {
         }
     }
 
-    /// There is no replica to ask.
+    /// Reports that the directive `ask` has found no replica to ask.
     public mutating func unanswered(_ job: HistoryJob, at now: Instant) {
         guard timers[job]?.isAsking == true else { return }
         handle(.answered(.nothing, from: nil), for: job, at: now)
@@ -506,7 +518,7 @@ public struct HistoryStore: Sendable {
         nextDeadline = timers.values.reduce(nextScrub) { Instant.earliest($0, $1.at) }
     }
 
-    /// The time that so many bytes take at a rate; none at a rate of 0.
+    /// The time that this many bytes take at a rate; none at a rate of 0.
     func duration(ofBytes bytes: Int, perSecond rate: Int) -> Duration {
         rate > 0 ? .microseconds(bytes * 1_000_000 / rate) : .zero
     }

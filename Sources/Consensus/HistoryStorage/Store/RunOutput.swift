@@ -8,6 +8,7 @@ struct RunOutput: Sendable {
     private static let fetchedSuffix = ".fetched" + RunName.unfinishedSuffix
 
     let name: RunName
+    /// The temporary name.
     let file: FileName
     private let finalFile: FileName
     private(set) var bytes = 0
@@ -30,7 +31,8 @@ struct RunOutput: Sendable {
         file = FileName(made: "\(name)\(Self.fetchedSuffix)")
     }
 
-    /// Continues a fetch of an earlier process after so many bytes. Nil for all other files.
+    /// Continues a fetch of an earlier process at the offset `bytes`. Nil unless `file` is a
+    /// half-fetched history file.
     init?(resuming file: FileName, at bytes: Int) {
         guard bytes > 0, file.text.hasSuffix(Self.fetchedSuffix),
             let stem = FileName(String(file.text.dropLast(Self.fetchedSuffix.count))),
@@ -42,7 +44,8 @@ struct RunOutput: Sendable {
 
     var run: Run { Run(name, bytes: bytes) }
 
-    /// Syncs after each `syncBytes`, so that the log's syncs never wait for much.
+    /// Syncs after each `syncBytes`, so that the write-ahead log's syncs never wait behind much
+    /// unwritten data.
     mutating func append(_ piece: Bytes, syncBytes: Int) -> [StorageDirective] {
         var steps: [StorageDirective] = bytes == 0 ? [.create(file, zeroFilledBytes: 0)] : []
         steps.append(.write(file, offset: bytes, piece))

@@ -26,8 +26,9 @@ struct RunSet: Sendable {
     private(set) var keptCount: UInt64 = 0
     /// The last flush of a received snapshot, which waits for its history files.
     private(set) var awaited: HistoryFlush?
-    /// Flushes at which other nodes say that one of their files or holes begins. A hole is asked
-    /// for in sections between them.
+    /// Flushes at which other nodes say that one of their files or holes begins. The replica asks
+    /// for each section of a hole between these edges separately, so that one lost file does not
+    /// hide the files after it.
     private var foreignEdges: [UInt64] = []
 
     var readable: [Run] { damaged.isEmpty ? intact : intact + damaged }
@@ -72,7 +73,7 @@ struct RunSet: Sendable {
     /// Stops the process if a replica could read a history file that is not known to be of its
     /// history.
     func checkInvariants(of group: ReplicaGroupID) {
-        invariant(keptCount <= flush.number, "\(group) keeps seal \(keptCount) of \(flush.number)")
+        invariant(keptCount <= flush.number, "\(group) keeps flush \(keptCount) of \(flush.number)")
         let starts = intact.map(\.name.first)
         invariant(starts == starts.sorted(), "the runs of \(group) begin at \(starts)")
         for name in readable.map(\.name) {
@@ -106,19 +107,19 @@ struct RunSet: Sendable {
 
     mutating func forgetEdges() { foreignEdges = [] }
 
-    /// The history file of this name, also if a merge has replaced it.
+    /// The history file of this name for another replica to fetch, also if a merge has replaced it.
     func lendable(_ name: RunName) -> Run? {
         intact.first { $0.name == name } ?? displaced.first { $0.run.name == name }?.run
     }
 
-    /// The history files that may have chunks of this one. They need not be trusted: checksums
-    /// decide.
+    /// The local history files from which a fetch of `name` may copy entries. They need not be
+    /// trusted, because the checksums of the fetched file show whether the copied bytes are right.
     func donors(for name: RunName) -> [Run] {
         (readable + ahead).filter { $0.name.flushes.overlaps(name.flushes) }
     }
 
-    /// Whether a file that was put into the directory has missing flushes, and belongs to the
-    /// replica's history.
+    /// Whether a file that was put into the directory has flushes that the replica lacks, and
+    /// belongs to the replica's history.
     func canAdopt(_ name: RunName, into history: KnownHistory) -> Bool {
         history.verdict(on: name) == .belongs && !ahead.contains { $0.name == name }
             && holes.contains { $0.overlaps(name.flushes) }
@@ -138,7 +139,7 @@ struct RunSet: Sendable {
         intact = trusted.sorted { $0.name.first < $1.name.first }
     }
 
-    /// The replica is gone. The files stay until they are discarded, or another one uses them.
+    /// The replica is gone. The files stay until they are discarded, or another replica uses them.
     mutating func close() {
         let files = all
         self = RunSet()
@@ -215,8 +216,10 @@ struct RunSet: Sendable {
     }
 
     /// Takes out the files of `ahead` that must go: those within a confirmed file, and some
-    /// unconfirmed ones. An unconfirmed file must go if a purge covers it, or if a start with a
-    /// snapshot at `end` would either trust it or refuse to run because of it.
+    /// unconfirmed ones. An unconfirmed file must go if a purge would have to rewrite it. It must
+    /// also go before a snapshot at `end` is saved if a start with that snapshot would trust it,
+    /// because it has no later flush, or would refuse to run, because its lineage (the id of the
+    /// group's first flush) differs.
     mutating func takeUselessAhead(at end: HistoryFlush, purge: (any HistoryPurge)?) -> [Run] {
         let useless = ahead.filter { run in
             let name = run.name
@@ -269,6 +272,8 @@ struct RunSet: Sendable {
         return merges.sorted { $0.bytes < $1.bytes }.map(\.runs)
     }
 
+    /// The most files from `start` on that make up an aligned range: its number of flushes is a
+    /// power of `runsMerged`, and it begins after a multiple of that number.
     private func largestMerge(from start: Int, under settings: HistorySettings) -> ArraySlice<Run> {
         let before = intact[start].name.first - 1
         var (end, bytes, reached) = (start + 1, 0, before)

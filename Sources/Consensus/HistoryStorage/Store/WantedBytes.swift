@@ -1,8 +1,9 @@
 import Base
 
-/// Ranges of a history file that are asked for in pieces, several at a time. Answers come in any
-/// order.
+/// Ranges of a history file that this node fetches from another replica. It asks for them in
+/// pieces, several at a time. Answers come in any order.
 struct WantedBytes: Sendable {
+    /// The most pieces that are asked for at once.
     static let questionsMaximum = 64
 
     private var pieces: [Range<Int>] = []
@@ -37,7 +38,8 @@ struct WantedBytes: Sendable {
         return writer.take()
     }
 
-    /// The first missing pieces: at least one, and then as many as fit.
+    /// The first missing pieces, to ask for next: at least one, and as many as fit into
+    /// `bytesMaximum`.
     mutating func nextQuestions(bytesMaximum: Int) -> [Range<Int>] {
         var (questions, bytes): ([Range<Int>], Int) = ([], 0)
         for index in firstMissing..<pieces.count where arrived[index] == nil {
@@ -51,6 +53,7 @@ struct WantedBytes: Sendable {
         return questions
     }
 
+    /// Whether these bytes are one of the pieces, and that piece has not arrived yet.
     func lacks(_ bytes: Bytes, at offset: Int) -> Bool { index(of: bytes, at: offset) != nil }
 
     mutating func add(_ bytes: Bytes, at offset: Int) {
