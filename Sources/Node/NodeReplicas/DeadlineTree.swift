@@ -24,6 +24,7 @@ package struct DeadlineTree: Sendable {
         var (node, earliest) = (nanoseconds.count / 2 + place, deadline?.nanoseconds ?? .max)
         while node > 0, nanoseconds[node] != earliest {
             nanoseconds[node] = earliest
+            // `node ^ 1` is the sibling.
             earliest = min(earliest, nanoseconds[node ^ 1])
             node /= 2
         }

@@ -17,6 +17,7 @@ struct ReplicaPulses: Sendable {
     /// The groups whose replicas have requests to handle at the end of this loop iteration. This
     /// list, `led` and `served` are in ascending order.
     private(set) var queued: [ReplicaGroupID] = []
+    /// The groups that this node leads.
     private(set) var led: [ReplicaGroupID] = []
     /// The membership and message groups that this node leads and that have not been split.
     private(set) var served: [ReplicaGroupID] = []
@@ -47,7 +48,8 @@ struct ReplicaPulses: Sendable {
     mutating func recordRequest(to group: ReplicaGroupID) { queued.list(group, true) }
 
     /// The groups whose replicas must learn the time, ascending. The coordination group is always
-    /// among them, because the node's services follow that replica after each of its events.
+    /// among them, because the node's other components update themselves after each event of that
+    /// replica.
     mutating func takeDue(at now: Instant) -> [ReplicaGroupID] {
         guard now < nextSweep else {
             nextSweep = now + Self.sweepInterval

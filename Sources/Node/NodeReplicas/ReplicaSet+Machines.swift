@@ -46,6 +46,7 @@ extension ReplicaSet {
 
     // MARK: Coordination
 
+    /// Whether this node has a replica of the coordination group.
     public var hasTree: Bool { !coordination.isEmpty }
 
     /// The coordination tree, as this node's replica has it. Do not keep it, or the replica's next

@@ -5,7 +5,8 @@ import Messages
 public import Raft
 public import Replication
 
-/// What the replicas say about their logs and leaders, whatever their state machines are.
+/// What the replicas say about their logs and leaders, whatever their state machines are. `slots`
+/// says in which array a group's replica is, and `pulses` has a cached summary of each replica.
 extension ReplicaSet {
     public func raft(of group: ReplicaGroupID) -> RaftInstance? {
         switch slots[group] {
@@ -59,8 +60,10 @@ extension ReplicaSet {
 
     public func hasEnded(_ group: ReplicaGroupID) -> Bool { pulses[group]?.endIndex != nil }
 
+    /// Whether so many history flushes wait for the disk that the replica takes no more commands.
     public func isBackedUp(_ group: ReplicaGroupID) -> Bool { pulses[group]?.isBackedUp ?? false }
 
+    /// The other replicas from which this node can fetch the group's history files (runs).
     public func runSources(of group: ReplicaGroupID) -> [RaftMember] {
         if case .messages(let index)? = slots[group] {
             messages.read(at: index) { $0.runSources }
@@ -149,6 +152,8 @@ extension ReplicaSet {
         groups.reduce(0) { max($0, loggedRules(of: $1)?.revision ?? 0) }
     }
 
+    /// A hash of the whole state, which is equal on replicas that have applied the same entries. It
+    /// is slow to compute.
     public func digest(of group: ReplicaGroupID) -> UInt64 {
         switch slots[group] {
         case .coordination: coordination.read(at: 0) { $0.machine.digest }
@@ -167,7 +172,8 @@ extension ReplicaSet {
         }
     }
 
-    /// Whether a replica has stopped for good, see `ReplicaInstance.isStopped`.
+    /// Whether a replica has stopped for good, because it does not know the rules in its log, or
+    /// because its committed entries differ from its leader's.
     public var hasStopped: Bool {
         coordination.readFirst { $0.isStopped } == true
             || membership.span.indices.contains { membership.span[$0].isStopped }

@@ -15,6 +15,7 @@ import Settings
 /// Always change a replica in place. While a copy of it exists, the next change copies its whole
 /// state (copy on write).
 public struct ReplicaSet: Sendable {
+    /// Where a group's replica is: its array, and its index there.
     enum Slot: Sendable {
         case coordination
         case membership(Int)
@@ -28,6 +29,7 @@ public struct ReplicaSet: Sendable {
         public var end: Int
     }
 
+    /// Keeps the compiler from copying this large struct for each call.
     private let byAddress = PassedByAddress()
     // Replicas have kilobytes of fields. Arrays keep them on the heap, so the node stays small.
     // Read them through `span`: a subscript of the array may copy one.
@@ -49,7 +51,8 @@ public struct ReplicaSet: Sendable {
     /// Whether a request has arrived since the replicas last handled their queued requests, which
     /// they do near the end of each loop iteration.
     public var isAsked = false
-    /// Whether a request was refused as overloaded since that same moment.
+    /// Whether a request was refused as overloaded since the replicas last handled their queued
+    /// requests.
     public var isOverloaded = false
     /// Limits the snapshots that all replicas send together.
     private var snapshotLimiter: SnapshotRateLimiter
@@ -96,6 +99,7 @@ public struct ReplicaSet: Sendable {
     /// Takes the batches, which say to which group each directive belongs.
     public mutating func takeBatches() -> [Batch] { batches.take() }
 
+    /// Takes back the arrays of `takeDirectives` and `takeBatches`, to reuse their memory.
     public mutating func reuse(_ taken: consuming [ReplicaDirective], _ batches: consuming [Batch])
     {
         directives.reuse(taken)
@@ -171,7 +175,8 @@ public struct ReplicaSet: Sendable {
         return (results, removed)
     }
 
-    /// The log says that a replica of the group was removed from this node.
+    /// Records that this node's replica of the group was removed in `term`: just now, or before the
+    /// node's start according to its write-ahead log.
     public mutating func recoveredRemoval(of group: ReplicaGroupID, in term: Term) {
         removals[group] = max(removals[group] ?? .zero, term)
     }
@@ -187,7 +192,8 @@ public struct ReplicaSet: Sendable {
         !hasReplica(of: group) && term >= removals[group] ?? .zero
     }
 
-    /// Whether a configuration that may be in force contains this node's replica.
+    /// Whether the group's last committed configuration, or a later one, contains this node's
+    /// replica.
     public func isMember(of group: ReplicaGroupID) -> Bool {
         var isMember = false
         readRaft(of: group) { isMember = !$0.isOutside }
@@ -235,6 +241,7 @@ public struct ReplicaSet: Sendable {
         messages[index].takeEffects(into: &changes)
     }
 
+    /// Takes the unread counts that the group's leader has computed for users' app icons.
     public mutating func takeBadges(of group: ReplicaGroupID) -> [BadgeShare] {
         guard case .messages(let index)? = slots[group] else { return [] }
         return messages[index].takeFromMachine { $0.takeBadges() }
@@ -282,6 +289,7 @@ public struct ReplicaSet: Sendable {
     public mutating func removeBlockers(
         of sender: UserID, from recipients: inout [UserID], in accounts: PartitionMap
     ) -> [UserID] {
+        // Usually one membership group has all accounts.
         if accounts.shardsCount == 1 {
             let group: ReplicaGroupID = accounts.group(of: ShardID(0))
             return tryRemovingBlockers(of: sender, from: &recipients, by: group) ? [] : recipients
@@ -307,7 +315,8 @@ public struct ReplicaSet: Sendable {
             && !hasEnded(group)
     }
 
-    /// - Parameter needsReply: only the coordination group can do without a reply.
+    /// - Parameter needsReply: false if the requester wants a reply only when the command fails.
+    ///   Only the coordination group supports that.
     public mutating func propose(
         _ command: Bytes, for requester: Requester, in group: ReplicaGroupID,
         needsReply: Bool = true
@@ -402,7 +411,9 @@ public struct ReplicaSet: Sendable {
 }
 
 extension ReplicaInstance<MembershipMachine> {
-    /// Returns false if the replica is not a voter yet, because it may be arbitrarily far behind.
+    /// Removes the recipients who hide from `sender` that they are offline. Does nothing and
+    /// returns false if the replica is not a voter yet, because it may then be arbitrarily far
+    /// behind.
     ///
     /// The method is mutating only so that the replica is not copied for each message.
     fileprivate mutating func tryRemovingBlockers(
