@@ -9,11 +9,12 @@ import Placement
 import Replication
 import Settings
 
-/// The samples, symptoms and recent log lines that a node keeps for operators. Nothing here changes
-/// what the node does.
+/// The samples, symptoms and recent log lines that a node keeps for operators. A sample is the
+/// node's counters at one moment, and a symptom is something wrong that this node sees. Nothing
+/// here changes what the node does.
 ///
-/// The monitor has no timer. The shell asks for each sample with `sampleRequested`, and a simulated
-/// node takes no samples.
+/// The monitor has no timer. The shell asks for a sample once a second, with the node's event
+/// `sampleRequested`, and a simulated node takes no samples.
 public struct NodeMonitor: Sendable {
     /// The period over which current rates are averaged.
     private static let recentSeconds = 10
@@ -30,15 +31,20 @@ public struct NodeMonitor: Sendable {
     private var ages = SymptomAges()
     /// The counts of all error codes at the last samples.
     private var refusals = RecentValues<[UInt64]>(capacity: recentSeconds + 1)
+    /// The groups' statuses with the hashes of their states that an operator asked for last.
     private var digested: [GroupStatus] = []
     private var hasMixedVersions = false
     private var overload: OverloadWatch = OverloadWatch()
+    /// The symptoms of nodes whose configuration files differ.
     private var differingFiles: [Symptom] = []
     private var changes = ChangeWatch()
     private var nextVersionCheck = Instant(nanoseconds: 0)
+    /// How often this node has become a candidate in each group.
     private var elections = SortedMap<ReplicaGroupID, UInt64>()
     public var commits = CommitTimer()
+    /// The operators' requests that wait for the answers of all nodes.
     public var gatherings = Gatherings()
+    /// The requests for `/metrics` that wait for the metrics of the whole cluster.
     public var scrapes = Scrapes()
 
     public init() {}
@@ -75,7 +81,8 @@ public struct NodeMonitor: Sendable {
     }
 
     /// Finds nodes whose version or configuration file differs. Registrations lack the build's Git
-    /// commit, so `Diagnosis` compares those in the nodes' reports.
+    /// commit, so different commits are found elsewhere: `Diagnosis` compares them in the nodes'
+    /// reports.
     private mutating func compare(
         _ registrations: SortedMap<NodeID, NodeRegistration>, with own: ClosedRange<ClusterFormat>
     ) {
@@ -89,8 +96,8 @@ public struct NodeMonitor: Sendable {
             + Self.differences(in: "accounts.appKeys", \.appKeys, among: registrations)
     }
 
-    /// The symptoms that name the nodes whose section differs from that of most others. The order
-    /// is fixed, so that all nodes produce the same sentence.
+    /// The symptoms that name the nodes whose section of the configuration file differs from that
+    /// of most others. The order is fixed, so that all nodes produce the same sentence.
     private static func differences(
         in section: String, _ hash: (FileHashes) -> UInt64,
         among registrations: SortedMap<NodeID, NodeRegistration>
@@ -137,7 +144,8 @@ public struct NodeMonitor: Sendable {
         elections[group, default: 0] += 1
     }
 
-    /// Digests are slow to compute, so reports repeat those that an operator asked for last.
+    /// A digest is a hash of a group's whole state. Digests are slow to compute, so reports repeat
+    /// those that an operator asked for last.
     public mutating func rememberDigests(of groups: [GroupStatus]) { digested = groups }
 
     // MARK: Reports
@@ -175,11 +183,12 @@ public struct NodeMonitor: Sendable {
         ).answer
     }
 
-    /// This node's partial answer to a `Gathering`; nil if the answer is its `StatusReport`, which
-    /// the caller makes.
+    /// This node's share of the answer to an operator's request that goes to all nodes
+    /// (`Gathering`); nil if the answer is its `StatusReport`, which the caller makes.
     ///
-    /// A question that only a later version knows gets `notLeader`. The node that asks then lists
-    /// this one as unreported.
+    /// The questions travel like requests to a replica group. So a question that only a later
+    /// version knows is refused with `notLeader`. The asking node then lists this one as having
+    /// sent no report.
     public func partialAnswer(for question: RoutedRequest, of node: NodeID, at time: WallTime)
         -> RequestResult?
     {

@@ -7,7 +7,7 @@ import Messages
 import NodeReplicas
 import Replication
 
-/// What a node knows of the bucket for old attachments.
+/// What a node knows of the S3 bucket for old attachments.
 struct BucketReadings: Sendable {
     typealias Failure = (cause: String, since: Instant, isCritical: Bool)
 
@@ -26,7 +26,8 @@ struct BucketReadings: Sendable {
                 replicas.isLeader(of: group) || replicas.leader(of: group) == nil,
                 replicas.end(of: group) == nil
             else { return nil }
-            // The report's count can be some seconds older than the summary.
+            // Waiting bytes are old enough for the bucket, but still on the disks. Their count can
+            // be some seconds older than the summary, so it may exceed what is on the disks now.
             let counted = reports.first { $0.group == group }?.waitingBytes ?? 0
             let waiting = min(counted, summary.localBytes)
             return BucketStatus.Group(group, summary, waitingBytes: UInt64(waiting))

@@ -10,8 +10,8 @@ import Peering
 import Placement
 import Settings
 
-/// The state and the counters of a node's components at one moment. The samples, the symptoms and
-/// the metrics are made from them.
+/// The state and the counters of a node's components at one moment. Monitoring derives its rates,
+/// its signs of trouble (symptoms) and the metrics from these readings.
 ///
 /// The initializer reads the components that have modules of their own, and the node sets the
 /// variables. Do not keep readings: the next change of a replica would copy its state.
@@ -20,26 +20,34 @@ public struct NodeReadings: Sendable {
     public let status: NodeStatus
     let replicas: ReplicaSet
     let hooks: HookDispatcher
+    /// By hook: the last failure to deliver a notice about an account.
     let noticeFailures: SortedMap<String, HookFailure>
     let pushServices: [PushServiceState]
     let mailProblem: String?
     let bucket: BucketReadings
+    /// The statistics of the app's checks of messages.
     let checks: CheckStatistics
     let counters: GatewayCounters
     let traffic: GatewayTraffic
+    /// The history files and attachment parts that each replica lacks.
     let shortfalls: [HistoryShortfall]
+    /// Files that the node keeps only because they may be the last copies.
     let keptHistory: [HistoryFile]
 
     public var settings: NodeSettings = NodeSettings()
     /// The formats that this program reads, and the commit from which it was built.
     public var formats: ClosedRange<ClusterFormat> = ClusterFormat.supported
     public var commit: String?
+    /// What only the shell knows, such as the process's memory and its certificates.
     public var vitals: NodeVitals = NodeVitals()
     public var isFenced: Bool = false
     public var requestsWaiting: Int = 0
 
+    /// The files of the write-ahead log.
     public var segmentsCount: Int = 0
-    /// Nil until the shell has measured it.
+    /// The disk's space; nil until the shell has measured it. `usableBytes` is what new files can
+    /// take, which is 0 if too few inodes are free. `lacksBytes` says whether the measured space is
+    /// low. It can be false although the disk refuses writes, for example because of a quota.
     public var space: (freeBytes: Int, usedBytes: Int, usableBytes: Int, lacksBytes: Bool)?
     public var spaceLevel: NodeStatus.Disk = .ample
     /// The size of the log, the snapshots, the history files and the attachments.
@@ -47,18 +55,20 @@ public struct NodeReadings: Sendable {
     public var refusesUploads: Bool = false
     /// The free inodes, if they are too few.
     public var scarceInodes: Int?
+    /// The kinds of disk work that make no progress.
     public var stalls: [(work: String, since: Instant)] = []
     public var slowReads: Symptom?
     public var slowSyncs: Symptom?
 
-    /// The links to the other nodes, except removed ones. `silences` says for how long each silent
-    /// node has been silent.
+    /// The links to the other nodes, except removed ones.
     public var links: [PeerLinkStatus] = []
+    /// For how long each silent node has been silent.
     public var silences: [(node: NodeID, time: Duration)] = []
     /// The peers that are connected and not silent.
     public var heardPeers: [NodeID] = []
     public var roundTrips: [(node: NodeID, time: Duration)] = []
     public var longestRoundTrip: Duration = .zero
+    /// The messages and connections from other nodes that were dropped, by reason.
     public var dropped: [DroppedCount] = []
     /// How far the time that all nodes agree on is ahead of this node's clock.
     public var clockOffsetMilliseconds: Int64 = 0
@@ -78,6 +88,7 @@ public struct NodeReadings: Sendable {
     /// then.
     public var planned: [PlannedGroup]?
     public var groupsOfFile: [GroupPlan] = []
+    /// The replica moves, node removals and splits that are in progress.
     public var changes: [RunningChange] = []
     /// Symptoms of groups that are large or badly placed, of slow links, and of other clusters.
     public var findings: [Symptom] = []

@@ -9,13 +9,15 @@ public struct NodeVitals: Sendable {
     public var openDescriptorsCount: Int?
     public var descriptorsMaximum: Int?
     public var dataDirectory: String?
+    /// The longest iteration of the event loop.
     public var longestTurn: Duration = .zero
     /// The durations of the write-ahead log's syncs.
     public var syncs = Histogram()
     public var memoryBytesMaximum: Int?
     public var pid: Int32 = 0
-    /// The node's own certificate, its chain, and the authorities that have signed them. Another
-    /// authority of the bundle is listed by the nodes whose certificates it has signed, if any.
+    /// The node's own certificate, its chain, and the authorities that have signed them. The file
+    /// of trusted authorities may have further ones. These are left out here, and listed only by
+    /// the nodes whose certificates they have signed.
     public var certificates: [CertificateInUse] = []
     /// A sentence for each reason why this node would not start again or not rejoin, with its
     /// files as they are now.
@@ -56,6 +58,7 @@ public struct CertificateInUse: Hashable, Sendable {
 public struct SecretInUse: Hashable, Sendable {
     /// The name of its file, such as `tokens` or `hook-app`.
     public let name: String
+    /// The fingerprint of the secret with which the node signs.
     public let signing: UInt64
     /// The fingerprints that the node accepts, beginning with `signing`. Only `tokens` can have
     /// more than one, and at most three.

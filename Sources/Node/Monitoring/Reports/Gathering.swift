@@ -12,9 +12,10 @@ import Settings
 public struct Gathering: Sendable {
     public enum Purpose: Sendable {
         case request(MonitorRequest, ConnectionID)
-        /// The connection's operation continues with the reports.
+        /// An operator's call on this connection, such as the removal of a node, needs the nodes'
+        /// reports before it can go on.
         case operation(ConnectionID)
-        /// For `Scrapes`.
+        /// Requests for `/metrics` wait for the result, in `Scrapes`.
         case metrics
     }
 
@@ -23,16 +24,18 @@ public struct Gathering: Sendable {
         public internal(set) var survey: ClusterSurvey
         public internal(set) var history: FigureHistory?
         public internal(set) var events = EventList(events: [])
-        /// The nodes whose answers do not decode. They count as unreported.
+        /// The nodes whose answers do not decode. They count as `unreported`: alive, but without a
+        /// usable report.
         public internal(set) var malformed: [(node: NodeID, failure: AdminFailure)] = []
     }
 
-    /// The pseudo-group of requests that are meant for a node itself. A node of an earlier version
-    /// answers that it does not lead this group, whereas a new kind of message would make it close
-    /// the connection.
+    /// Questions for a node itself travel as requests to this replica group, which does not exist.
+    /// A node of an earlier version then answers that it does not lead this group, whereas a new
+    /// kind of message would make it close the connection.
     public static let group = ReplicaGroupID(.max)
     private static let timeout: Duration = .seconds(1)
-    /// Nodes of an earlier version ignore the parameter.
+    /// Asks for a status report, with the asking node's `tablesIndex` as a parameter. Nodes of an
+    /// earlier version ignore the parameter.
     private static let briefQuestionPrefix: String =
         AdminRoutes.status().request.target + "?applied="
 
@@ -47,8 +50,9 @@ public struct Gathering: Sendable {
     var partials: [(node: NodeID, bytes: Bytes)] = []
 
     /// - Parameters:
+    ///   - planned: the replica groups that should serve, according to this node's tables.
     ///   - tablesIndex: how far this node has applied the coordination group's log. Only peers that
-    ///     are further then list the planned groups. With nil, all do.
+    ///     have applied more then send their own list of planned groups. With nil, all do.
     ///   - moment: with the wall time that the nodes agree on.
     public init(
         for purpose: Purpose, planned: [PlannedGroup], tablesIndex: LogIndex?,
@@ -63,7 +67,7 @@ public struct Gathering: Sendable {
         survey = ClusterSurvey(time: moment.wall, planned: planned)
     }
 
-    /// Nil for the metrics.
+    /// The operator's connection; nil if the gathering is for the metrics.
     var connection: ConnectionID? {
         switch purpose {
         case .request(_, let connection), .operation(let connection): connection

@@ -6,7 +6,8 @@ import Replication
 
 /// The operators' requests that wait for the partial answers of all nodes.
 ///
-/// One admin port answers for the whole cluster. Peers are asked only when an operator asks.
+/// One admin port answers for the whole cluster. Peers are asked only when an operator asks. Each
+/// such request, with the answers collected so far, is a `Gathering`.
 public struct Gatherings: Sendable {
     public enum Directive: Sendable {
         case send(PeerSection, to: NodeID)
@@ -25,13 +26,16 @@ public struct Gatherings: Sendable {
     @usableFromInline private(set) var waiting = SortedMap<RequestID, Gathering>()
     /// The gatherings that all nodes have answered, or whose time is over.
     @usableFromInline private(set) var ended: [Gathering] = []
-    /// How many have begun and are not answered yet, including those that a worker has.
+    /// How many have begun and are not answered yet, including those that a worker thread is
+    /// decoding.
     private var count = 0
     private var lastRequest: UInt64 = 0
 
     public init() {}
 
-    /// - Parameter silent: the other nodes that are not worth asking.
+    /// Sends the question of `new` to the nodes.
+    ///
+    /// - Parameter silent: the nodes from which this node has not heard lately. They are not asked.
     public mutating func begin(
         _ new: Gathering, on own: NodeID, nodes: [NodeID], silent: [NodeID], at now: Instant
     ) -> [Directive] {
@@ -90,7 +94,8 @@ public struct Gatherings: Sendable {
 
     @inlinable public var hasEnded: Bool { !ended.isEmpty }
 
-    /// The oldest gathering that a worker should decode. Call `decodingEnded` when it has.
+    /// The oldest gathering that a worker should decode. Call `decodingEnded` when the worker has
+    /// finished.
     public mutating func takeEnded() -> Gathering? { hasEnded ? ended.removeFirst() : nil }
 
     public mutating func decodingEnded() { count -= 1 }

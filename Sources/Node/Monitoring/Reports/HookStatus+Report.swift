@@ -10,16 +10,19 @@ import NodeReplicas
 import Settings
 
 extension HookStatus {
-    /// Events, notices about accounts and checks of messages reach a hook on separate paths. It
-    /// counts as failing if the last request on any of them has failed.
+    /// The status of a webhook, for operators. Events, notices about accounts and checks of
+    /// messages reach a hook on separate paths. The hook counts as failing if the last request on
+    /// any of these paths has failed. It is *parked* if all requests for its events have failed for
+    /// a long time.
     init(_ queue: HookState, _ readings: NodeReadings) {
         self.init(name: queue.hook.name, events: queue.hook.events)
         waitingCount = UInt64(readings.hooks.entriesWaiting(for: name, in: readings.replicas))
         if events.contains(HookSettings.report) {
             waitingCount += UInt64(readings.hooks.reportsWaiting(for: name, in: readings.replicas))
         }
-        let ofCheck = queue.hook.check == nil ? nil : readings.checks.failure
-        var failures: [HookFailure] = [readings.noticeFailures[name], ofCheck].compactMap { $0 }
+        let checkFailure = queue.hook.check == nil ? nil : readings.checks.failure
+        var failures: [HookFailure] = [readings.noticeFailures[name], checkFailure]
+            .compactMap { $0 }
         if queue.isFailing || !failures.allSatisfy(\.isFollowedBySuccess) { state = .failing }
         if let failure = queue.failure { failures.append(failure) }
         if queue.isParked { state = .parked }
@@ -32,8 +35,8 @@ extension HookStatus {
 }
 
 extension HookDispatcher {
-    /// The number of reports that wait for the hook. It counts one page at most, and only on the
-    /// leader of the group that has the reports.
+    /// The number of users' reports of abuse that wait for the hook. It counts at most as many as
+    /// one query returns, and only on the leader of the group that has the reports.
     fileprivate func reportsWaiting(for hook: String, in replicas: ReplicaSet) -> Int {
         guard let group = reportsGroup, replicas.isLeader(of: group) else { return 0 }
         let query = MembershipQuery.app(.backlog(hook: hook))
@@ -43,7 +46,8 @@ extension HookDispatcher {
     }
 
     /// The number of entries that wait for a hook or a push service, in the groups that this node
-    /// leads. In each group, the slowest reader counts.
+    /// leads. A destination may read a group's entries with several cursors (readers), of which the
+    /// slowest counts.
     func entriesWaiting(for destination: String, in replicas: ReplicaSet) -> Int {
         var counts = SortedMap<ReplicaGroupID, Int>()
         for (group, reader) in positions(of: destination) {

@@ -14,7 +14,9 @@ struct MetricsPage {
     let groups: [GroupStatus]
     /// The metrics that describe the whole cluster.
     let cluster: [MetricSample]
+    /// The times from a proposal until the leader has applied it.
     let commits: Histogram
+    /// How often this node has become a candidate in each group.
     let elections: SortedMap<ReplicaGroupID, UInt64>
 
     var answer: AdminAnswer {
@@ -53,6 +55,7 @@ struct MetricsPage {
         case .gaps: return .count(traffic.gaps)
         case .usersOnline: return .count(traffic.usersCount)
         case .clientConnections:
+            // The label says whether this is the user's home node.
             let away = traffic.sessionsAway
             return .counts([("true", counters.sessions - away), ("false", away)])
         case .connections: return .count(counters.connections)
@@ -135,6 +138,7 @@ extension PushServiceState {
 }
 
 extension GroupStatus {
+    /// How many entries the slowest replica lacks. Only a leader knows that; elsewhere it is 0.
     fileprivate var lagEntries: UInt64 {
         last.rawValue - members.compactMap(\.match).reduce(last, min).rawValue
     }

@@ -5,8 +5,10 @@ import Replication
 
 /// The requests for `/metrics` that wait for the metrics of the whole cluster.
 ///
-/// If each of 256 nodes gathered for its own scrape, they would send 65,000 reports. So a node asks
-/// a voter of the coordination group, which shares the result of one gathering with all that ask.
+/// Prometheus requests (scrapes) the metrics of every node. To compute those of the cluster, a node
+/// must collect a report from every other node, which is a *gathering*. If each of 256 nodes did
+/// that for its own scrape, they would send 65,000 reports. So a node asks a voter of the
+/// coordination group, which shares the result of one gathering with all that ask.
 ///
 /// The parameter `voters` of the methods lists the voters that are worth asking now, in the same
 /// order on all nodes. If there are none, this node gathers.
@@ -34,6 +36,7 @@ public struct Scrapes: Sendable {
     private var connections: [ConnectionID] = []
     /// The latest question of each peer. Its answer serves all scrapes that wait there.
     private var peers = SortedMap<NodeID, RequestID>()
+    /// The result of the last gathering, and until when it answers further requests.
     private var kept: (samples: [MetricSample], encoded: Bytes, until: Instant)?
     private var isGathering = false
     /// The number of the current question. Each voter that is asked gets the same number, so that a
@@ -103,8 +106,8 @@ public struct Scrapes: Sendable {
 
     private mutating func begin(_ voters: [NodeID], at now: Instant) -> [Directive] {
         guard question == nil, !isGathering else { return [] }
-        // The number follows the clock, like those of `Gatherings`. The top bit keeps the two
-        // apart.
+        // The number follows the clock, like those of `Gatherings`. The top bit distinguishes it
+        // from those.
         question = RequestID(1 << 63 | UInt64(clamping: now.nanoseconds))
         (asked, timeoutsCount) = ([], 0)
         return ask(voters, at: now)

@@ -1,7 +1,7 @@
 import Base
 
-/// Measures the time from a proposal to its apply at the leader, for one batch of each group at a
-/// time.
+/// Measures how long it takes from the proposal of a batch of commands until the leader has applied
+/// it. In each group, only one batch is timed at once.
 public struct CommitTimer: Sendable {
     private(set) var durations = Histogram()
     @usableFromInline private(set) var batches = SortedMap<

@@ -1,8 +1,9 @@
 import AdminWire
 import Base
 
-/// A node's totals over time: each second for 15 minutes, each 10 s for 6 hours, each minute for 7
-/// days. Any two samples give the rates between them.
+/// Samples of a node's counters, which are totals since its start. It keeps one for each second of
+/// the last 15 minutes, one for each 10 s of 6 hours, and one for each minute of 7 days. Any two
+/// samples give the rates between them.
 package struct SampleHistory: Sendable {
     private struct Sample: Sendable {
         let time: Instant
@@ -10,6 +11,7 @@ package struct SampleHistory: Sendable {
         var second: Int { Int(time.nanoseconds / 1_000_000_000) }
     }
 
+    /// The samples of one of these three resolutions.
     private struct Tier: Sendable {
         let stepSeconds: Int
         let spanSeconds: Int
@@ -41,7 +43,7 @@ package struct SampleHistory: Sendable {
         }
     }
 
-    /// Nil if the period has no two samples.
+    /// The rates over a period; nil if it has fewer than two samples.
     func figures(overSeconds length: Int, endingSecondsAgo age: Int = 0) -> Figures? {
         guard let first = sample(secondsAgo: age + length), let last = sample(secondsAgo: age),
             first.time < last.time
@@ -49,6 +51,7 @@ package struct SampleHistory: Sendable {
         return last.totals.rates(since: first.totals, seconds: (last.time - first.time).seconds)
     }
 
+    /// The rates of the last `span` seconds for a chart, in at most `pointsMaximum` steps.
     package func points(spanSeconds span: Int, at time: WallTime) -> FigureHistory {
         let unit = (tiers.first { span <= $0.spanSeconds } ?? tiers[tiers.count - 1]).stepSeconds
         let step = ((span - 1) / (unit * Self.pointsMaximum) + 1) * unit

@@ -4,7 +4,7 @@ import Base
 /// A replica move, a node removal or a split in progress, with what this node knows of its
 /// progress.
 public struct RunningChange: Sendable {
-    /// The symptom that describes the change. `ChangeWatch` adds its age.
+    /// The sign of trouble (symptom) to report if the change is stuck. `ChangeWatch` adds its age.
     let symptom: Symptom
     /// Counters that change whenever the change makes progress.
     let progress: [UInt64]

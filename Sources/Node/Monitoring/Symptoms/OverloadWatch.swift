@@ -3,7 +3,8 @@ import Base
 
 /// Tells a lasting overload from a burst, by the seconds in which this node has shed load.
 ///
-/// Requests that a client's own limits refuse are not shed, so they never count.
+/// To shed load is to refuse requests because the node or a group's leader cannot keep up. Requests
+/// that are refused by a client's own rate limits do not count.
 package struct OverloadWatch: Sendable {
     private struct Sample: Sendable {
         let isBehind: Bool
@@ -26,9 +27,9 @@ package struct OverloadWatch: Sendable {
     /// Call it once a second.
     ///
     /// - Parameters:
-    ///   - gatewayCount: all that the node has shed since its start because it was behind.
-    ///   - routerCount: all requests that it has refused because a leader had no room.
-    ///   - isBehind: whether it cannot keep up with reading its own clients.
+    ///   - gatewayCount: the load that the node has shed since its start because it was behind.
+    ///   - routerCount: the requests that it has refused because a group's leader was too slow.
+    ///   - isBehind: whether the node cannot keep up with reading its own clients.
     package mutating func record(
         shedByGateway gatewayCount: UInt64, byRouter routerCount: UInt64, isBehind: Bool
     ) {

@@ -1,7 +1,7 @@
 import AdminWire
 import Base
 
-/// Since when each symptom has been seen without a break.
+/// Since when each symptom, a sign of trouble that this node sees, has lasted without a break.
 struct SymptomAges: Sendable {
     /// When each symptom began. The keys lack the details, which change from sample to sample. The
     /// dictionary is never iterated.
@@ -21,9 +21,9 @@ struct SymptomAges: Sendable {
             var (key, aged) = (symptom, symptom)
             (key.detail, key.seconds, key.isCritical, key.milliseconds) = ("", 0, false, nil)
             key.stopsUploads = false
-            let recovers = lags[key] ?? 0 < earlier.lags[key] ?? 0
+            let isCatchingUp = lags[key] ?? 0 < earlier.lags[key] ?? 0
             let onset =
-                recovers ? now : earlier.onsets[key] ?? now + .seconds(-Int(symptom.seconds))
+                isCatchingUp ? now : earlier.onsets[key] ?? now + .seconds(-Int(symptom.seconds))
             onsets[key] = onset
             aged.seconds = UInt32(clamping: (now - onset).components.seconds)
             return aged

@@ -5,7 +5,8 @@ import LogStorage
 import Peering
 import Settings
 
-/// What hangs, what is missing, and what will fail later.
+/// Symptoms (signs of trouble) of stalled disks, lost history, broken links, and of things that
+/// will fail later, such as a certificate that expires. `own` makes a symptom about this node.
 extension SymptomFinder {
     /// How long before its end a certificate causes a warning. A short-lived certificate is
     /// normally renewed later than this, so the warning begins no earlier than its last quarter.
@@ -20,18 +21,20 @@ extension SymptomFinder {
         return [aged(own(.diskStalled, "no progress in \(works)"), since: since)]
     }
 
+    /// The history files and attachment parts that no replica could supply, by group.
     var historySymptoms: [Symptom] {
         readings.shortfalls.filter(\.isUnsupplied).map { shortfall in
             let flushes = shortfall.unsuppliedFlushes.map { flushes in
                 let damaged = shortfall.damagedRuns.first { $0.flushes.overlaps(flushes) }
                 return damaged?.file.text
-                    ?? "the run of seals \(flushes.lowerBound) to \(flushes.upperBound)"
+                    ?? "the file of flushes \(flushes.lowerBound) to \(flushes.upperBound)"
             }
             let detail = Self.list(flushes + shortfall.unsuppliedParts.map(\.file.text))
             return Symptom(.historyUnreadable, node: node, group: shortfall.group, detail: detail)
         }
     }
 
+    /// The files that this node keeps only because they may be the last copies.
     var keptHistorySymptoms: [Symptom] {
         let files = readings.keptHistory.lazy.map(\.name)
         return files.isEmpty ? [] : [own(.historyKept, "keeps \(Self.list(files))")]
@@ -50,7 +53,8 @@ extension SymptomFinder {
             + (rest > 0 ? " and \(rest) more" : "")
     }
 
-    /// `Diagnosis` leaves out the links to nodes that are down.
+    /// One symptom for each peer whose direct connection does not work. That includes peers that
+    /// are down: `Diagnosis`, which combines the symptoms of all nodes, leaves those out later.
     var linkSymptoms: [Symptom] {
         readings.links.compactMap { link in
             var facts: [String]

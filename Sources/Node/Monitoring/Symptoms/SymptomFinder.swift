@@ -9,18 +9,25 @@ import Raft
 import Replication
 import Settings
 
-/// The thresholds that `ProblemCode.when` describes.
+/// The thresholds at which symptoms are reported. `ProblemCode.when` describes them to operators.
 private enum Threshold {
+    /// The disk will be full within this time.
     static let diskSeconds = 86_400.0
+    /// The mean duration of a sync.
     static let syncSeconds = 0.020
-    /// A node that starts fills new files of its log with zeros, which slows its own syncs.
+    /// Slow syncs are ignored for this long after a start. A node that starts fills new files of
+    /// its log with zeros, which slows its own syncs.
     static let startDuration = Duration.seconds(30)
+    /// The share of the memory limit that is in use.
     static let memoryShare = 0.8
+    /// The difference between this node's clock and the cluster's.
     static let clockMilliseconds: Int64 = 1_000
+    /// The share of the clients' requests that fail.
     static let failedShare = 0.01
 }
 
-/// What this node sees of itself, its peers and its groups.
+/// Finds the symptoms, or signs of trouble, that this node sees in itself, its peers and its
+/// groups.
 struct SymptomFinder {
     let readings: NodeReadings
     /// The rates of the last seconds.
@@ -34,7 +41,8 @@ struct SymptomFinder {
 
     var node: NodeID { readings.status.node }
 
-    /// Returns the symptoms, and how many entries each replica lacks that is behind.
+    /// Returns the symptoms. For each symptom of a lagging replica, `lags` has the number of
+    /// entries that the replica lacks.
     func find() -> (seen: [Symptom], lags: [Symptom: Int]) {
         let (now, replicas) = (readings.moment.monotonic, readings.replicas)
         var seen = serviceSymptoms + diskSymptoms + machineSymptoms
@@ -84,6 +92,8 @@ struct SymptomFinder {
 
     private var serviceSymptoms: [Symptom] {
         var seen = readings.hooks.parked.map { Symptom(.hookParked, detail: $0) }
+        // The status lists the hooks that keep failing (are parked) too. Any further problem in it
+        // is a notice, such as a limit in the configuration file that the node ignores.
         if readings.status.problems.count > seen.count { seen.append(own(.nodeNotice)) }
         seen += readings.pushServices.flatMap(\.problems).map { own(.pushFailing, $0) }
         if let cause = readings.mailProblem { seen.append(own(.mailFailing, cause)) }
@@ -173,6 +183,7 @@ struct SymptomFinder {
             + " millions of files in one directory, turn on large_dir with tune2fs"
     }
 
+    /// A symptom about this node.
     func own(_ code: ProblemCode, _ detail: String = "") -> Symptom {
         Symptom(code, node: node, detail: detail)
     }
