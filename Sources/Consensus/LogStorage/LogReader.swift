@@ -2,7 +2,7 @@ import Base
 import Settings
 
 /// Reads the segments of the write-ahead log, newest first, and joins their frames into one chain.
-/// A frame is one written batch of records, and has the hash of the frame before it. It
+/// A frame is one written batch of records, and has the hash of the frame before it. The reader
 /// distinguishes a torn tail, which is a last write that a crash interrupted, from damage of data
 /// that was synced.
 struct LogReader {

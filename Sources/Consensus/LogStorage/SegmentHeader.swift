@@ -2,8 +2,8 @@ import Base
 
 /// The header of a segment, which is one file of the write-ahead log. It names the cluster and the
 /// node, and the segment's place in the chain of frames. A frame is one written batch of records,
-/// and has the hash of the frame before it. It also repeats every group's term, vote and snapshot,
-/// so that older segments are needed only for their entries.
+/// and has the hash of the frame before it. The header also repeats every group's term, vote and
+/// snapshot, so that older segments are needed only for their entries.
 ///
 ///     0  magic   8  version  12  checksum  16  length  20  node  24  cluster  32  incarnation
 ///    40  sequence  48  nonce  56  capacity  64  first frame  72  chain  80  oldest

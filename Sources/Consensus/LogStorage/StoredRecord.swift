@@ -1,8 +1,8 @@
 import Base
 
-/// A record as it is stored in a `Frame`, which is one written batch of the write-ahead log. It has
-/// more fields than a `WriteAheadLogRecord`, such as the term of a compacted entry, so that replay
-/// never needs an entry whose segment has been removed.
+/// A record as it is stored in a `Frame`, which is one written batch of the write-ahead log. The
+/// record has more fields than a `WriteAheadLogRecord`, such as the term of a compacted entry, so
+/// that replay never needs an entry whose segment has been removed.
 enum StoredRecord: Hashable {
     case entries(ReplicaGroupID, [LogEntry])
     case hardState(ReplicaGroupID, term: Term, vote: NodeID?)

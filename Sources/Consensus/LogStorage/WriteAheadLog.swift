@@ -12,8 +12,8 @@ import Settings
 ///
 /// The log is a sequence of files, called segments, of 32 MiB by default. A batch is stored as one
 /// `Frame`. The log opens no file itself, but returns directives. The node carries them out in two
-/// queues, called lanes. Those of `flush` and of recovery belong on the log lane, and those of
-/// `maintain` on the bulk lane, so that slow work never queues in front of a sync.
+/// queues, called lanes. The directives of `flush` and of recovery belong on the log lane, and
+/// those of `maintain` on the bulk lane, so that slow work never queues in front of a sync.
 ///
 /// - At most one flush is in flight, so every batch but the last is known to be durable.
 /// - A batch is atomic: after a crash all of its records are there, or none.

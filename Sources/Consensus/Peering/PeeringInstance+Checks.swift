@@ -44,9 +44,9 @@ extension PeeringInstance {
     ///
     /// When a node of a large cluster dies, all others would ping each other. So each pings only
     /// its connections for Raft's messages to its `partners`: the voters of its own groups and of
-    /// the coordination group. Without these links a node can neither lead nor stay registered. Its
-    /// rounds of pings are also `pingPause` apart, because the failure of an availability zone ends
-    /// a hundred links one after the other.
+    /// the coordination group. Without these links a node can neither lead nor stay registered. A
+    /// node's rounds of pings are also `pingPause` apart, because the failure of an availability
+    /// zone ends a hundred links one after the other.
     mutating func pingLinks(at moment: Moment, into directives: inout [PeeringDirective]) {
         pingAt = nil
         if isPlanted(.otherLinksNotPinged) { return }

@@ -95,8 +95,8 @@ extension ReplicaInstance {
         return AppliedPosition(index: applied, time: logTime, rules: inForce)
     }
 
-    /// The result that every command gets once the group has ended in a split; nil before that. It
-    /// is `mutating` only so that the compiler does not copy the replica.
+    /// The result that every command gets once the group has ended in a split; nil before that. The
+    /// method is `mutating` only so that the compiler does not copy the replica.
     private mutating func resultOfEnd() -> RequestResult? {
         loggedRules?.end.map { .ended(successors: $0.successors) }
     }

@@ -84,7 +84,7 @@ struct IndexReader: Sendable {
         to answer: inout IndexAnswer
     ) throws(RunDamage) {
         let (size, wanted) = (IndexLayout.spansInPage, UInt8(question.words.count))
-        // For each span, how many of the words it has so far. It matches when it has all.
+        // For each span, the number of the search's words found in it so far. A match needs all.
         var counts = [UInt8](repeating: 0, count: segment.head.spans.count * size)
         var matches: [Int] = []
         for (number, word) in question.words.enumerated() {

@@ -30,8 +30,8 @@ public enum HistoryFile: Hashable, Sendable, ByteCodable {
 }
 
 /// A node whose replica has moved away may have the last intact copy of a file. So it offers its
-/// files to the group's leader before it deletes them. This is the leader's answer. It leaves out
-/// the files that the leader is still verifying.
+/// files to the group's leader before it deletes them. This is the leader's answer. The answer
+/// leaves out the files that the leader is still verifying.
 public struct OfferReply: Hashable, Sendable, ByteCodable {
     /// The node may delete these. The leader has just read their contents from its own disk, or its
     /// group does not use them.

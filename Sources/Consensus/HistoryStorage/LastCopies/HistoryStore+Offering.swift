@@ -4,8 +4,8 @@ import Settings
 
 /// Decides when a node may delete the files of a group whose replica has left it. Such a group is
 /// called an orphan. Its history files (runs) and attachment parts may be the last intact copies,
-/// so the node offers them to the group's leader. It deletes a file only when the leader has
-/// released it, and sends the leader those that it lacks.
+/// so the node offers them to the group's leader. The node deletes a file only when the leader has
+/// released it, and sends any file that the leader lacks.
 ///
 /// Nothing about this is stored. After a restart the node offers what is left.
 extension HistoryStore {
@@ -48,8 +48,9 @@ extension HistoryStore {
     private static var offeredRunsMaximum: Int { 16 }
     /// An orphan may have 100,000 parts. Looking at all for each offer would stall the node.
     private static var sampledPartsMaximum: Int { 1_024 }
-    /// If no file is released for this long, all of the orphan's files are reported as kept. It is
-    /// longer than a leader needs to read the history files of one offer, with default settings.
+    /// If no file is released for this long, all of the orphan's files are reported as kept. The
+    /// time is longer than a leader needs to read the history files of one offer, with default
+    /// settings.
     private static var releaseTimeout: Duration { .seconds(3_600) }
 
     /// Offers the orphan's files, and discards it when none is left. Call it about once a second.

@@ -2,7 +2,7 @@ import Base
 import Settings
 
 /// Merges neighbouring history files (runs) into one by copying their chunks, each about 2 KiB of
-/// one chat's entries. It verifies the checksums, so damage is never copied.
+/// one chat's entries. The merger verifies the checksums, so damage is never copied.
 ///
 /// If the output's name has a range of partitions, the chats of all other partitions are left out.
 struct RunMerger: Sendable {

@@ -1,9 +1,9 @@
 import Base
 import Settings
 
-/// Encodes a history file (run) piece by piece. Its input is chunks, each about 2 KiB of one chat's
-/// entries. It groups them into blocks, lists the blocks in pages, and lists the pages in a table
-/// (see `RunLayout`).
+/// Encodes a history file (run) piece by piece. The input is chunks, each about 2 KiB of one chat's
+/// entries. The writer groups them into blocks, lists the blocks in pages, and lists the pages in a
+/// table (see `RunLayout`).
 ///
 /// Blocks are cut greedily from a chat's first chunk on. So the bytes depend on the chunks alone,
 /// not on the merges that led to the history file.

@@ -201,8 +201,8 @@ extension HistoryStore {
 
     /// Removes the group's other history files. They may be of the lost history and have the same
     /// flush numbers, and a replica trusts a file if its state lacks the random id (stamp) of that
-    /// file's flush, as a state from an old backup does. So they must be gone for good before the
-    /// log records the new replica.
+    /// file's flush, as a state from an old backup does. So these files must be gone for good
+    /// before the log records the new replica.
     private mutating func clear(_ job: HistoryJob, _ state: Supplying) {
         var state = state
         guard isWhole(state), var group = groups[state.group] else { return failSupply(.disturbed) }

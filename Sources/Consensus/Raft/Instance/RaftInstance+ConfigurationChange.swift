@@ -133,8 +133,8 @@ extension RaftInstance {
     ///
     /// This is safe because the incoming voters cannot have decided anything alone. A leader that
     /// is elected in the joint phase also needs a majority of the outgoing voters, and such a
-    /// majority commits the entry that reverts the change. That leader would end the joint phase
-    /// only after committing an entry of its own term.
+    /// majority commits the entry that reverts the change. Such a new leader would end the joint
+    /// phase only after committing an entry of its own term.
     ///
     /// A later leader has no `jointDeadline`, and must not revert. Its predecessor may have ended
     /// the joint phase on some incoming voters, which could then elect a second leader.

@@ -77,8 +77,9 @@ extension RaftInstance {
 
     /// Handles a message from a replica of another era, that is, from before or after a recovery.
     /// Returns true if that is all there is to do, and false if the caller must handle the message
-    /// as usual. That is so within one era. Also, a replica without a configuration can join any
-    /// era, and announcements and bootstrap probes are valid in all eras.
+    /// as usual. The result is false for a message of this replica's own era. It is also false for
+    /// a later era if this replica has no configuration yet, and for announcements and bootstrap
+    /// probes of an earlier era.
     mutating func receiveFromOtherEra(
         _ message: RaftMessage, from sender: RaftMember, at now: Instant,
         into directives: inout [RaftDirective]

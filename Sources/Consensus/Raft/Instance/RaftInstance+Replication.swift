@@ -238,8 +238,9 @@ extension RaftInstance {
         return index >= leadership.firstIndex
     }
 
-    /// Tells a new commit index to the followers that have the committed entries. It travels with
-    /// the next append or heartbeat, or after a delay with a heartbeat that asks for no response.
+    /// Tells a new commit index to the followers that have the committed entries. The index travels
+    /// with the next append or heartbeat, or after a delay with a heartbeat that asks for no
+    /// response.
     ///
     /// The delay costs no latency, because the leader itself answers proposals and reads.
     mutating func sendCommitIndex(at now: Instant, into directives: inout [RaftDirective]) {

@@ -27,9 +27,9 @@ extension RaftInstance {
         // A sole voter has no successor.
         guard isDiskStalled(at: now), !electorate.isOwnOnlyVoter, areOtherDisksFaster(at: now)
         else { return true }
-        // If a change of voters (a joint configuration) is not committed yet, revert it now. It
-        // needs majorities of both the old and the new voters, and so may depend on the stalled
-        // disk. Only the leader that has begun the change is allowed to revert it.
+        // If a change of voters (a joint configuration) is not committed yet, revert it now. The
+        // change needs majorities of both the old and the new voters, and so may depend on the
+        // stalled disk. Only the leader that has begun the change is allowed to revert it.
         if leadership?.jointDeadline != nil { leadership?.jointDeadline = now }
         revertJointIfStuck(at: now, into: &directives)
         if let since = barrier.waitingSince, now - since >= settings.diskStallTimeout {

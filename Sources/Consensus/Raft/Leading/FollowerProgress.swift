@@ -40,7 +40,7 @@ struct FollowerProgress: Sendable {
     private(set) var next: LogIndex
     /// In probe mode: an append is in flight, or the follower is unreachable.
     private(set) var isPaused = false
-    /// The appends that are sent but not acknowledged. Its limits bound the pipelining.
+    /// The appends that are sent but not acknowledged. No more are sent while this window is full.
     private(set) var window = InFlightWindow()
     /// The greatest commit index that was sent to the follower.
     private(set) var commitSent = LogIndex.zero

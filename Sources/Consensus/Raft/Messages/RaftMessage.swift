@@ -12,8 +12,9 @@ public enum RaftMessage: Hashable, Sendable {
     case heartbeatResponse(HeartbeatResponse)
     /// The leader transfers leadership: the receiver must campaign at once (thesis §3.10).
     case timeoutNow(TimeoutNow)
-    /// Reports the sender's replica id. A node that has lost its disk gets a new id. It sends this
-    /// in response to a message for its old id. A learner that hears from no leader sends it too.
+    /// Reports the sender's replica id. A node that has lost its disk gets a new id. The node sends
+    /// this in response to a message for its old id. A learner that hears from no leader sends it
+    /// too.
     case announcement(Announcement)
     /// The leader tells a replica that it was removed from the configuration.
     case removalNotice(RemovalNotice)

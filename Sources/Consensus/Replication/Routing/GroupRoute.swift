@@ -21,8 +21,8 @@ struct RoutingEnvironment: Sendable {
 /// of its stream. Once every request of the stream has an answer, the refused ones go out again in
 /// their old order, as the next stream.
 ///
-/// Each lane of users has a window (`RequestWindow`), which limits the requests that are sent and
-/// not answered. Those that wait too long are refused.
+/// Each of the two lanes for users has a window (`RequestWindow`), which limits the requests that
+/// are sent and not answered. A request that waits too long for room in its window is refused.
 ///
 /// When the group has ended in a split, the route waits for the answers to its last stream. Then
 /// the router hands the waiting requests over to the groups that succeed it.

@@ -46,8 +46,8 @@ public struct NodeReadings: Sendable {
     /// The files of the write-ahead log.
     public var segmentsCount: Int = 0
     /// The disk's space; nil until the shell has measured it. `usableBytes` is what new files can
-    /// take, which is 0 if too few inodes are free. `lacksBytes` says whether the measured space is
-    /// low. It can be false although the disk refuses writes, for example because of a quota.
+    /// take, which is 0 if too few inodes are free. `lacksBytes` says whether `freeBytes` is low. A
+    /// disk can refuse writes without that, for example because of a quota.
     public var space: (freeBytes: Int, usedBytes: Int, usableBytes: Int, lacksBytes: Bool)?
     public var spaceLevel: NodeStatus.Disk = .ample
     /// The size of the log, the snapshots, the history files and the attachments.

@@ -1,9 +1,9 @@
 import AdminWire
 import Base
 
-/// Samples of a node's counters, which are totals since its start. It keeps one for each second of
-/// the last 15 minutes, one for each 10 s of 6 hours, and one for each minute of 7 days. Any two
-/// samples give the rates between them.
+/// Samples of a node's counters, which are totals since its start. There is one sample for each
+/// second of the last 15 minutes, one for each 10 s of 6 hours, and one for each minute of 7 days.
+/// Any two samples give the rates between them.
 package struct SampleHistory: Sendable {
     private struct Sample: Sendable {
         let time: Instant
