@@ -2,9 +2,10 @@
 ///
 /// An attachment part is cold if it is stored in the bucket and needs no file on the nodes.
 public struct ColdRange: Hashable, Sendable {
+    /// The most parts in `following`.
     public static let followingMaximum = 8
 
-    /// `s3://BUCKET/PREFIX`
+    /// The bucket and the prefix of its keys, as `s3://BUCKET/PREFIX`.
     public let address: String
     public let part: AttachmentPart
     /// The wanted bytes, within the part.

@@ -7,7 +7,7 @@
 
 /// Identifies a flush: the command at which a group's entries move from memory to a history file.
 public struct HistoryFlush: Hashable, Sendable {
-    /// The stamp of the group's first flush. Files of another lineage belong to an unrelated
+    /// The `stamp` of the group's first flush. Files of another lineage belong to an unrelated
     /// history, and are never read.
     public let lineage: UInt64
     /// Counts the group's flushes, from 1.
@@ -37,7 +37,7 @@ extension HistoryFlush: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(lineage: try reader.read(), number: try reader.read(), stamp: try reader.read())
-        try reader.expect(number < 1 << 62, "seal \(number)")
+        try reader.expect(number < 1 << 62, "flush \(number)")
     }
 }
 
@@ -49,6 +49,7 @@ extension HistoryFlush: ByteCodable {
 public struct FlushStamps: Hashable, Sendable {
     /// The oldest first.
     public private(set) var values: [UInt64] = []
+    /// The number of the flush that the last value belongs to.
     private var last: UInt64 = 0
 
     public init() {}
@@ -69,7 +70,7 @@ public struct FlushStamps: Hashable, Sendable {
 
     /// - Precondition: the list is empty, or ends with the flush before this one.
     public mutating func append(_ flush: HistoryFlush) {
-        invariant(isEmpty || flush.number == last + 1, "seal \(flush.number) after \(last)")
+        invariant(isEmpty || flush.number == last + 1, "flush \(flush.number) after \(last)")
         values.append(flush.stamp)
         last = flush.number
     }
@@ -139,10 +140,11 @@ public protocol HistoryReading: Sendable {
     /// Loads the chunks that the read needs, and returns the encoded answer.
     func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes
 
-    /// The answer if no replica can read the entries.
+    /// The encoded answer to send if no replica can read the entries.
     var refusal: Bytes { get }
 
-    /// Nil unless the read can use the search indexes of the history files.
+    /// What extracts the words from chunks, for the search indexes of the history files. Nil unless
+    /// this read is a search that can use those indexes.
     var indexer: (any ChunkIndexer)? { get }
 
     /// Lets a read with an indexer ask the search indexes before it runs, so that it loads less.
@@ -259,7 +261,7 @@ public struct AdoptedFlush: Sendable {
     /// About the size of the snapshot in bytes: the packed chats (rows) and the rest of the state.
     /// The replica saves this snapshot if its log has grown by more than that since the last one.
     public let rowBytes: Int
-    /// What the state no longer needs. A worker frees it.
+    /// The memory that the state no longer needs. A worker frees it, off the node's thread.
     public let released: any Sendable
     /// Whether a snapshot should be saved soon, because files can be removed or purged only when a
     /// snapshot includes this flush.

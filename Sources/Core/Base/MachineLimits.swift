@@ -1,10 +1,12 @@
-/// Limits that `apply` checks; part of the rules, and so the same on every replica.
+/// The limits that a state machine checks when it applies a command. They are part of the rules,
+/// and so are the same on every replica.
 ///
 /// A new limit is a property here and a line in `all`. That gives it its key in configuration
 /// files, in `/rookery/settings` and for `clusterctl set`, its bounds and its bytes in the log.
 public struct MachineLimits: Hashable, Sendable {
     /// Members of one group chat, creator included.
     public var chatMembersMaximum = Limits.chatMembersMaximum
+    /// The most Unicode scalars in the text of a message.
     public var textScalarsMaximum = Limits.textScalarsMaximum
     /// Bytes of paths, data and ACLs in the coordination tree.
     public var treeBytesMaximum = Limits.treeBytesMaximum
@@ -19,7 +21,8 @@ public struct MachineLimits: Hashable, Sendable {
 
     public init() {}
 
-    /// The limits of a group whose log has no rules. They include none for the tree.
+    /// These limits as they apply to a group whose log has no rules yet, as in format 1. That
+    /// format does not limit the coordination tree.
     public var withoutLoggedRules: MachineLimits {
         var limits = known(in: .first)
         limits.treeBytesMaximum = .max
@@ -98,7 +101,7 @@ public struct MachineLimit: Sendable {
     public let unit: String
     /// The first format in which a cluster has the limit.
     public let format: ClusterFormat
-    /// What the limit is for.
+    /// The sentence that tells operators what the limit is for.
     public let effect: String
 
     init(

@@ -1,13 +1,13 @@
 /// One request to the bucket that has a cluster's old attachments. It is safe to retry.
 public struct ObjectRequest: Hashable, Sendable {
-    /// Keys are relative to the address.
+    /// Keys are relative to the prefix in `address`.
     public enum Action: Hashable, Sendable {
         /// Reads an object of at most `AttachmentPart.bytesMaximum`.
         case read(key: String)
         case write(key: String, Bytes)
         case writeIfAbsent(key: String, Bytes)
         case delete(key: String)
-        /// Lists one page of all objects. The token comes from the page before.
+        /// Lists one page of all objects. The token is the `next` of the page before, or nil.
         case list(token: String?)
     }
 
@@ -16,7 +16,7 @@ public struct ObjectRequest: Hashable, Sendable {
     public static let ownerKey = "owner"
     public static let addressBytesMaximum = 512
 
-    /// `s3://BUCKET/PREFIX`
+    /// The bucket and the prefix of its keys, as `s3://BUCKET/PREFIX`.
     public let address: String
     public let action: Action
 
@@ -26,6 +26,7 @@ public struct ObjectRequest: Hashable, Sendable {
     }
 }
 
+/// The answer to an `ObjectRequest`.
 public enum ObjectResult: Hashable, Sendable {
     case bytes(Bytes)
     case done
@@ -52,6 +53,7 @@ public struct ListedObject: Hashable, Sendable {
 }
 
 extension ClusterID {
-    /// The content of `ObjectRequest.ownerKey`; nil until both halves of the id are known.
+    /// What this cluster stores under `ObjectRequest.ownerKey`: its id as a line of text. Nil until
+    /// the id is complete.
     public var ownerObject: Bytes? { nonce == nil ? nil : Bytes(description + "\n") }
 }

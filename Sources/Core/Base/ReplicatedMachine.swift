@@ -45,7 +45,8 @@ public protocol ReplicatedMachine: Sendable {
     /// the machine can cache it.
     mutating func keep(_ answer: Bytes, of reading: any HistoryReading)
 
-    /// References to all partitions at this moment; cheap. A worker encodes it.
+    /// An immutable view of the present state. It is cheap to take, because it only holds
+    /// references. A worker encodes it.
     var snapshot: any MachineSnapshot { get }
 
     /// The state with which a successor begins after a split: this state, reduced to the
@@ -68,12 +69,15 @@ public protocol ReplicatedMachine: Sendable {
 
     var lastFlush: HistoryFlush { get }
 
-    /// How much memory a flush would set free.
+    /// The memory of the entries that are not flushed yet, which a flush would set free.
     var openBytes: Int { get }
 
     /// Whether a flush is due, however little memory it would set free.
     var wantsFlush: Bool { get }
 
+    /// The command that orders the next flush.
+    ///
+    /// - Parameter stamp: a hash that the leader chooses to identify this flush.
     func flushCommand(stamp: UInt64) -> Bytes
 
     /// What the state needs on the disk. This visits every attachment, so it is slow.
@@ -100,7 +104,7 @@ public protocol ReplicatedMachine: Sendable {
 
     /// Completes `pendingFlush` when its history file is durable.
     ///
-    /// - Parameter rows: the result of `PendingFlush.packRows`.
+    /// - Parameter rows: the compact form of each chat's state, from `PendingFlush.packRows`.
     mutating func adopt(rows: any Sendable) -> AdoptedFlush
 }
 
@@ -138,7 +142,7 @@ extension ReplicatedMachine {
 public protocol MachineReply: Sendable {
     func encoded() -> Bytes
 
-    /// The same bytes, which may be made in `arena`.
+    /// The same bytes as `encoded()`. They may be placed in `arena`, to save an allocation.
     func encoded(in arena: inout ByteArena) -> Bytes
 }
 

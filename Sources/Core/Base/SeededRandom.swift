@@ -6,10 +6,10 @@ public struct SeededRandom: RandomNumberGenerator, Sendable {
     private var state: (UInt64, UInt64, UInt64, UInt64)
 
     public init(seed: UInt64) {
-        var filler = seed
+        var mixState = seed
         state = (
-            Self.splitMix(&filler), Self.splitMix(&filler), Self.splitMix(&filler),
-            Self.splitMix(&filler)
+            Self.splitMix(&mixState), Self.splitMix(&mixState), Self.splitMix(&mixState),
+            Self.splitMix(&mixState)
         )
     }
 
@@ -43,8 +43,8 @@ public struct SeededRandom: RandomNumberGenerator, Sendable {
     /// Returns an independent generator for `purpose`. Drawing from it does not change the numbers
     /// of this one.
     public func stream(_ purpose: UInt64) -> SeededRandom {
-        var filler = state.0 ^ (purpose &* 0x9E37_79B9_7F4A_7C15)
-        return SeededRandom(seed: Self.splitMix(&filler))
+        var mixState = state.0 ^ (purpose &* 0x9E37_79B9_7F4A_7C15)
+        return SeededRandom(seed: Self.splitMix(&mixState))
     }
 
     private static func splitMix(_ state: inout UInt64) -> UInt64 {

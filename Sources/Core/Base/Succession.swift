@@ -12,7 +12,7 @@ extension PartitionRange {
     }
 }
 
-/// A group and its partitions.
+/// A replica group together with its share of the partitions.
 public struct GroupShare: Hashable, Sendable {
     public let group: ReplicaGroupID
     public let partitions: PartitionRange
@@ -52,9 +52,9 @@ extension GroupShare: ByteCodable {
 ///   flushes. So nothing is copied between nodes, and positions in the parent's log stay
 ///   meaningful.
 /// - A learner of the parent applies the end too, but makes no successors. Its replica is removed
-///   when the parent is retired.
-/// - A node with an outdated map does no harm: the parent refuses its request, and the node's
-///   router sends it to the successor.
+///   together with the parent.
+/// - A node with an outdated map from partitions to groups does no harm: the parent refuses its
+///   request, and the node's router sends it to the successor.
 /// - The parent's Raft group keeps running until every voter of both successors has begun. A
 ///   follower may not know yet that the end is committed, and learns it only from the parent.
 ///

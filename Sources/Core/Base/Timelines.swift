@@ -17,9 +17,9 @@ public struct TimelineID: Identifier, ByteCodable {
 /// clients and other groups have already acted.
 ///
 /// It would be simplest to go on as if nothing had happened. But a new account would get the id of
-/// a lost one, and the lost account's token would open it. A client's cursor would name a log index
-/// that now holds something else. And a chat could have different members in its membership group
-/// and its message group, for ever.
+/// a lost one, and the lost account's token would open it. A client's cursor, which says how far it
+/// has synced, would name a log index that now holds something else. And a chat could have
+/// different members in its membership group and its message group, for ever.
 ///
 /// The rule is that the leader of a new, recovered or restored membership or message group commits
 /// a new timeline before it takes any command or query. The replicated state and the term alone say
@@ -27,8 +27,8 @@ public struct TimelineID: Identifier, ByteCodable {
 /// off these repairs:
 ///
 /// - A membership group moves its ids and the numbers of its cross-partition commands far ahead,
-///   and drops its one-time key packages, which it may have given out already. Tokens stay valid,
-///   even those whose revocation was lost.
+///   and drops its one-time MLS key packages, which it may have given out already. Tokens stay
+///   valid, even those whose revocation was lost.
 /// - A cursor names its timeline. A client with a cursor of another one is told to read its chats
 ///   again. Unlike ids, `seq` does not jump: new messages get the numbers of lost ones.
 /// - `ChatReconciler` compares the groups and repairs their differences. The membership group
@@ -109,7 +109,8 @@ public struct Timelines: Hashable, Sendable {
     /// Records that the state comes from a backup that was made at `index`.
     public mutating func markRestored(at index: LogIndex) { restoredAt = restoredAt ?? index }
 
-    /// Whether the group has passed through this index of that timeline.
+    /// Whether this group's history includes the log index `index` of the timeline `id`. It does
+    /// not if the group has left that timeline before the index, or has forgotten the timeline.
     ///
     /// - Parameter present: the log index of the state that has these timelines.
     public func contain(_ index: LogIndex, of id: TimelineID, at present: LogIndex) -> Bool {

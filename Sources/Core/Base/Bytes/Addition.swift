@@ -1,10 +1,12 @@
-// Optional fields that format 3 and later formats have added to stored values.
+// Additions: optional fields that cluster format 3 and later formats have added to stored values.
 //
 // A value that does not use the new field must keep the bytes of its older format. So the field is
 // written only if it is set, after a tag, and just before an existing boolean. A boolean is 0 or 1,
-// so a reader can tell the tag from it. The presence byte of an optional counts as a boolean.
+// so a reader can tell the tag from it. The byte that says whether an optional has a value also
+// counts as a boolean.
 
 extension ByteWriter {
+    /// The byte that precedes an added field. It must differ from 0 and 1.
     public static let additionTag: UInt8 = 96
 
     /// Writes the tag and the field, or nothing for nil. The caller must write a boolean next.
@@ -15,6 +17,7 @@ extension ByteWriter {
 }
 
 extension ByteReader {
+    /// Reads an added field, or returns nil if the value was written without it.
     @inlinable
     public mutating func readAddition<Value: ByteField>() throws(DecodeFailure) -> Value? {
         try skipAdditionTag() ? try Value(from: &self) : nil

@@ -17,6 +17,7 @@ public enum Base64 {
         var text: [UInt8] = []
         text.reserveCapacity((bytes.count + 2) / 3 * 4)
         bytes.withUnsafeBytes { bytes in
+            // The lowest `heldBits` bits of `held` have been read, but not written yet.
             var (held, heldBits): (UInt32, UInt32) = (0, 0)
             for byte in bytes {
                 (held, heldBits) = (held << 8 | UInt32(byte), heldBits + 8)
@@ -55,15 +56,17 @@ public enum Base64 {
             while end > max(0, text.count - 2), text[end - 1] == UInt8(ascii: "=") { end -= 1 }
         }
         var writer = ByteWriter()
+        // `held` collects bits until they fill a byte. `seen` is the OR of all values, so it
+        // reaches 64 if any character is not in the alphabet.
         var (held, heldBits, seen): (UInt32, UInt32, UInt8) = (0, 0, 0)
         let values = Table.of(alphabet).values
-        writer.write(atMost: end * 3 / 4) { pen in
+        writer.write(atMost: end * 3 / 4) { out in
             for index in 0..<end {
                 let value = values[Int(text[index])]
                 (held, heldBits, seen) = (held << 6 | UInt32(value), heldBits + 6, seen | value)
                 if heldBits >= 8 {
                     heldBits -= 8
-                    pen.write(UInt8(truncatingIfNeeded: held &>> heldBits))
+                    out.write(UInt8(truncatingIfNeeded: held &>> heldBits))
                 }
             }
         }

@@ -1,11 +1,12 @@
+// Only Linux has the C module. Tests define `PORTABLE` to build as for other systems.
 #if os(Linux) && !PORTABLE
     import CSystem
 #endif
 
 /// Makes small `Bytes` as slices of shared blocks, so that many of them cost one allocation.
 ///
-/// Use it for values that end at about the same time: a block stays in memory as long as any of its
-/// slices does.
+/// Use it for values that are freed at about the same time: a block stays in memory as long as any
+/// of its slices does.
 ///
 /// Each byte of a block is written once, before a slice has it, so slices never change. The block
 /// itself counts its used bytes, atomically. So copies of an arena never get the same bytes.
@@ -13,11 +14,13 @@ public struct ByteArena: Sendable {
     private static let counterBytes = MemoryLayout<Int>.size
 
     private let blockBytes: Int
-    /// The current block. Its first word is the offset of its first free byte.
+    /// The current block. Its first bytes are a counter: the offset of its first free byte.
     private var block: [UInt8] = []
+    /// A value is written here first, because its size is not known in advance.
     @usableFromInline var scratch = ByteWriter()
 
-    /// - Parameter blockBytes: a value of more than half of it gets a buffer of its own.
+    /// - Parameter blockBytes: the size of a block. A value that is larger than half a block gets a
+    ///   buffer of its own.
     public init(blockBytes: Int = 4 << 10) {
         invariant(blockBytes >= 2 * Self.counterBytes, "blocks of \(blockBytes) bytes")
         self.blockBytes = blockBytes
@@ -35,6 +38,7 @@ public struct ByteArena: Sendable {
         make { value.encode(into: &$0) }
     }
 
+    /// Moves the bytes of `scratch` into a block, and returns them.
     @usableFromInline
     mutating func takeScratch() -> Bytes {
         let count = scratch.count

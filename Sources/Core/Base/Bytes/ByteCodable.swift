@@ -71,8 +71,8 @@ extension ByteReader {
         try readBool() ? try Value(from: &self) : nil
     }
 
-    /// Reads a list whose elements take at least one byte each. A forged count allocates next to
-    /// nothing.
+    /// Reads a list whose elements take at least one byte each. The count may be forged, so it
+    /// reserves room for at most 256 elements in advance.
     @inlinable
     public mutating func readList<Value: ByteField>(
         of type: Value.Type = Value.self

@@ -4,6 +4,7 @@
 /// queue has no limit of its own: callers decode what they append before they append more.
 public struct ByteQueue: Sendable {
     private var pieces: [Bytes] = []
+    /// The index of the first piece that has not been taken. The pieces before it are empty.
     private var frontIndex = 0
     /// The number of waiting bytes.
     public private(set) var count = 0

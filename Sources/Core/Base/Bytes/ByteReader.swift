@@ -18,6 +18,7 @@ public struct ByteReader: Sendable {
 
     /// The offset of the next read.
     @inlinable public var offset: Int { position }
+    /// The number of bytes that have not been read.
     @inlinable public var left: Int { bytes.count &- offset }
     @inlinable public var isAtEnd: Bool { left == 0 }
 
@@ -35,6 +36,7 @@ public struct ByteReader: Sendable {
         Value(bigEndian: try readStored(type))
     }
 
+    /// Reads the bytes of a number as they are, without converting their order.
     @inlinable
     mutating func readStored<Value: FixedWidthInteger>(
         _ type: Value.Type
@@ -61,6 +63,7 @@ public struct ByteReader: Sendable {
         return Bytes(storage: bytes.storage, start: start, end: start &+ count)
     }
 
+    /// Reads a 32-bit length, then that many bytes.
     @inlinable
     public mutating func readCounted() throws(DecodeFailure) -> Bytes {
         try readRaw(Int(try read(UInt32.self)))
@@ -108,6 +111,7 @@ public struct ByteReader: Sendable {
         guard isAtEnd else { throw .trailing(count: left) }
     }
 
+    /// Skips `count` bytes, and returns the offset of the first one.
     @inlinable @inline(__always)
     mutating func advance(by count: Int) throws(DecodeFailure) -> Int {
         guard count >= 0, count <= left else { try fail(needing: count) }

@@ -1,3 +1,4 @@
+// Only Linux has the C module. Tests define `PORTABLE` to build as for other systems.
 #if os(Linux) && !PORTABLE
     public import CSystem
 #endif
@@ -205,9 +206,9 @@ public struct ByteWriter: Sendable {
         }
     }
 
-    /// Allocates `count` bytes, whose content is never read. Measured: an array copied from
-    /// existing bytes takes 160 instructions, an uninitialized one (`unsafeUninitializedCapacity`)
-    /// 540, since it looks up its own type each time.
+    /// Allocates a buffer of `count` bytes, whose content is never read. A small buffer is made as
+    /// a copy of static zeros, which takes 160 instructions. An uninitialized array would take 540,
+    /// because the Swift runtime looks up its type each time.
     @inlinable
     static func allocate(_ count: Int) -> [UInt8] {
         #if os(Linux) && !PORTABLE

@@ -1,3 +1,4 @@
+// Only Linux has the C module. Tests define `PORTABLE` to build as for other systems.
 #if os(Linux) && !PORTABLE
     private import CSystem
 #endif
@@ -18,13 +19,15 @@ extension Bytes {
         }
     }
 
-    /// The bytes on both sides of the first `separator`. Without one, all of them and nil.
+    /// The bytes before and after the first `separator`. If there is no separator, `before` has all
+    /// bytes and `after` is nil.
     public func cut(at separator: UInt8) -> (before: Bytes, after: Bytes?) {
         guard let offset = offset(of: separator) else { return (self, nil) }
         return (slice(0..<offset), suffix(from: offset + 1))
     }
 
-    /// The number of Unicode scalars in this UTF-8. O(n).
+    /// The number of Unicode scalars in this UTF-8: all bytes except the continuation bytes, which
+    /// begin with the bits 10. O(n).
     public var unicodeScalarsCount: Int {
         withUnsafeBytes { bytes in
             bytes.reduce(0) { count, byte in byte & 0xC0 == 0x80 ? count : count + 1 }
@@ -46,7 +49,8 @@ extension Bytes {
         return slice(0..<end)
     }
 
-    /// The value of these decimal digits. Nil for anything that `String(number)` never returns.
+    /// The value of these decimal digits. Nil if there is any other character or a leading zero, or
+    /// if the number does not fit 64 bits.
     public var decimalNumber: UInt64? {
         guard count > 0, count <= 20 else { return nil }
         return withUnsafeBytes { bytes in

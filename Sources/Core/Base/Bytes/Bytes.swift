@@ -50,7 +50,8 @@ public struct Bytes: Sendable {
         return Bytes(storage: storage, start: start &+ lower, end: start &+ upper)
     }
 
-    /// Stops the process. The message is built here, so that the callers stay small.
+    /// Stops the process after an access out of bounds. The message is built here, so that the
+    /// inlined callers stay small.
     @inline(never) @usableFromInline
     static func outside(_ lower: Int, _ upper: Int, count: Int) -> Never {
         unreachable("the bytes \(lower)..<\(upper) of \(count)")

@@ -56,7 +56,7 @@ public struct FixedByteWriter: ~Copyable {
         firstDigits(UInt32(number))
     }
 
-    /// - Precondition: `number` has more than eight digits.
+    /// Writes a number of more than eight digits: the leading digits, and then the last eight.
     @usableFromInline @inline(never)
     mutating func manyDigits(_ number: UInt64) {
         let (high, low) = number.quotientAndRemainder(dividingBy: 100_000_000)
@@ -66,7 +66,7 @@ public struct FixedByteWriter: ~Copyable {
             as: UInt64.self)
     }
 
-    /// - Precondition: `number` has at most eight digits.
+    /// Writes a number of at most eight digits, without leading zeros.
     @inlinable
     mutating func firstDigits(_ number: UInt32) {
         guard number >= 10 else { return write(UInt8(ascii: "0") | UInt8(number)) }
@@ -93,6 +93,7 @@ public struct FixedByteWriter: ~Copyable {
         writeBigEndian(HexText.characters(of: UInt32(truncatingIfNeeded: number)))
     }
 
+    /// Moves `position` on by `count` bytes, and returns its old value.
     @inlinable @inline(__always)
     mutating func advance(_ count: Int) -> UnsafeMutableRawPointer {
         if end - position < count { Self.overrun(end - position, count) }
@@ -114,8 +115,10 @@ enum DecimalText {
 
     /// Returns the eight digits of `number` as values 0 to 9, the first one in the lowest byte.
     ///
-    /// It splits the number into halves three times, each time all parts at once. The quotients are
-    /// exact for the sizes that occur.
+    /// It splits the number into two groups of four digits, those into pairs, and those into single
+    /// digits. All groups lie in one 64-bit word, so one multiplication and one shift divide them
+    /// all: by 100 as `* 10_486 >> 20`, and by 10 as `* 103 >> 10`. Both are exact for numbers this
+    /// small.
     @inlinable @inline(__always)
     static func digits(of number: UInt32) -> UInt64 {
         let (high, low) = number.quotientAndRemainder(dividingBy: 10_000)
@@ -146,7 +149,7 @@ extension ByteWriter {
     @inlinable
     public mutating func clear() { length = 0 }
 
-    /// Moves the bytes from `offset` to the end back by `distance`, over the bytes before them.
+    /// Removes the `distance` bytes before `offset`. The bytes after them move up to close the gap.
     ///
     /// - Precondition: `0 <= distance <= offset <= count`.
     @inlinable

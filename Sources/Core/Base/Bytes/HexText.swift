@@ -10,7 +10,7 @@ public enum HexText {
         digits = (digits << 4 | digits) & 0x0F0F_0F0F_0F0F_0F0F
         // Adding 6 to a digit of 10 or more carries into bit 4, which marks it as a letter.
         let letters = ((digits &+ 0x0606_0606_0606_0606) >> 4) & 0x0101_0101_0101_0101
-        let beyondDigits = UInt64(UInt8(ascii: "a") - 10 - UInt8(ascii: "0"))
-        return digits &+ 0x3030_3030_3030_3030 &+ letters &* beyondDigits
+        let letterOffset = UInt64(UInt8(ascii: "a") - 10 - UInt8(ascii: "0"))
+        return digits &+ 0x3030_3030_3030_3030 &+ letters &* letterOffset
     }
 }

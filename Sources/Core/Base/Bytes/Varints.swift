@@ -46,7 +46,8 @@ extension ByteReader {
         return Int64(bitPattern: value >> 1) ^ -Int64(value & 1)
     }
 
-    /// Reads the number of things that follow, each of at least one byte.
+    /// Reads the number of elements of a list. Each element takes at least one byte, so a count
+    /// above the remaining bytes is refused.
     @inlinable
     public mutating func readVarintCount() throws(DecodeFailure) -> Int {
         let count = Int(clamping: try readVarint())

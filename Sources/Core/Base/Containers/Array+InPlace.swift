@@ -19,6 +19,7 @@ extension Array {
     }
 }
 
+/// Calls `body` with an element that arrives as `inout`, and so is not copied.
 @inlinable @inline(never)
 func show<Element, Value>(_ element: inout Element, to body: (borrowing Element) -> Value) -> Value
 {

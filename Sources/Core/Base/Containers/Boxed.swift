@@ -3,16 +3,17 @@
 /// Unlike `OnHeap`, it always has a value, and changes the value in place. It is not a property
 /// wrapper, because an initializer in another file could not set one.
 ///
-/// Use a large value only through `read` and `call`. A forwarding property would copy the value
-/// with `get`. With `_read`, unoptimised code of Swift 6.3 may release a copied field through the
-/// accessor's freed frame, and crash.
+/// Use a large value only through `read` and `call`. The owner should not expose it as a computed
+/// property: a `get` accessor would copy the whole value, and a `_read` accessor can crash. In
+/// unoptimised builds, Swift 6.3 may use that accessor's memory after it has been freed.
 public struct Boxed<Value: Sendable>: Sendable {
     /// Always has exactly one element. The array is what puts the value on the heap.
     @usableFromInline var values: [Value]
 
     @inlinable public init(_ value: Value) { values = [value] }
 
-    /// For using small fields of the value in place. To copy a field out, use `read`.
+    /// Direct access, for using a small field of the value in place. To copy a field out, use
+    /// `read`.
     @inlinable public var value: Value {
         _read { yield values[0] }
         _modify { yield &values[0] }

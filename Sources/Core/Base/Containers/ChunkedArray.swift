@@ -1,5 +1,5 @@
-/// An array that is stored in chunks of 128 elements, so that growing never moves the others. It
-/// grows at its end.
+/// An array that is stored in chunks of 128 elements, so that appending never has to move the
+/// elements of full chunks.
 ///
 /// A copy costs a reference. The first change after a copy copies one chunk and the list of chunks,
 /// not all elements. So a state stays cheap to change while a snapshot holds a copy of it.
@@ -7,6 +7,7 @@ public struct ChunkedArray<Element: Sendable>: Sendable {
     @usableFromInline var chunks: [[Element]] = []
     @usableFromInline var length = 0
 
+    /// A chunk has 2^7 = 128 elements.
     @inlinable static var chunkBits: Int { 7 }
     @inlinable static var chunkMask: Int { (1 << chunkBits) - 1 }
 

@@ -6,6 +6,8 @@ public struct DeadlineQueue<Key: Hashable & Sendable>: Sendable {
     @usableFromInline
     struct Entry: Sendable {
         @usableFromInline let nanoseconds: Int64
+        /// Counts the calls of `set`. It orders equal deadlines, and tells a key's current entry
+        /// from its cancelled ones.
         @usableFromInline let sequence: UInt64
         @usableFromInline let key: Key
 
@@ -24,7 +26,8 @@ public struct DeadlineQueue<Key: Hashable & Sendable>: Sendable {
 
     /// A binary heap. Its first entry is never cancelled.
     @usableFromInline var heap: [Entry] = []
-    /// The sequence number of each key's valid entry. Only for lookups.
+    /// The sequence number of each key's current entry. It is never iterated, because the order of
+    /// a dictionary is random.
     @usableFromInline var sequences: [Key: UInt64] = [:]
     @usableFromInline var nextSequence: UInt64 = 0
 
@@ -90,6 +93,8 @@ public struct DeadlineQueue<Key: Hashable & Sendable>: Sendable {
         compactIfDue()
     }
 
+    /// Removes all cancelled entries once they are the majority. The margin of 64 keeps a small
+    /// heap from being rebuilt all the time.
     @inlinable
     mutating func compactIfDue() {
         guard heap.count > 2 * sequences.count + 64 else { return }

@@ -1,12 +1,14 @@
-/// Finds the numbers of elements that are stored elsewhere, by the hashes of their keys.
+/// A hash index over elements that are stored elsewhere, such as in an array. It maps the hash of
+/// an element's key to the element's number, such as its position in that array.
 ///
-/// An element takes one slot of eight bytes, which contains half of its hash and its number. The
+/// An element takes one slot of eight bytes, which contains a 32-bit hash and its number. The
 /// caller compares the key itself. Clients may choose the keys if each process seeds the hash
-/// differently: then nobody can prepare keys that collide. The order is never observable.
+/// differently: then nobody can prepare keys that collide. The index cannot be iterated, so
+/// the seed changes no result.
 public struct HashIndex: Sendable {
     /// The hash in the upper 32 bits, the number plus one in the lower ones; 0 is a free slot. Open
-    /// addressing with linear probing. The count is a power of two, and at most five eighths are
-    /// used.
+    /// addressing with linear probing. The number of slots is a power of two, and at most five
+    /// eighths are used.
     @usableFromInline var slots: [UInt64] = []
     public private(set) var count = 0
 

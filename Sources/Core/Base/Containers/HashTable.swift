@@ -2,9 +2,9 @@
 /// Fibonacci hashing.
 ///
 /// The keys are dense numbers that this program assigns, which one multiplication spreads evenly.
-/// Clients cannot choose them, so the hash needs no seed, and the same history leads to the same
-/// table on every machine. The table has no iteration, since its order would expose that history;
-/// `sortedKeys` lists the keys.
+/// Clients cannot choose them, so the hash needs no seed, and the same changes lead to the same
+/// table on every machine. The table cannot be iterated, since the order of its slots depends on
+/// earlier insertions and removals. `sortedKeys` lists the keys.
 ///
 /// Growing moves all values at once (some 20 ns each). Call `reserve` if you expect many values and
 /// must not stall the event loop.
@@ -17,12 +17,14 @@ where Key.RawValue: FixedWidthInteger & UnsignedInteger {
     @usableFromInline var values: [Value?] = []
     /// Whether each slot has a value. Comparing a large value with nil would copy it.
     @usableFromInline var isUsed: [Bool] = []
+    /// How far `home` shifts a hash to the right to get a slot's index: 64 minus log2 of the number
+    /// of slots.
     @usableFromInline var shift: UInt64 = 64
-    @usableFromInline var countHeld = 0
+    @usableFromInline var storedCount = 0
 
     @inlinable public init() {}
 
-    @inlinable public var count: Int { countHeld }
+    @inlinable public var count: Int { storedCount }
     @inlinable public var isEmpty: Bool { count == 0 }
     /// The memory of the slots, without what the values refer to.
     public var allocatedBytes: Int {
@@ -76,7 +78,7 @@ where Key.RawValue: FixedWidthInteger & UnsignedInteger {
         guard count > 0 else { return nil }
         var hole = slot(of: UInt64(key.rawValue))
         guard let removed = values[hole].take() else { return nil }
-        countHeld -= 1
+        storedCount -= 1
         // Move entries back that a collision had displaced past the hole, so that no deletion marks
         // are needed.
         let mask = values.count - 1
@@ -119,7 +121,7 @@ where Key.RawValue: FixedWidthInteger & UnsignedInteger {
         if !isUsed[slot] {
             isUsed[slot] = true
             keys[slot] = raw
-            countHeld += 1
+            storedCount += 1
         }
         values[slot] = value
     }

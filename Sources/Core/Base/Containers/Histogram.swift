@@ -1,15 +1,18 @@
-/// A histogram of durations in microseconds: exact below 32, within 1/32 above, up to 19 hours.
+/// A histogram of durations in microseconds, up to 19 hours. Durations below 32 are counted
+/// exactly, and longer ones with an error of at most 1/32.
 ///
-/// Each power of two has 32 equal buckets. Recording takes a few nanoseconds and no memory.
+/// The range from each power of two to the next is divided into 32 equal buckets. Recording takes a
+/// few nanoseconds and allocates no memory.
 public struct Histogram: Sendable, Equatable {
-    private static let cuts = 32
-    private static let cutBits = 5
+    /// The number of buckets for each power of two, and its logarithm.
+    private static let subBuckets = 32
+    private static let subBucketBits = 5
     private static let valueBits = 36
 
     /// Longer durations are counted as this one.
     public static let microsecondsMaximum: UInt64 = (1 << UInt64(valueBits)) - 1
 
-    private var counts = [UInt64](repeating: 0, count: (valueBits - cutBits + 1) * cuts)
+    private var counts = [UInt64](repeating: 0, count: (valueBits - subBucketBits + 1) * subBuckets)
     public private(set) var count: UInt64 = 0
     public private(set) var sumMicroseconds: UInt64 = 0
     /// The longest duration; 0 if the histogram is empty.
@@ -62,16 +65,16 @@ public struct Histogram: Sendable, Equatable {
     }
 
     private static func bucket(of value: UInt64) -> Int {
-        guard value >= UInt64(cuts) else { return Int(value) }
+        guard value >= UInt64(subBuckets) else { return Int(value) }
         let power = 63 - value.leadingZeroBitCount
-        let cut = Int(value >> UInt64(power - cutBits)) - cuts
-        return (power - cutBits + 1) * cuts + cut
+        let subBucket = Int(value >> UInt64(power - subBucketBits)) - subBuckets
+        return (power - subBucketBits + 1) * subBuckets + subBucket
     }
 
     /// The largest value in a bucket.
     private static func end(of bucket: Int) -> UInt64 {
-        guard bucket >= cuts else { return UInt64(bucket) }
-        let shift = UInt64(bucket / cuts - 1)
-        return (UInt64(cuts + bucket % cuts + 1) << shift) - 1
+        guard bucket >= subBuckets else { return UInt64(bucket) }
+        let shift = UInt64(bucket / subBuckets - 1)
+        return (UInt64(subBuckets + bucket % subBuckets + 1) << shift) - 1
     }
 }

@@ -1,7 +1,7 @@
 /// Keeps a large optional value on the heap, so that a copy of its owner costs one reference count.
 ///
-/// It uses an array, because Swift 6.3 crashes where it borrows a `NodeInstance` that contains an
-/// indirect enum.
+/// An indirect enum would be the usual way to do that. But Swift 6.3 crashes where it borrows a
+/// `NodeInstance` that contains one, so this uses an array.
 @propertyWrapper
 public struct OnHeap<Value: Sendable>: Sendable {
     /// One element, or none.

@@ -10,6 +10,7 @@
 /// `@inline(never)`. When inlined, they work on a copy of the whole struct, with all its
 /// references. A profile shows that as `initializeWithCopy` of the struct.
 public struct PassedByAddress: Sendable {
+    /// Always nil. Only its type matters, which is an existential.
     private let none: (any Sendable)? = nil
 
     public init() {}

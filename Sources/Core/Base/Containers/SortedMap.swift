@@ -1,5 +1,5 @@
 /// A map that iterates in the order of its keys, which is the same on every replica and in every
-/// run.
+/// process, unlike that of a dictionary.
 ///
 /// It consists of two parallel sorted arrays. A lookup is a binary search, an insertion at the end
 /// is O(1), and any other insertion moves all later elements.
@@ -110,7 +110,7 @@ public struct SortedMap<Key: Comparable & Sendable, Value: Sendable>: Sendable {
         orderedValues.append(value)
     }
 
-    /// See `Array.reserveOneMore`.
+    /// Makes room for one more pair. A full map grows by only an eighth, to save memory.
     @inlinable
     public mutating func reserveOneMore() {
         sortedKeys.reserveOneMore()

@@ -9,8 +9,8 @@ public struct ClusterFormat: Identifier {
     @inlinable
     public init(rawValue: UInt8) { self.rawValue = rawValue }
 
-    /// The formats of releases 0.4 (commits 66b1e09 and f2280241) to 0.9. Code asks for a `Feature`
-    /// instead of comparing with these.
+    /// The formats, from that of release 0.4 to that of release 0.9. Release 0.4 had two, in its
+    /// commits 66b1e09 and f2280241. Code asks for a `Feature` instead of comparing with these.
     @inlinable public static var first: ClusterFormat { ClusterFormat(1) }
     @inlinable public static var second: ClusterFormat { ClusterFormat(2) }
     @inlinable public static var third: ClusterFormat { ClusterFormat(3) }

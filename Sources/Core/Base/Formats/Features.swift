@@ -23,8 +23,8 @@ extension MachineRules {
 extension Feature {
     // MARK: Format 2
 
-    /// A write to the coordination tree names the leader's term, and obeys quotas. Before, it did
-    /// neither.
+    /// A write to the coordination tree names the leader's term, and obeys ZooKeeper's quotas on
+    /// subtrees. Before, it did neither.
     @inlinable public static var checkedTreeWrites: Self { Self(since: .second) }
     /// Every node has a replica of the tree. Before, a group had at most seven learners.
     @inlinable public static var learnersOnAllNodes: Self { Self(since: .second) }
@@ -34,8 +34,8 @@ extension Feature {
 
     // MARK: Format 3
 
-    /// A member's first message or receipt in a chat has the effect `answered`, which accepts a
-    /// chat request. Before, there were no chat requests.
+    /// A member's first message or receipt in a chat produces the effect `answered`, which accepts
+    /// a chat request. Before, there were no chat requests.
     @inlinable public static var acceptanceByAnswer: Self { Self(since: .third) }
     /// A chat indexes its edits, deletions, reactions and pins in a tree. Before, it kept a list of
     /// records, and each spelling of an emoji was another reaction.
@@ -48,8 +48,9 @@ extension Feature {
     @inlinable public static var expiry: Self { Self(since: .third) }
     /// A new friendship accepts the friend's chat requests. Before, there were no chat requests.
     @inlinable public static var friendshipAcceptsRequests: Self { Self(since: .third) }
-    /// When an owner leaves a group chat, silenced members, bots and disabled accounts are the last
-    /// to become its owner. Before, only the role and the time of joining counted.
+    /// When the owner of a group chat leaves, another member inherits the chat. Members who may not
+    /// write (silenced ones), bots and disabled accounts are chosen last. Before, only the role and
+    /// the time of joining counted.
     @inlinable public static var heirsByStanding: Self { Self(since: .third) }
     /// An invite names its author, and ends with the author's rights. Before, it named nobody.
     @inlinable public static var inviteAuthors: Self { Self(since: .third) }
@@ -69,14 +70,15 @@ extension Feature {
     /// A report about a message that has changed is a new report. Before, it counted as a duplicate
     /// of the first one.
     @inlinable public static var reportsOfEdits: Self { Self(since: .third) }
-    /// The tables and the file `marks` list the nodes, and a node can join through seeds. Before,
-    /// only the configuration files named the nodes.
+    /// The cluster stores its node list, in the tables and in each node's file `marks`. A new node
+    /// can join through seeds, which are addresses of running nodes. Before, only the configuration
+    /// files named the nodes.
     @inlinable public static var roster: Self { Self(since: .third) }
     /// Incoming friend requests have a limit of their own. Before, they counted towards the limit
     /// of friends.
     @inlinable public static var separateFriendRequestLimit: Self { Self(since: .third) }
-    /// An assignment names its partitions, and a group can end in two successors. Before, the
-    /// groups were fixed.
+    /// A replica group's assignment, which is its record in the tables, names its partitions, and a
+    /// group can be split into two successors. Before, the groups were fixed.
     @inlinable public static var splits: Self { Self(since: .third) }
     /// A new, recovered or restored group begins a timeline. Before, clients could not notice a
     /// loss.
@@ -84,8 +86,9 @@ extension Feature {
 
     // MARK: Format 4
 
-    /// A change of what counts as unread has the effect `countingChanged`. Before, `apply` returned
-    /// no effect for such a change.
+    /// A change of what counts as unread produces the effect `countingChanged`, so that the unread
+    /// total on an app's icon (its badge) can be corrected. Before, `apply` returned no effect for
+    /// such a change.
     @inlinable public static var badgeCorrections: Self { Self(since: .fourth) }
     /// A large chat streams the delivery and read receipts of one command together. Before, each
     /// receipt had its own list of readers.
@@ -104,10 +107,10 @@ extension Feature {
     /// A user's end-to-end encrypted chats get an entry when a device is added or removed. Before,
     /// they got none.
     @inlinable public static var deviceNotices: Self { Self(since: .fourth) }
-    /// A chat remembers its last memberships that have ended. Before, it forgot a member who left.
+    /// A chat remembers the members who left it most recently. Before, it forgot a member who left.
     @inlinable public static var endedMemberships: Self { Self(since: .fourth) }
     /// When the leader looks up the flushed message that a command changes, the result says whether
-    /// that message was imported. Before, it did not.
+    /// that message was imported from another messenger. Before, it did not.
     @inlinable public static var importedTargets: Self { Self(since: .fourth) }
     /// A member can set the expiry of a direct chat only if both may write. Before, the member's
     /// own right was enough.
@@ -118,15 +121,16 @@ extension Feature {
     /// Threads have read positions, and a chat keeps `RecentMessages` to count what is unread.
     /// Before, a chat had one read position for all its messages.
     @inlinable public static var threadReadPositions: Self { Self(since: .fourth) }
-    /// Voiding all tokens drops all key packages. Before, they stayed.
+    /// When an operator invalidates all tokens (`clusterctl token void`), all MLS key packages are
+    /// dropped too. Before, they stayed.
     @inlinable public static var voidedKeyPackages: Self { Self(since: .fourth) }
 
     // MARK: Format 5
 
     /// Attachment parts can be in a bucket. Before, they were only on the nodes' disks.
     @inlinable public static var attachmentsInBucket: Self { Self(since: .fifth) }
-    /// Members whom a thread's first message names follow the thread. Before, that mention made
-    /// nobody follow.
+    /// Members who are mentioned in a thread's first message follow the thread. Before, that
+    /// mention made nobody follow.
     @inlinable public static var followersByMention: Self { Self(since: .fifth) }
     /// A cluster can have 256 nodes. Before, it could have 100.
     @inlinable public static var largeClusters: Self { Self(since: .fifth) }
@@ -141,8 +145,8 @@ extension Feature {
 
     // MARK: Format 6
 
-    /// After a split, a successor keeps only the erasures of its own chats. Before, it kept all of
-    /// its parent's.
+    /// After a split, a successor keeps only the records of deletions in its own chats. Before, it
+    /// kept all of its parent's.
     @inlinable public static var dividedErasures: Self { Self(since: .sixth) }
     /// References to deleted accounts do not count towards any limit. Before, they counted.
     @inlinable public static var limitsWithoutDeletedAccounts: Self { Self(since: .sixth) }
@@ -151,8 +155,9 @@ extension Feature {
     /// A join does not count as activity in a channel. Before, it moved the channel up in all chat
     /// lists.
     @inlinable public static var quietChannelJoins: Self { Self(since: .sixth) }
-    /// An account's updates record all that can outdate a row of its chat list. Before, they had
-    /// only what is streamed to devices.
+    /// An account stores every kind of update that can outdate an item of its chat list, so that
+    /// the next `sync` corrects that item. Before, it stored only the updates that are also pushed
+    /// to devices.
     @inlinable public static var updatesForSync: Self { Self(since: .sixth) }
 
     // MARK: Format 7
@@ -160,26 +165,33 @@ extension Feature {
     /// Replicas understand `wantAnyRun` and `wantAnyPiece`, which ask for a history file even if it
     /// is damaged. Before, they sent each other only intact files.
     @inlinable public static var damagedRunsLent: Self { Self(since: .seventh) }
-    /// A group's assignment lists its former voters. A leader of an older release would never empty
-    /// that list, and an older controller would lose it.
+    /// A replica group's record in the tables lists its former voters. This needs a format, because
+    /// a leader of an older release would never empty that list, and an older controller would lose
+    /// it.
     @inlinable public static var formerVoters: Self { Self(since: .seventh) }
-    /// While a backup is taken, every node's hold also covers attachments. Before, a node's hold
+    /// During a backup, the nodes briefly delay changes that involve several replica groups (the
+    /// hold). With this feature, every node also delays the use of attachments. Before, some nodes
     /// might not.
     @inlinable public static var heldAttachments: Self { Self(since: .seventh) }
-    /// If only two clocks are known, the later one can be chosen. Before, the earlier one always
-    /// was, so a leader of an older release would refuse message ids made by the later clock.
+    /// If a node knows only two clocks, and they disagree, it may follow the later one. Before, it
+    /// always followed the earlier one. So a leader of an older release would refuse message ids
+    /// that were made by the later clock.
     @inlinable public static var laterClockMayCount: Self { Self(since: .seventh) }
-    /// Every leader announces itself, so idle streams report their progress only once a second.
-    /// Before, a node noticed a new leader by 300 ms of silence.
+    /// Every new leader announces itself, so an idle stream of entries from a leader to a node
+    /// reports its progress only once a second. Before, a node noticed a new leader by 300 ms of
+    /// silence.
     @inlinable public static var quietStreams: Self { Self(since: .seventh) }
-    /// A message group keeps the stamp of each flush, and a purged history file names the stamp of
-    /// its purge. Before, the group kept only its last stamp.
+    /// A message group keeps the stamp of each flush, a hash that tells it from a flush with the
+    /// same number in another history. A purged history file names the stamp of its purge. Before,
+    /// the group kept only its last stamp.
     @inlinable public static var recordedStamps: Self { Self(since: .seventh) }
-    /// After a recovery, blocks are also sent again to the groups that have the direct chats.
-    /// Before, a recovered group with a chat from before a split could lose a block for good.
+    /// After a recovery, the blocks between users are also sent again to the replica groups that
+    /// have their direct chats. Before, a recovered group with a chat from before a split could
+    /// lose a block for good.
     @inlinable public static var resentBlocks: Self { Self(since: .seventh) }
-    /// Receipts from several API calls can share one command. A leader of an older release would
-    /// not report a non-member's receipt among those of members, so that call would succeed.
+    /// The marks from several API calls can share one command. If one of them came from a user who
+    /// is not a member, a leader of an older release would not report that, and the call would
+    /// wrongly succeed.
     @inlinable public static var sharedMarkCalls: Self { Self(since: .seventh) }
     /// The leader of a successor stores a recovery that it has inherited from its parent. Before,
     /// the controller copied it to all successors, also to one that had lost no majority.

@@ -1,4 +1,5 @@
-/// The input of `apply` besides the command: the version of its behaviour, and the limits.
+/// What a state machine needs to apply a command, besides the command itself: the version of its
+/// behaviour, and the limits.
 ///
 /// Replicas would diverge if each took these from its own release or configuration file. Only a log
 /// entry changes them, so all replicas of a group switch at the same index.
@@ -28,7 +29,8 @@ public struct MachineRules: Hashable, Sendable {
         self.limits = limits
     }
 
-    /// The newest version that every program which reads `format` knows.
+    /// The newest version that every program which reads `format` knows. Formats 1 and 2 both have
+    /// version 1.
     public static func newestVersion(in format: ClusterFormat) -> UInt32 {
         UInt32(min(max(format.rawValue, 2), ClusterFormat.newest.rawValue)) - 1
     }

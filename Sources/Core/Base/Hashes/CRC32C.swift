@@ -1,3 +1,4 @@
+// Only Linux has the C module. Tests define `PORTABLE` to build as for other systems.
 #if os(Linux) && !PORTABLE
     private import CSystem
 #endif

@@ -1,7 +1,7 @@
 /// HMAC with SHA-256: a code that only a holder of the key can create.
 ///
-/// `init` hashes the two pads of the key once. After that each code costs two blocks and its
-/// message. Compare codes in constant time.
+/// `init` hashes the two pads of the key once. After that, a code costs only the hashing of its
+/// message and of about two more blocks. Compare codes in constant time.
 ///
 /// Source: RFC 2104 §2.
 public struct HMAC: Sendable {

@@ -47,7 +47,7 @@ public struct SHA256: Sendable {
         appendToPending(bytes[offset...])
     }
 
-    /// Returns the digest of everything so far, 32 bytes. Do not use the value afterwards.
+    /// Returns the digest of everything so back2, 32 bytes. Do not use the value afterwards.
     public mutating func finish() -> Bytes {
         var digest: [UInt8] = []
         digest.reserveCapacity(Self.digestBytes)
@@ -137,11 +137,11 @@ public struct SHA256: Sendable {
     private static func extend(_ words: UnsafeMutableBufferPointer<UInt32>) {
         var index = 0
         while index < 16 {
-            let near = words[(index + 1) & 15]
-            let far = words[(index + 14) & 15]
-            let small = rotate(near, 7) ^ rotate(near, 18) ^ (near >> 3)
-            let large = rotate(far, 17) ^ rotate(far, 19) ^ (far >> 10)
-            words[index] = words[index] &+ small &+ words[(index + 9) & 15] &+ large
+            let back15 = words[(index + 1) & 15]
+            let back2 = words[(index + 14) & 15]
+            let sigma0 = rotate(back15, 7) ^ rotate(back15, 18) ^ (back15 >> 3)
+            let sigma1 = rotate(back2, 17) ^ rotate(back2, 19) ^ (back2 >> 10)
+            words[index] = words[index] &+ sigma0 &+ words[(index + 9) & 15] &+ sigma1
             index += 1
         }
     }

@@ -122,7 +122,7 @@ extension JSONParser {
     }
 }
 
-/// Searches strings eight bytes at a time.
+/// Searches the text of JSON strings one 64-bit word, that is eight bytes, at a time.
 public enum JSONText {
     /// Returns the offset of the first byte from `start` on that needs an escape, ends the string
     /// or is not ASCII. If there is none, up to seven last bytes may be left for the caller to

@@ -1,9 +1,11 @@
 /// Parses a document in one pass, for `JSONValue.parse`.
 struct JSONParser {
     let bytes: Bytes
+    /// The memory of `bytes`. The parser reads from here, and returns strings as slices of `bytes`.
     let buffer: UnsafeRawBufferPointer
     var offset = 0
     private var depth = 0
+    /// The number of values so far.
     private var values = 0
 
     private static let numberCharactersMaximum = 1_024
@@ -84,6 +86,7 @@ struct JSONParser {
         return elements
     }
 
+    /// Skips the opening bracket of an array or an object, and checks the depth of nesting.
     private mutating func descend() throws(JSONFailure) {
         depth += 1
         guard depth <= JSONValue.depthMaximum else { throw .tooDeep(offset: offset) }

@@ -1,7 +1,7 @@
 /// Writes JSON into a `ByteWriter` and inserts the commas.
 ///
 /// Keys are literals that need no escaping. It does not check that arrays and objects are closed,
-/// or that keys and values alternate, so write each frame in one function.
+/// or that keys and values alternate, so write each document in one function.
 public struct JSONWriter: Sendable {
     public private(set) var writer: ByteWriter
     private var needsComma = false
@@ -24,7 +24,8 @@ public struct JSONWriter: Sendable {
 
     /// - Precondition: `key` is ASCII without quotes, backslashes and control characters.
     public mutating func key(_ key: StaticString) {
-        // Keys are most of a document, so they reserve their space once.
+        // Keys make up most of a document, so this reserves the space for the comma, the quotes,
+        // the key and the colon at once. If no comma is needed, the first quote overwrites it.
         let (comma, count) = (needsComma ? 1 : 0, key.utf8CodeUnitCount)
         needsComma = false
         let start = writer.reserve(comma + count + 3)
@@ -157,6 +158,7 @@ public struct JSONWriter: Sendable {
         writer.append(byte)
     }
 
+    /// Writes a comma if a value came before.
     private mutating func separate() {
         if needsComma { writer.append(UInt8(ascii: ",")) }
         needsComma = true

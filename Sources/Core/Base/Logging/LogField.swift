@@ -31,12 +31,14 @@ public enum LogField: Hashable, Sendable {
     case address(String)
     /// The name of an account.
     case account(String)
-    /// `consensus` or `bulk`.
+    /// Which of the two connections to a peer is meant: `consensus` for Raft's messages, or `bulk`
+    /// for all others.
     case channel(String)
     /// Who made a change, what was asked for, and how it ended: for the events named `audit.`.
     case actor(String)
     case action(String)
     case result(String)
+    /// The name of a hook, which is a server of the operator's that the cluster calls.
     case hook(String)
 
     public enum Value: Hashable, Sendable {

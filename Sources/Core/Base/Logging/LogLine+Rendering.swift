@@ -4,7 +4,8 @@ extension LogLine {
     public static let foreignCharactersMaximum = 100
 
     /// For people: `2026-12-17T21:13:58.123Z info n1 g100 became leader at term 3
-    /// [raft.became_leader]`. The manual names events, so each line ends with its event.
+    /// [raft.became_leader]`. Each line ends with the name of its event, by which operators can
+    /// look it up in the manual.
     public func plain(from node: NodeID, at time: WallTime) -> String {
         "\(time.iso8601) \(level.name) \(node) \(Self.printable(text, Self.textCharactersMaximum))"
             + " [\(event)]"
@@ -40,8 +41,8 @@ extension LogLine {
         foreign(text.withUnsafeBytes { String(decoding: $0, as: UTF8.self) })
     }
 
-    /// The first `maximum` characters of `text`, without those that forge or hide lines: controls,
-    /// line and paragraph separators, and marks that change the direction of writing.
+    /// The first `maximum` characters of `text`, with a `?` for each that could forge or hide a
+    /// line: controls, line and paragraph separators, and marks that change the writing direction.
     private static func printable(_ text: String, _ maximum: Int) -> String {
         var scalars = String.UnicodeScalarView()
         for (index, scalar) in text.unicodeScalars.enumerated() {

@@ -10,10 +10,12 @@ extension Loggable {
 /// One line of the log, without time and node.
 ///
 /// Programs read the level, the event and the fields, people the text. No line holds the text of a
-/// message, a token or a password. Names that another program sent go through `LogLine.foreign`.
+/// message, a token or a password. Text that another program has sent must first be shortened and
+/// cleaned with `LogLine.foreign`.
 public struct LogLine: Hashable, Sendable {
     public private(set) var level: LogLevel
-    /// `module.past_event`, such as `raft.became_leader`. It never changes.
+    /// The event's name: a module, a dot and what has happened, such as `raft.became_leader`. It
+    /// stays the same in all releases.
     public let event: String
     public private(set) var text: String
     public private(set) var fields: [LogField]

@@ -6,13 +6,18 @@
 /// lines are printed at once.
 public struct RepeatedLogLines: Sendable {
     public static let interval: Duration = .seconds(60)
-    /// Events of more peers and groups than this are counted together.
+    /// The most kinds of lines that are tracked apart. Beyond that, the lines of an event count
+    /// together, whichever peers and groups they name.
     public static let kindsMaximum = 1_000
 
+    /// Lines of the same kind count as repetitions of each other.
     private struct Kind: Hashable, Comparable, Sendable {
         let event: String
+        /// The replica groups and the peers that the line names. Peers are stored as negative
+        /// numbers, to keep them apart from groups.
         var subjects: [Int64]
-        /// The name of a hook. The configuration limits how many names there are.
+        /// The name of the hook (an operator's server that the cluster calls) that the line is
+        /// about. The configuration limits how many names there are.
         var hook = ""
 
         init(_ line: LogLine) {
@@ -34,6 +39,7 @@ public struct RepeatedLogLines: Sendable {
         }
     }
 
+    /// The minute after a printed line, in which further lines of its kind are left out.
     private struct Minute: Sendable {
         var end: Instant
         var omittedCount = 0

@@ -72,7 +72,8 @@ public struct AttachmentPart: Hashable, Comparable, Sendable {
     }
 }
 
-/// The name of a part's file, which is also that of its object in the folder of its partition.
+/// The name of a part's file. In the S3 bucket, the part's object has the same name, after the
+/// number of its partition and a slash.
 ///
 ///     attachment-<group>-<flush>-<id>-<offset>-<bytes>-<hash>
 extension AttachmentPart {

@@ -1,5 +1,5 @@
-// Conversion from and to the 36 characters as bytes. It runs for every message, so it creates no
-// `String`.
+// Converts a message's `client_id`, a UUID, from and to its text of 36 characters. This runs for
+// every message, so it works on bytes and creates no `String`.
 extension ClientMessageID {
     /// The length of an id's text.
     @inlinable public static var textBytesCount: Int { 36 }
@@ -25,10 +25,12 @@ extension ClientMessageID {
         else { return nil }
         let high = UInt64(first) << 32 | UInt64(second)
         let low = UInt64(third) << 32 | UInt64(fourth)
+        // Check the version (7) and the variant (binary 10) of the UUID.
         guard (high >> 12) & 0xF == 7, low >> 62 == 2 else { return nil }
         self.init(high: high, low: low)
     }
 
+    /// Eight characters as one number. `half` does the same for four.
     private static func word(at offset: Int, in text: UnsafeRawBufferPointer) -> UInt64 {
         text.loadUnaligned(fromByteOffset: offset, as: UInt64.self).bigEndian
     }
@@ -42,6 +44,7 @@ extension ClientMessageID {
     /// - Parameter characters: the first one is in the most significant byte.
     @inline(__always)
     private static func number(of characters: UInt64) -> UInt32? {
+        // Only letters have bit 6 set. Their value is their lowest four bits plus 9.
         let letters = (characters >> 6) & 0x0101_0101_0101_0101
         var digits = (characters & 0x0F0F_0F0F_0F0F_0F0F) &+ letters &* 9
         digits = (digits | digits >> 4) & 0x00FF_00FF_00FF_00FF

@@ -11,7 +11,8 @@ public struct ClientMessageID: Hashable, Comparable, Sendable, CustomStringConve
         self.low = low
     }
 
-    /// Creates a new id from a time and random bits.
+    /// Creates a new id from a time and random bits. The constants set the version and the variant
+    /// of the UUID.
     public init(time: WallTime, random: (UInt64, UInt64)) {
         high = UInt64(time.milliseconds) << 16 | 0x7000 | random.0 & 0x0FFF
         low = 0x8000_0000_0000_0000 | random.1 & 0x3FFF_FFFF_FFFF_FFFF
@@ -30,6 +31,7 @@ public struct ClientMessageID: Hashable, Comparable, Sendable, CustomStringConve
             if digits < 16 { high = high << 4 | value } else { low = low << 4 | value }
             digits += 1
         }
+        // Check the version (7) and the variant (binary 10) of the UUID.
         guard (high >> 12) & 0xF == 7, low >> 62 == 2 else { return nil }
         self.init(high: high, low: low)
     }

@@ -8,7 +8,7 @@
 public struct ClusterID: Hashable, Sendable {
     /// After a restore a hash of the backup, and otherwise 0. An empty disk does not know it.
     public let origin: UInt64?
-    /// The random number that the first controller has chosen.
+    /// A random number, which the controller chooses once when the cluster begins.
     public let nonce: UInt64?
 
     public static let unknown = ClusterID(origin: nil, nonce: nil)

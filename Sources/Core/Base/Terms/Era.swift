@@ -12,7 +12,8 @@ public struct Era: Identifier {
     /// The era of a group that was never recovered.
     public static let first = Era(0)
 
-    /// The era that begins when `node` recovers the group.
+    /// The era that begins when `node` recovers the group. Its upper 16 bits count the recoveries,
+    /// and its lower 16 bits are the node's id.
     public func next(on node: NodeID) -> Era {
         Era((rawValue >> 16 + 1) << 16 | UInt32(node.rawValue))
     }

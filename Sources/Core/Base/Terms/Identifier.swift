@@ -1,7 +1,7 @@
 /// An id that is a number. It has no arithmetic, since that would have no meaning.
 ///
-/// Its description is a short symbol and the number (`n3`, `u17`, `c4`), so that transcripts line
-/// up.
+/// Its description is a short symbol and the number, such as `n3`, `u17` or `c4`, so that a reader
+/// of a log sees which kind of id it is.
 public protocol Identifier: RawRepresentable, Hashable, Comparable, Sendable,
     CustomStringConvertible
 where RawValue: FixedWidthInteger & UnsignedInteger & Sendable {

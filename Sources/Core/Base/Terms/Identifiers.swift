@@ -14,7 +14,7 @@ public struct ReplicaGroupID: Identifier {
     @inlinable public init(rawValue: UInt32) { self.rawValue = rawValue }
 }
 
-/// The partitions that one message group stores.
+/// The number of a message group, counted from 0: shard 4 is the replica group g104.
 public struct ShardID: Identifier {
     public static let symbol = "s"
     public let rawValue: UInt16
@@ -49,7 +49,7 @@ public struct ChatID: Identifier {
     @inlinable public init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// One of a user's devices. Each login creates one unless it names one.
+/// One of a user's devices. A log-in creates a new device, unless it names an existing one.
 public struct DeviceID: Identifier {
     public static let symbol = "d"
     public let rawValue: UInt64

@@ -1,11 +1,11 @@
 /// Limits on which all modules must agree. Limits of a single module are in its settings.
 public enum Limits {
-    /// The number of partitions of every replicated state. A chat's partition never changes, its
-    /// shard may.
+    /// The number of partitions of every replicated state. A chat's partition never changes, but a
+    /// split moves it to another replica group.
     @inlinable public static var partitionsCount: UInt16 { 1_024 }
     /// The number of arcs of the ring of users.
     public static let arcsCount: UInt16 = 16_384
-    /// Unicode scalars in the text of a message. One more leads to the error `too_long`.
+    /// The most Unicode scalars in the text of a message. A longer text gets the error `too_long`.
     public static let textScalarsMaximum = 100_000
     /// The longest expiry of a chat, and the longest retention that an operator can set: ten years.
     public static let lifetimeSecondsMaximum: UInt32 = 3_653 * 86_400

@@ -31,7 +31,8 @@ extension Duration {
     }
 }
 
-/// Milliseconds since 1970, from the wall clock or a group's log time. They are for people.
+/// Milliseconds since 1970, from the wall clock or a group's log time. That clock can jump, so
+/// deadlines and leases use `Instant` instead.
 public struct WallTime: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let milliseconds: Int64
     @inlinable public init(milliseconds: Int64) { self.milliseconds = milliseconds }
@@ -44,7 +45,7 @@ public struct WallTime: Hashable, Comparable, Sendable, CustomStringConvertible 
     public var description: String { "\(milliseconds)" }
 }
 
-/// The times of both clocks, taken after the node has read an event.
+/// The monotonic time and the wall time together, taken after the node has read an event.
 public struct Moment: Hashable, Sendable {
     public let monotonic: Instant
     public let wall: WallTime

@@ -1,4 +1,5 @@
-// Partitions of the membership groups: bits 10 to 19 of the XXH64 of an id or a key.
+// Finds the partition in the membership groups that stores an account, a chat's members or a unique
+// key such as a name. The partition is bits 10 to 19 of the XXH64 of the id or the key.
 //
 // Message groups use bits 0 to 9. If both used the same bits, all chats of one membership group
 // would be in the same message group.
@@ -13,7 +14,7 @@ extension PartitionID {
 
     public static func inAccounts(key: Bytes) -> PartitionID { inAccounts(hash: XXH64.hash(key)) }
 
-    /// The partition of reports, the audit log and the table of server keys.
+    /// The partition of users' abuse reports, the audit log and the table of server keys.
     public static let moderation = PartitionID(0)
 
     private static func inAccounts(hash: UInt64) -> PartitionID {

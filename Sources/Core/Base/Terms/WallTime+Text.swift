@@ -26,7 +26,9 @@ extension WallTime {
         return String(repeating: "0", count: max(0, width - digits.count)) + digits
     }
 
-    /// The civil date, by counting in eras of 400 years that start on 1 March.
+    /// The date in the Gregorian calendar, by Howard Hinnant's algorithm "civil_from_days". It
+    /// counts in cycles (`era`) of 400 years, which have 146,097 days. Its years begin on 1 March,
+    /// so that a leap day comes last. From 1 March of the year 0 to 1970 there are 719,468 days.
     private static func date(daysSince1970: Int64) -> (year: Int64, month: Int64, day: Int64) {
         let days = daysSince1970 + 719_468
         let era = days / 146_097

@@ -55,7 +55,9 @@ public enum CanonicalComposition {
         }
     }
 
-    /// Joins each letter with the marks and letters after it, unless something stands in between.
+    /// Joins each letter with the marks and letters after it for which Unicode has a combined
+    /// character. A mark is not joined if another mark of the same or a higher class stands in
+    /// between.
     private static func composed(_ characters: [Unicode.Scalar]) -> [Unicode.Scalar] {
         var result: [Unicode.Scalar] = []
         var letter: Int?
@@ -81,7 +83,7 @@ public enum CanonicalComposition {
         Hangul.composite(first, second) ?? tables.composites[Pair(first: first, second: second)]
     }
 
-    /// 0 for letters.
+    /// Unicode's canonical combining class, which is 0 for letters.
     private static func markClass(of scalar: Unicode.Scalar) -> UInt8 {
         scalar.properties.canonicalCombiningClass.rawValue
     }
@@ -129,6 +131,7 @@ public enum CanonicalComposition {
 
 /// A Korean syllable. There are too many for a table, but their numbers follow from their letters.
 private struct Hangul {
+    /// The code points of the first syllable, the first leading consonant and the first vowel.
     private static let first: UInt32 = 0xAC00
     private static let leading: UInt32 = 0x1100
     private static let vowel: UInt32 = 0x1161

@@ -15,7 +15,8 @@ extension String {
     }
 
     /// The text as a display name or a title: empty if it is blank, and with a space for each
-    /// control. It never grows. Joiners stay, because Persian and emoji need them.
+    /// control. The result is never longer than the text. Zero-width joiners stay, because Persian
+    /// and emoji need them.
     public var asShownName: String {
         guard !isBlank else { return "" }
         let scalars = unicodeScalars.map { $0.properties.generalCategory == .control ? " " : $0 }
