@@ -4,13 +4,15 @@ public import Base
 public struct AccessToken: Hashable, Sendable {
     public let user: UserID
     public let device: DeviceID
-    /// Revoking the tokens of a device raises its generation.
+    /// The device's generation when the token was issued. Revoking the tokens of a device raises
+    /// its generation, which invalidates all tokens with a lower one.
     public let generation: UInt32
     public let issued: WallTime
     /// The token is invalid from this time on.
     public let expires: WallTime
     public let nonce: TokenNonce
-    /// Nil for claims that are never signed, such as those of a server key.
+    /// The token epoch that the signature covers. A new epoch invalidates all earlier tokens. Nil
+    /// for claims that are never signed, such as those of a server key.
     public var epoch: TokenEpoch?
 
     public init(

@@ -2,9 +2,9 @@ public import Base
 
 /// A code that reaches a user by mail: it resets the password, or confirms an address.
 ///
-/// A code is the base64url of `expires 8 | HMAC-SHA256 16`. The HMAC also covers the purpose and
-/// the state of the account that using the code changes. So a code works once, and nothing is
-/// stored.
+/// A code is the base64url of 8 bytes with its expiry and the first 16 bytes of an HMAC-SHA256, its
+/// proof. The HMAC also covers the purpose, and `state`: those facts of the account that change
+/// when the code is used. So a code works only once, although the cluster does not store it.
 public struct AccountCode: Sendable {
     /// The raw value is the start of the message that the HMAC covers. No token begins with the
     /// same byte, so the HMAC of a code can never pass as the signature of a token.
@@ -50,6 +50,7 @@ public struct AccountCode: Sendable {
         return proofs.contains { ConstantTime.equal($0, proof) } && now < expires
     }
 
+    /// The proof under each valid key of the signer, beginning with the key that signs.
     private static func proofs(
         _ purpose: Purpose, of state: Bytes, until expires: WallTime, by signer: TokenSigner
     ) -> [Bytes] {

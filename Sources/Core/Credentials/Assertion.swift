@@ -5,13 +5,15 @@ public struct Assertion: Hashable, Sendable {
     public enum Signer: Sendable {
         /// The app's own server, which signs with a shared secret.
         case app
-        /// A server that signs with a private key, such as an OpenID Connect provider. These choose
-        /// their own ids and lifetimes, so their limits are wider.
+        /// A server that signs with a private key, such as an OpenID Connect provider. Such
+        /// providers choose the length of user ids and the lifetime of tokens themselves, so the
+        /// limits on both are wider.
         case issuer
 
         public var subjectBytesMaximum: Int { self == .app ? 128 : 255 }
 
-        /// Microsoft Entra ID lists up to 200 groups in a token.
+        /// The longest token. An issuer's may be larger, because Microsoft Entra ID lists up to 200
+        /// of the user's groups in it.
         var textBytesMaximum: Int { self == .app ? 8 << 10 : 16 << 10 }
 
         fileprivate var lifetimeMaximum: (seconds: Double, words: String) {
@@ -62,8 +64,9 @@ public struct Assertion: Hashable, Sendable {
         }
     }
 
-    /// Users cannot repair what their provider sends, so a bad name never refuses a log-in. Some
-    /// providers fill these claims with the e-mail address, which other users must not see.
+    /// The display name in an issuer's claims. Users cannot repair what their provider sends, so a
+    /// bad name never refuses a log-in. A name with an `@` is skipped: some providers fill these
+    /// claims with the e-mail address, which other users must not see.
     private static func name(in claims: JSONObject, preferring path: String?) -> String? {
         let parts = [claims["given_name"], claims["family_name"]].compactMap { $0?.string }
         let candidates: [String?] = [
@@ -74,7 +77,8 @@ public struct Assertion: Hashable, Sendable {
             .map(shortened).first { !$0.isBlank }
     }
 
-    /// One line without control characters, cut between two characters.
+    /// The name as one line without control characters, cut to `nameBytesMaximum` between two
+    /// characters.
     private static func shortened(_ name: String) -> String {
         let words = name.unicodeScalars.split {
             $0 == " " || $0.properties.generalCategory == .control
@@ -93,6 +97,7 @@ public struct Assertion: Hashable, Sendable {
             .first { $0.utf8.count <= avatarBytesMaximum && isAddress($0) }
     }
 
+    /// Converts the time in a claim. It is clamped, so that a huge number cannot overflow.
     private static func time(seconds: Double) -> WallTime {
         WallTime(milliseconds: Int64(min(max(seconds, 0), 1e12) * 1_000))
     }

@@ -1,6 +1,7 @@
 public import Base
 
-/// Checks the assertions that are signed with a shared secret. HS256 is the only algorithm.
+/// Checks assertions, the JSON Web Tokens with which an app's server logs its users in, if they are
+/// signed with a shared secret. HS256 is the only algorithm.
 public struct AssertionVerifier: Sendable {
     public static let algorithm = "HS256"
 

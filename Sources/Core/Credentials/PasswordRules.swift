@@ -43,8 +43,8 @@ public enum PasswordRules {
     public static let charactersMaximum = 128
     /// crypt(3) takes no more.
     public static let bytesMaximum = 511
-    /// A longer text has more than `bytesMaximum` after normalization, too: no character has an
-    /// equivalent with four times its bytes.
+    /// The limit before normalization. Normalizing shrinks a text by less than a factor of four, so
+    /// a longer text would exceed `bytesMaximum` afterwards too.
     private static let typedBytesMaximum = 4 * bytesMaximum
 
     /// Returns what to hash for a new password.
@@ -59,7 +59,8 @@ public enum PasswordRules {
         return password
     }
 
-    /// The further rules of `accounts.strict` for a new password. They ignore the case of ASCII.
+    /// Checks the further rules that the setting `accounts.strict` adds for a new password. Its
+    /// comparisons ignore the case of ASCII letters.
     ///
     /// Source: OWASP ASVS 5.0 §6.2, level 1.
     /// - Parameters:

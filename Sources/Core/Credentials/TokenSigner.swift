@@ -2,7 +2,7 @@ public import Base
 
 /// Signs and verifies tokens without any stored state.
 ///
-/// A token is the base64url text of
+/// A token is the base64url text of these fields, each shown with its size in bytes:
 /// ```
 /// kind 1 | key id 1 | user 8 | device 8 | issued 8 | expires 8 | rest 16 | HMAC-SHA256 32
 /// ```
@@ -12,8 +12,11 @@ public import Base
 /// | --- | --- |
 /// | 1, access of generation 0 | random 16 |
 /// | 2, access of another generation | generation 4, random 12 |
-/// | 129, refresh as commit 66b1e09 issued it | random 16, of which the first 8 name the log-in |
+/// | 129, refresh of cluster format 1 | random 16, of which the first 8 name the log-in |
 /// | 130, refresh | log-in 8, generation 4, serial number 4 |
+///
+/// Revoking the tokens of a device raises its generation. The serial number counts the refreshes of
+/// one log-in. A new token epoch invalidates all tokens at once.
 ///
 /// Numbers are big-endian, and the HMAC covers everything before it. It also covers the
 /// `TokenEpoch`, unless that is `TokenEpoch.first`. `verify` checks the HMAC before it uses any
@@ -27,7 +30,9 @@ public struct TokenSigner: Sendable {
 
     private enum Kind: UInt8 {
         case access = 0x01
+        /// An access token of a generation above 0.
         case laterAccess = 0x02
+        /// The oldest kind of refresh token. It is still accepted, but no longer issued.
         case firstRefresh = 0x81
         case refresh = 0x82
     }
@@ -42,7 +47,7 @@ public struct TokenSigner: Sendable {
         let device: DeviceID
         let issued: WallTime
         let expires: WallTime
-        /// Its meaning depends on the kind.
+        /// The last 16 bytes of the claims. Their meaning depends on the kind of token.
         let rest: TokenNonce
     }
 
