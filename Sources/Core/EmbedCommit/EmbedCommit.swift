@@ -11,7 +11,7 @@ import PackagePlugin
 @main
 struct EmbedCommit: BuildToolPlugin {
     /// The test for `.git` keeps git from finding another repository above a source archive. The
-    /// length is fixed, because git's own abbreviation differs from clone to clone.
+    /// hash is cut to 12 digits, because git's own abbreviation differs from clone to clone.
     private static let script = #"""
         root="$1" stamp="$2" output="$3" commit=
         touch "$stamp"

@@ -10,6 +10,8 @@ import PackagePlugin
 @main
 struct EmbedFiles: BuildToolPlugin {
     private static let endings = ["css", "html", "js", "json", "md", "png", "svg", "txt"]
+    /// Writes each file as a raw string literal. The eight `#` around it keep quotes and
+    /// backslashes in the file from ending it or being interpreted.
     private static let script = #"""
         exec >"$1"
         folder="$2" hashes='########'
