@@ -1,9 +1,13 @@
 /// The final block of a deflate stream (RFC 1951 §3.2).
 struct DeflateBlock {
     private enum Piece {
-        /// A byte, the end, or the length of a match.
+        /// A literal byte, the end of the block, or the length of a match. A match repeats earlier
+        /// bytes.
         case symbol(Int)
+        /// The code of the range that contains the distance back to the repeated bytes.
         case distance(Int)
+        /// The exact place within the range of a length or a distance: the lowest `count` of
+        /// `bits`.
         case extra(bits: Int, count: Int)
     }
 
@@ -12,6 +16,8 @@ struct DeflateBlock {
     private static let longestLengthSymbol: Int = 285
     /// In a shorter block, a table of codes takes more than it saves.
     private static let piecesForOwnCodesMinimum: Int = 1000
+    /// The order in which a block lists the lengths of the code that encodes its other codes (RFC
+    /// 1951 §3.2.7).
     private static let orderOfLengths: [Int] = [
         16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15,
     ]
@@ -59,6 +65,7 @@ struct DeflateBlock {
             case .extra(let bits, let count): write(bits: bits, count: count)
             }
         }
+        // Pad the last byte with zeros.
         write(bits: 0, count: 7)
         return bytes
     }
@@ -80,13 +87,13 @@ struct DeflateBlock {
         let lengths: [Int] = symbols.lengths + distances.lengths
         var lengthCounts: [Int] = Array(repeating: 0, count: Self.orderOfLengths.count)
         for length in lengths { lengthCounts[length] += 1 }
-        let third = HuffmanCode(counts: lengthCounts, bitsMaximum: 7)
+        let lengthCode = HuffmanCode(counts: lengthCounts, bitsMaximum: 7)
         write(bits: 2, count: 2)
         write(bits: symbolCounts.count - Self.firstLengthSymbol, count: 5)
         write(bits: distanceCounts.count - 1, count: 5)
         write(bits: lengthCounts.count - 4, count: 4)
-        for length in Self.orderOfLengths { write(bits: third.lengths[length], count: 3) }
-        for length in lengths { write(length, in: third) }
+        for length in Self.orderOfLengths { write(bits: lengthCode.lengths[length], count: 3) }
+        for length in lengths { write(length, in: lengthCode) }
         return (symbols, distances)
     }
 

@@ -51,7 +51,7 @@ public enum Gzip {
     }
 }
 
-/// Bytes that repeat those `distance` earlier.
+/// A repetition: the next `length` bytes equal those that begin `distance` bytes earlier.
 struct DeflateMatch {
     static let lengthMinimum = 3
     static let lengthMaximum = 258
@@ -66,6 +66,7 @@ struct DeflateMatch {
 private struct MatchFinder {
     private static let candidatesMaximum = 32
     private static let hashedBytes = 4
+    /// The size of the hash table, a prime. Positions with the same hash form a chain.
     private static let chainsCount = 16_381
 
     private let input: [UInt8]
@@ -86,6 +87,7 @@ private struct MatchFinder {
         newest[chain] = position
     }
 
+    /// The longest repetition that begins at `position`; nil unless it is longer than `known`.
     func longestMatch(at position: Int, above known: Int = hashedBytes - 1) -> DeflateMatch? {
         guard let chain = chain(at: position) else { return nil }
         let limit = min(DeflateMatch.lengthMaximum, input.count - position)

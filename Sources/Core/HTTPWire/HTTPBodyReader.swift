@@ -3,6 +3,7 @@ import Base
 /// Reads one body, according to its framing.
 struct HTTPBodyReader: Sendable {
     private enum State: Sendable {
+        /// The body has a `Content-Length`, and `left` bytes of it are missing.
         case counted(left: Int)
         case untilClose
         case chunkSize

@@ -24,13 +24,15 @@ extension HTTPDate {
             clock.count == 3, let hour = clock[0], let minute = clock[1], let second = clock[2],
             hour < 24, minute < 60, second <= 60
         else { return nil }
+        // One of the forms has a year of two digits, which stands for 1970 to 2069.
         let year = Int64(written) + (written < 70 ? 2_000 : written < 100 ? 1_900 : 0)
         let days = daysSince1970(year: year, month: Int64(month) + 1) + Int64(day) - 1
         return WallTime(milliseconds: (days * 86_400 + hour * 3_600 + minute * 60 + second) * 1_000)
     }
 
     /// The days from 1970 to the first of the month. The calculation begins each year in March, so
-    /// that a leap day is the year's last day.
+    /// that a leap day is the year's last day. From 1 March of the year 0 to 1970 there are 719,468
+    /// days.
     private static func daysSince1970(year: Int64, month: Int64) -> Int64 {
         let years = month <= 2 ? year - 1 : year
         let daysInYear = (153 * ((month + 9) % 12) + 2) / 5

@@ -2,6 +2,7 @@ import Base
 
 /// How a body ends (RFC 9112 §6).
 enum HTTPFraming: Hashable, Sendable {
+    /// After the number of bytes in `Content-Length`.
     case counted(Int)
     case chunked
     case untilClose

@@ -75,15 +75,15 @@ public struct HTTPHeaders: Hashable, Sendable, ExpressibleByDictionaryLiteral {
         invariant(
             !name.isEmpty && name.utf8.allSatisfy(HTTPGrammar.isTokenByte), "field name \(name)")
         var (name, value) = (name, value)
-        writer.write(atMost: name.utf8.count + value.utf8.count + 4) { pen in
-            name.withUTF8 { pen.write(UnsafeRawBufferPointer($0)) }
-            pen.write(": ")
+        writer.write(atMost: name.utf8.count + value.utf8.count + 4) { out in
+            name.withUTF8 { out.write(UnsafeRawBufferPointer($0)) }
+            out.write(": ")
             value.withUTF8 { bytes in
                 for byte in bytes {
-                    pen.write(HTTPGrammar.isValueByte(byte) ? byte : UInt8(ascii: " "))
+                    out.write(HTTPGrammar.isValueByte(byte) ? byte : UInt8(ascii: " "))
                 }
             }
-            pen.write("\r\n")
+            out.write("\r\n")
         }
     }
 

@@ -1,4 +1,5 @@
-/// The limits of one message. Each names the failure for larger messages.
+/// The limits of one HTTP request or response. Each comment names the `HTTPFailure` with which a
+/// larger one is refused.
 public struct HTTPLimits: Hashable, Sendable {
     /// Bytes of one line without its end: `headTooLarge`, or `targetTooLong` for the first line.
     public var lineBytesMaximum = 8 << 10

@@ -18,8 +18,10 @@ public struct HTTPRequestDecoder: Sendable {
     private var input = ByteQueue()
     private var head: HTTPHeadReader
     private var state = State.head
+    /// Whether the client has sent `Expect: 100-continue`, and waits before it sends the body.
     private var isContinueAwaited = false
-    /// The head of the last request, if it was in one piece.
+    /// The head of the last request, if it arrived in one piece. A request with the same head need
+    /// not be parsed again.
     private var known: KnownHead?
     /// Whether the last request had exactly the same head as the one before, so that everything
     /// derived from the head is still valid.
@@ -74,8 +76,9 @@ public struct HTTPRequestDecoder: Sendable {
         }
     }
 
-    /// True once if the client sends its body only after `HTTPResponse.goOn`. Ask after `next` has
-    /// returned nil. To reject the request instead, answer and close.
+    /// Whether the client waits for `100 Continue` (`HTTPResponse.goOn`) before it sends its body.
+    /// This is true only once for a request. Ask after `next` has returned nil. To reject the
+    /// request instead, answer and close.
     public mutating func takeContinueExpectation() -> Bool {
         defer { isContinueAwaited = false }
         return isContinueAwaited
@@ -187,6 +190,7 @@ private struct KnownHead: Sendable {
     /// The request without its body.
     let request: HTTPRequest
 
+    /// Longer heads are not remembered.
     static let bytesMaximum = 2_048
 }
 

@@ -7,7 +7,8 @@ struct HTTPRequestLine: Sendable {
     let target: HTTPTarget
     let isVersion11: Bool
 
-    /// - Parameter apiPrefix: see `HTTPRequestDecoder`.
+    /// - Parameter apiPrefix: the prefix of the paths whose queries the server reads. All other
+    ///   paths are web pages.
     init(parsing line: Bytes, apiPrefix: String) throws(HTTPFailure) {
         let space = UInt8(ascii: " ")
         guard case (let name, let rest?) = line.cut(at: space),
@@ -27,7 +28,8 @@ struct HTTPRequestLine: Sendable {
         guard target.path != "*" || method == .options else { throw .malformed("target") }
     }
 
-    /// The target without the query of a page. That query may have any visible characters.
+    /// Drops the query if the target is a web page. Other sites add arbitrary text to links, so
+    /// such a query may have any visible characters, and is not parsed.
     ///
     /// Source: WHATWG URL §1.3 — browsers leave brackets, braces and bars in a query.
     private static func usedPart(of target: Bytes, apiPrefix: String) -> Bytes {

@@ -22,7 +22,7 @@ public struct HTTPTarget: Hashable, Sendable {
     public let queryItems: [QueryItem]
     /// The path and query as text.
     public let text: String
-    /// The authority, if the target is in absolute form.
+    /// The host and the port, if the target is a whole URL such as `http://host/path`.
     let authority: String?
 
     /// Parses a target from a request line or from this program.

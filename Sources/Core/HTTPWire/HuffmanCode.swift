@@ -20,7 +20,8 @@ struct HuffmanCode {
         reversedCodes = codes
     }
 
-    /// A short code for symbols that occur `counts` times. There must be at least two.
+    /// Builds the shortest code that it can find for symbols that occur `counts` times, with at
+    /// most `bitsMaximum` bits for each. `counts` must have at least two elements.
     init(counts: [Int], bitsMaximum: Int) {
         var weights: [Int] = counts
         // Decoders refuse a code with unused bit patterns, so at least two symbols get one.
@@ -34,7 +35,8 @@ struct HuffmanCode {
         self.init(lengths: lengths)
     }
 
-    /// Joins the two lightest trees until one is left.
+    /// The depth of each symbol in the Huffman tree, which is the length of its code. The tree is
+    /// built by joining the two lightest trees until one is left.
     private static func depths(of weights: [Int]) -> [Int] {
         var depths: [Int] = Array(repeating: 0, count: weights.count)
         var trees: [(weight: Int, symbols: [Int])] = weights.indices.map { (weights[$0], [$0]) }

@@ -31,6 +31,7 @@ public struct WebSocketDecoder: Sendable {
     /// The type of the message whose fragments are being read.
     private var messageOpcode: WebSocketOpcode?
     private var fragmentsCount = 0
+    /// The payloads so far of the current message, and of the current control frame.
     private var message: [UInt8] = []
     private var control: [UInt8] = []
     private var validator = UTF8Validator()

@@ -40,6 +40,8 @@ public enum WebSocketEncoder {
         into writer: inout ByteWriter, _ body: (inout ByteWriter) -> Void
     ) {
         let start = writer.count
+        // Leave room for a head of four bytes. It is shortened or replaced below if the length of
+        // the payload needs a head of two or ten.
         writer.write(0 as UInt32)
         body(&writer)
         let count = writer.count - start - 4

@@ -2,10 +2,12 @@ import Base
 
 /// The head of a frame, while its 2 to 14 bytes arrive (RFC 6455 §5.2).
 struct WebSocketFrameHead: Sendable {
+    /// The first two bytes, which hold the flags, the opcode and the 7-bit length.
     private var first: UInt8 = 0
     private var second: UInt8 = 0
     private var key: UInt32 = 0
     private var extendedLength: UInt64 = 0
+    /// How many bytes of the head have arrived.
     private(set) var count = 0
 
     /// The offset at which the length ends, as far as it is known.
@@ -29,7 +31,7 @@ struct WebSocketFrameHead: Sendable {
     /// Nil for reserved opcodes.
     var opcode: WebSocketOpcode? { WebSocketOpcode(rawValue: first & 0x0F) }
     var isMasked: Bool { second & 0x80 != 0 }
-    /// The 7-bit length. With 126 and 127 the length follows.
+    /// The 7-bit length. The values 126 and 127 mean that the real length follows, in 2 or 8 bytes.
     var shortLength: UInt8 { second & 0x7F }
 
     /// The payload's length, once complete. Nil if it is encoded in more bytes than necessary, or

@@ -17,6 +17,7 @@ public enum WebSocketHandshake {
     }
 
     /// The proof that the server has read `key`; nil if `key` is not the base64 text of 16 bytes.
+    /// The appended constant is from RFC 6455 §1.3.
     public static func acceptKey(for key: String) -> String? {
         guard Base64.decode(key)?.count == 16 else { return nil }
         return Base64.text(of: SHA1.digest(of: Bytes(key + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11")))
@@ -128,6 +129,7 @@ public enum WebSocketHandshake {
         }
     }
 
+    /// Whether `left` equals `right`, ignoring case. `right` must be in lower case.
     private static func isEqual(_ left: String, _ right: String) -> Bool {
         left.lowercased() == right
     }

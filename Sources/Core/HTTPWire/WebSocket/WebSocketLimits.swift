@@ -1,4 +1,5 @@
-/// The limits of one message. Larger messages fail with 1009 before their payload is read.
+/// The limits of one message. Larger messages fail with the close code 1009 (too big), before their
+/// payload is read.
 public struct WebSocketLimits: Hashable, Sendable {
     /// Bytes of a message, over all its fragments.
     public var messageBytesMaximum: Int

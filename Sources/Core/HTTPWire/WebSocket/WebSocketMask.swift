@@ -18,6 +18,7 @@ enum WebSocketMask {
         let half = UInt64(shift == 0 ? ordered : (ordered >> shift) | (ordered << (32 - shift)))
         let word = half | (half << 32)
         var index = 0
+        // The OR of all written bytes. Its high bits show whether any of them is not ASCII.
         var united: UInt64 = 0
         let wordsEnd = source.count & ~7
         while index < wordsEnd {

@@ -1,7 +1,9 @@
 /// The head of an unfragmented text frame that has arrived completely.
 struct WholeText {
+    /// The sizes in bytes of the head and of the payload.
     let headCount: Int
     let payloadCount: Int
+    /// The masking key; nil for an unmasked frame.
     let key: UInt32?
 
     /// The first byte of a final text frame without reserved bits (RFC 6455 §5.2).
@@ -11,6 +13,7 @@ struct WholeText {
     @inline(__always) init?(at bytes: UnsafeRawBufferPointer, isMasked: Bool) {
         guard bytes.count >= 2, bytes[0] == Self.firstByte, bytes[1] & 0x80 == (isMasked ? 0x80 : 0)
         else { return nil }
+        // The 7-bit length. 126 means that a 16-bit length follows, and 127 a 64-bit one.
         let short = Int(bytes[1] & 0x7F)
         let lengthCount = short < 126 ? 0 : 2
         headCount = 2 + lengthCount + (isMasked ? 4 : 0)
