@@ -10,6 +10,7 @@ public final class BucketClient {
         /// The body of the answer, unless it went into a file. Nil if there is no such object, or
         /// if `create` has found one.
         public let result: Result<[UInt8]?, BucketFailure>
+        /// What the answer's headers say about the expiry and the versions of the object.
         public var lifecycle = LifecycleFields()
     }
 
@@ -37,7 +38,8 @@ public final class BucketClient {
     /// The minimum speed of all transfers together. Without it, a server that trickles would keep a
     /// scheduled backup from ever ending.
     private static let bytesPerSecondMinimum = 16 << 10
-    /// The transfer that fetches the key of a role.
+    /// The id of the transfer that fetches a temporary access key, if the credentials are those of
+    /// an IAM role.
     private static let renewalID = HTTPTransfer.ID(rawValue: 0)
 
     private var environment: BucketEnvironment
@@ -51,8 +53,10 @@ public final class BucketClient {
     private var nextNotice = SystemClock.instant()
     /// Requests that wait for their next attempt, or for a key.
     private var waiting: [(pending: Pending, due: Instant)] = []
+    /// The attempts in progress. An attempt is aborted as too slow when its `timeLeft` is used up.
     private var running: [(pending: Pending, timeLeft: Duration)] = []
     private var finished: [Finished] = []
+    /// The cached lifecycle rules, by the bucket's name.
     private var rules: [String: ExpiryRules] = [:]
     /// For each bucket whose lifecycle rules are being read, the answers that wait for the rules,
     /// with the keys of their objects.
@@ -123,7 +127,8 @@ public final class BucketClient {
     // MARK: Lifecycle rules
 
     /// Finishes a request. If the answer announces an expiry in a versioned bucket, it first waits
-    /// until the bucket's lifecycle rules have been read (see `ExpiryRules`).
+    /// until the bucket's lifecycle rules have been read. Some servers announce an expiry even if
+    /// only old versions expire, and only the rules show that (see `ExpiryRules`).
     private func finish(_ answer: Finished, for key: String, in bucket: String) {
         var answer = answer
         if answer.lifecycle.expiry != nil, answer.lifecycle.isVersioned,
@@ -194,7 +199,7 @@ public final class BucketClient {
         }
         let cause = renewal == nil ? "timed out" : "timed out before AWS_ROLE_ARN had a key"
         for (pending, _) in waiting where pending.isOverdue(at: now) {
-            repeatOrFail(
+            retryOrFail(
                 pending, after: FailedAttempt(cause: pending.lastCause ?? cause, isTransient: false)
             )
         }
@@ -229,11 +234,13 @@ public final class BucketClient {
             let ended = Finished(id: id, result: .success(answer.body), lifecycle: lifecycle)
             finish(ended, for: pending.request.action.key, in: pending.bucket)
         case .success(let answer): serverDidRefuse(pending, BucketRefusal(answer))
-        case .failure(let failure): repeatOrFail(pending, after: FailedAttempt(failure))
+        case .failure(let failure): retryOrFail(pending, after: FailedAttempt(failure))
         }
     }
 
     private func serverDidRefuse(_ pending: Pending, _ refusal: BucketRefusal) {
+        // Two refusals are ordinary results: `create` has found an object, or there is no object to
+        // read or delete.
         let isAnswer =
             if case .create = pending.request {
                 refusal.isFailedCondition
@@ -254,18 +261,18 @@ public final class BucketClient {
                 ". The key needs s3:GetObject. Some servers also answer so for a missing object,"
                 + " unless the key has s3:ListBucket on the whole bucket"
         }
-        // Some services allow one write a second for each key, and claiming a prefix writes the
-        // same key twice.
+        // Some services allow one write a second for each key. A cluster that takes ownership of a
+        // prefix sends `create` for the same key twice.
         if case .create = pending.request { failed.retryAfter = failed.retryAfter ?? .seconds(1) }
         if refusal.isStaleKey, case .role = environment.credentials {
             roleKey = nil
             failed.cause = "the server refuses the key of AWS_ROLE_ARN (\(refusal.answer))"
             failed.isTransient = true
         }
-        repeatOrFail(pending, after: failed)
+        retryOrFail(pending, after: failed)
     }
 
-    private func repeatOrFail(_ pending: Pending, after failed: FailedAttempt) {
+    private func retryOrFail(_ pending: Pending, after failed: FailedAttempt) {
         var pending = pending
         let now = SystemClock.instant()
         let since = pending.firstFailure ?? now
@@ -317,7 +324,7 @@ public final class BucketClient {
         case .success(let signer): roleKey = RoleKey(signer, receivedAt: now)
         case .failure where roleKey?.signer(at: now) != nil: roleKey?.renewalDidFail(at: now)
         case .failure(let failed):
-            for pending in takeDue(at: now) { repeatOrFail(pending, after: failed) }
+            for pending in takeDue(at: now) { retryOrFail(pending, after: failed) }
         }
     }
 }

@@ -8,11 +8,15 @@ public struct BucketEnvironment: Sendable {
         case role(WebIdentity)
     }
 
+    /// In `AWS_ENDPOINT_URL`, this stands for the bucket's name, for servers that want it in the
+    /// host name.
     private static let bucketMarker = "{bucket}"
 
     private(set) var bucket: String
     private(set) var server: ServerAddress
     let credentials: Credentials
+    /// The two names in `ROOKERY_RENAMED_BUCKET`. An operator sets it if the bucket has another
+    /// name now than in the addresses that are stored.
     private let renaming: (old: String, new: String)?
     /// The server's URL before and after the bucket's name; nil unless the host names the bucket.
     private let hostPattern: (start: Substring, end: Substring)?
@@ -20,7 +24,8 @@ public struct BucketEnvironment: Sendable {
     /// `/BUCKET`, or nothing if the host names the bucket.
     var bucketPath: String { hostPattern == nil ? "/\(bucket)" : "" }
 
-    /// The server that gets the token of a role; nil with an access key.
+    /// The server that exchanges an identity token for the temporary key of an IAM role; nil with a
+    /// fixed access key.
     public var tokenService: String? {
         if case .role(let identity) = credentials { identity.service.url } else { nil }
     }
@@ -42,7 +47,7 @@ public struct BucketEnvironment: Sendable {
         renaming = try Self.renaming(in: variables)
     }
 
-    /// The name under which the server has the bucket of an address.
+    /// The name that `bucket` has on the server now: the new one if it was renamed.
     func presentName(of bucket: String) -> String {
         renaming.flatMap { $0.old == bucket ? $0.new : nil } ?? bucket
     }

@@ -1,14 +1,14 @@
 import Base
 import SystemIO
 
-/// An error response from a bucket's server or from the token service.
+/// An error response from a bucket's server, or from the service that issues temporary keys (STS).
 struct BucketRefusal: CustomStringConvertible {
     private let status: Int
     private let code: String?
     private let message: String?
     let retryAfter: Duration?
 
-    /// Reads only the code and the message: the other fields of an error may repeat the keys.
+    /// Reads only the code and the message: the other fields of an error may quote the access keys.
     init(_ answer: HTTPTransfer.Answer) {
         let error = XMLText(answer.body)
         (status, code, message) = (answer.status, error["Code"], error["Message"])

@@ -7,6 +7,7 @@ public enum BucketRequest: Sendable {
     case list(prefix: String, delimiter: String?, token: String?)
     case read(key: String, bytesMaximum: Int)
     case readRange(key: String, Range<Int>)
+    /// Reads an object into the file at `path`.
     case download(key: String, bytesMaximum: Int, path: String)
     case write(key: String, ObjectBody)
     /// Writes unless the object exists. A retry may find the object of its own first attempt. A

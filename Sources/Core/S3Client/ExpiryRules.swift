@@ -3,8 +3,8 @@ import Base
 /// Which objects the lifecycle rules of a bucket delete while they are current.
 ///
 /// A server announces the deletion of an object in `x-amz-expiration`. Until 2026, Ceph did so also
-/// for a rule that deletes only noncurrent versions, which the manual advises. Only the rules
-/// themselves tell the two apart.
+/// for a rule that deletes only noncurrent versions. Rookery's manual advises such a rule, and it
+/// is harmless. Only the rules themselves tell the two cases apart.
 struct ExpiryRules {
     /// How long the rules are cached. An operator may change them at any time.
     private static let lifetime: Duration = .seconds(60)
@@ -15,6 +15,7 @@ struct ExpiryRules {
     /// rules lately.
     private let expiringPrefixes: [String]?
     private let readAt: Instant
+    /// When the rules must be read again.
     let endsAt: Instant
 
     /// - Parameter answer: the body of `GET ?lifecycle`; nil if that has failed.
@@ -34,6 +35,8 @@ struct ExpiryRules {
         }
     }
 
+    /// Returns `fields` without the announced expiry if no rule deletes the current object `key`.
+    /// If the rules are unknown, the expiry stays, with a hint for the operator.
     func correcting(_ fields: LifecycleFields, of key: String) -> LifecycleFields {
         var fields = fields
         guard let expiringPrefixes else {

@@ -21,6 +21,7 @@ extension FailedAttempt {
         let isUntrusted = failure.reason.hasPrefix("TLS: ")
         let advice = ". If the server has a private authority, set SSL_CERT_FILE to its file"
         let isTooLong = failure.reason.hasPrefix("the answer has over")
+        // The outgoing proxy has refused the log-in or the connection.
         let isForbidden = [401, 403, 407].map(HTTPProxy.refusal).contains(failure.reason)
         self.init(
             cause: failure.reason + (isUntrusted ? advice : ""),

@@ -13,11 +13,13 @@ public enum RetryPolicy: Sendable {
 
     private static let firstPause = Duration.milliseconds(200)
     private static let pauseMaximum = Duration.seconds(15)
+    /// How long a node's first attempt waits for a silent server. This doubles after each timeout.
     private static let firstSilence = Duration.seconds(2)
+    /// How long `clusterctl` retries in the cases in which it gives up early: see `period`.
     private static let briefPeriod = Duration.seconds(15)
     private static let doublingsMaximum = 10
 
-    /// The time in which a server must show that it is alive.
+    /// The duration of either case. The other limits are derived from it.
     var timeout: Duration {
         switch self {
         case .node(let duration), .command(let duration): duration
@@ -26,11 +28,12 @@ public enum RetryPolicy: Sendable {
 
     var totalMaximum: Duration? { if case .node(let total) = self { total } else { nil } }
 
-    /// How long a request is retried. A node counts from the request's start, and a command from
+    /// How long a request is retried. A node counts from the request's start, and `clusterctl` from
     /// its first failure.
     ///
-    /// A command gives up early in two cases. Before any request has succeeded, the address may be
-    /// wrong, and no work is lost. And a deletion must follow soon after the check that allowed it.
+    /// `clusterctl` gives up early in two cases. Before any request has succeeded, the address may
+    /// be wrong, and no work is lost. And it deletes an object after checking that nothing needs
+    /// it, which may no longer be true much later.
     public func period(for request: BucketRequest, successesCount: Int) -> Duration {
         if let totalMaximum { return totalMaximum }
         let long = timeout * 15

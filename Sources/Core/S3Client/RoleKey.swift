@@ -1,6 +1,6 @@
 public import Base
 
-/// A role's temporary key. It stays in use while its renewal runs or fails.
+/// The temporary access key of an IAM role. It stays in use while its renewal runs or fails.
 ///
 /// Its times count from its arrival, so the clocks of this machine and the server need not agree.
 public struct RoleKey: Sendable {

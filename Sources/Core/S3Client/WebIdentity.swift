@@ -1,7 +1,7 @@
 import Base
 import SystemIO
 
-/// Exchanges the token of a pod's service account for a temporary key of a role.
+/// Exchanges the token of a Kubernetes service account for a temporary access key of an IAM role.
 ///
 /// Source: AWS Security Token Service, `AssumeRoleWithWebIdentity`.
 struct WebIdentity: Sendable {

@@ -1,6 +1,6 @@
-/// As much of XML as the answers of S3 need: elements by their names, and their texts.
+/// A minimal XML reader for the answers of S3. It finds elements by their names, and their texts.
 ///
-/// Texts have `<` escaped, so the search for a tag cannot end inside of one.
+/// It simply searches for tags. That is safe, because XML escapes each `<` within a text.
 struct XMLText {
     private static let entities = [
         "amp": "&", "lt": "<", "gt": ">", "quot": "\"", "apos": "'", "#34": "\"", "#39": "'",
