@@ -6,7 +6,8 @@ public struct AttachmentSettings: Hashable, Sendable {
     public var quotaBytes = 4 << 30
     /// Media types such as `image/png` or `image/*`. While there are none, all are allowed.
     public var typesAllowed: [String] = []
-    /// Whether uploads may take the last space of the disks, which messages and deletions need.
+    /// Whether uploads are still accepted when the disks are nearly full. Otherwise the remaining
+    /// space is kept for messages and deletions.
     public var mayFillDisks = false
 
     public init() {}

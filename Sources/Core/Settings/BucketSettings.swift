@@ -3,7 +3,8 @@
 public struct BucketSettings: Hashable, Sendable {
     /// Requests that a node runs at a time to read cold parts.
     public static let downloadsMaximum = 32
-    /// Requests that a node runs at a time to copy, delete and probe.
+    /// Requests that a node runs at a time to copy parts into the bucket, to delete objects, and to
+    /// test the bucket (`probeInterval`).
     public static let maintenanceRequestsMaximum = 8
 
     /// The age at which an attachment is copied into the bucket.
@@ -11,10 +12,12 @@ public struct BucketSettings: Hashable, Sendable {
     /// The pause between a leader's passes over the parts to copy. It also bounds how long a copied
     /// part waits until its local copies are evicted.
     public var coolingInterval: Duration = .seconds(60 * 60)
-    /// The time between the two deletions of an object. It must exceed the longest delay with
-    /// which an earlier leader's write can reach the bucket.
+    /// The leader deletes each object twice, because a late upload by an earlier leader could
+    /// recreate it. This is the time between the two deletions, and must exceed the longest delay
+    /// of such an upload.
     public var secondDeletionDelay: Duration = .seconds(24 * 60 * 60)
-    /// The interval at which a node reads a random cold part of a group that it leads.
+    /// The interval at which a node reads a random cold part of a group that it leads, to notice a
+    /// bucket that has failed or has lost objects.
     public var probeInterval: Duration = .seconds(60)
     /// The time limit of one request, with all its attempts.
     public var requestTimeout: Duration = .seconds(10)

@@ -1,4 +1,5 @@
-/// How a node treats the hook that checks messages before they are published.
+/// The settings of the app's check: the HTTP request to the app's server (a hook) that accepts,
+/// changes or refuses a message before it is published.
 public struct CheckSettings: Hashable, Sendable {
     /// What becomes of a message if the hook gives no valid answer in time.
     public enum OnFailure: String, CaseIterable, Sendable {
@@ -7,7 +8,8 @@ public struct CheckSettings: Hashable, Sendable {
         case accept
     }
 
-    /// A longer wait would make clients give up on their connection.
+    /// The largest `timeout` that may be configured. A longer wait would make clients give up on
+    /// their connection.
     public static let timeoutMillisecondsMaximum: Int64 = 5_000
     /// How many checks a node runs at once. Each has a connection of its own.
     public static let runningMaximum = 256

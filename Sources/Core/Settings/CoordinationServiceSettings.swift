@@ -22,7 +22,8 @@ public struct CoordinationServiceSettings: Sendable {
     public var pathBytesMaximum = 16 << 10
     /// The most names in the path of a new znode.
     public var pathDepthMaximum = 128
-    /// Unanswered requests of one connection. Then the node stops reading from it.
+    /// The most unanswered requests of one connection. At this number the node stops reading from
+    /// it.
     public var outstandingMaximum = 1_000
     /// Unsent bytes at which the requests of a connection pause.
     public var backlogBytesPausing = 1 << 20
@@ -42,8 +43,9 @@ public struct CoordinationServiceSettings: Sendable {
     public var handshakeTimeout: Duration = .seconds(10)
     /// Whether clients that accept it may read while there is no leader.
     public var servesReadOnly = true
-    /// The four-letter words that are answered; nil for all. They need no log-in, so by default
-    /// none shows sessions or paths, or resets statistics.
+    /// Which of ZooKeeper's four-letter words, its commands for monitoring, are answered; nil for
+    /// all. They need no log-in, so the default leaves out those that show sessions or paths, or
+    /// reset statistics.
     public var wordsAllowed: Set<String>? = Self.words.subtracting([
         "cons", "crst", "dump", "srst", "wchc", "wchp",
     ])
@@ -51,7 +53,8 @@ public struct CoordinationServiceSettings: Sendable {
     public var users: [CoordinationUser] = []
     /// The superuser as `user:digest`, like ZooKeeper's `superDigest`.
     public var superDigest: Bytes?
-    /// The version that `srvr` reports. Clients expect three numbers, a hyphen and a name.
+    /// The version that the four-letter word `srvr` reports. Clients expect three numbers, a hyphen
+    /// and a name.
     public var versionText = "3.8.0-rookery"
     /// The build date that `srvr` reports, in the only form that clients accept.
     public var builtText = "01/02/2026 15:04 GMT"

@@ -1,6 +1,7 @@
 public import Base
 
-/// Limits and intervals of the streams that carry a group's effects to subscribed nodes.
+/// Limits and intervals of the streams that carry a replica group's effects, such as new entries of
+/// its chats, from its leader to the other nodes. Those nodes are the subscribers.
 public struct DeliverySettings: Sendable {
     /// Effects of a group kept in memory for subscribers that reconnect. For older effects, clients
     /// get a `gap`, which tells them to fetch the entries.

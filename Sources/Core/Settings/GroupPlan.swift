@@ -7,7 +7,8 @@ public struct GroupPlan: Hashable, Sendable {
 
     public var id: ReplicaGroupID
     public var kind: Kind
-    /// The place of a message group in the partition map; nil if the map does not have it.
+    /// The number of a message group in the map from partitions to groups; nil if that map does not
+    /// have the group.
     public var shard: ShardID?
     /// The initial voters. Later the group's own log determines them.
     public var voters: [NodeID]

@@ -25,9 +25,10 @@ public struct HistorySettings: Hashable, Sendable {
 
     /// How many neighbouring history files are merged into one.
     public var runsMerged = 8
-    /// Bytes of a block, unless it has a single chunk.
+    /// The most bytes of a block, the unit that has one checksum. A block holds whole chunks of a
+    /// chat's entries, so a block with a single large chunk may exceed this.
     public var blockBytes = 16 << 10
-    /// Blocks that one page of a directory lists.
+    /// A file's directory is stored in pages. This is the number of blocks that one page lists.
     public var pageBlocks = 64
 
     public init() {}

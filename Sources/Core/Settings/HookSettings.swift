@@ -1,7 +1,9 @@
-/// An address of the operator's to which the cluster posts events.
+/// The settings of a hook: an HTTP address of the operator's, to which the cluster posts events.
+/// The string constants are the kinds of events that a hook can ask for.
 public struct HookSettings: Hashable, Sendable {
+    /// The most hooks of a cluster.
     public static let countMaximum = 8
-    /// Reports of users.
+    /// Abuse reports that users have made.
     public static let report = "report"
     /// Codes for forgotten passwords.
     public static let passwordReset = "password_reset"
@@ -17,8 +19,9 @@ public struct HookSettings: Hashable, Sendable {
     public static let added = "added"
     /// Notifications of friend requests.
     public static let friendRequest = "friend_request"
-    /// Silent notifications with a new total.
+    /// Silent notifications that only update a user's total of unread messages.
     public static let unread = "unread"
+    /// New entries of chats, by their kind.
     public static let entryKinds = [
         "message", "edit", "delete", "react", "pin", "join", "leave", "role", "title", "settings",
     ]
@@ -28,8 +31,8 @@ public struct HookSettings: Hashable, Sendable {
     public static let kinds =
         entryKinds + [notify, added, friendRequest, unread, report] + accountKinds
 
-    /// The hook's delivery positions and its secret are stored under this name, so its address may
-    /// change.
+    /// The cluster records under this name how far the hook has got its events, and finds its
+    /// secret by it. So the address may change without a loss.
     public var name: String
     public var address: HookAddress
     /// Some of `kinds`, or only `check`.

@@ -1,7 +1,9 @@
 public import Base
 
-/// A server that signs assertions with private keys, such as an OpenID Connect provider.
+/// The settings of an issuer: an identity provider, such as one for OpenID Connect. It signs the
+/// JSON Web Tokens (assertions) with which its users log in, with private keys.
 public struct IssuerSettings: Hashable, Sendable {
+    /// The most issuers of a cluster.
     public static let countMaximum = 8
 
     /// Where its public keys are.
@@ -51,13 +53,15 @@ public struct IssuerSettings: Hashable, Sendable {
     public let audiences: [String]
     public let keys: Keys
     public var demands: [Demand] = []
-    /// Whether `sub` is the `external` id that server keys and imports use.
+    /// Whether the claim `sub` is the user's external id: the app's own id for the user, which
+    /// server keys and imports use too.
     public var sharesUsers = false
     /// The claim that names the user in place of `sub`.
     public var subjectClaim: String?
     /// The claim to try first for the display name.
     public var nameClaim: String?
-    /// Whether its access tokens log in, also with `accounts.strict`.
+    /// Whether users may log in with the issuer's access tokens, and not only with its ID tokens,
+    /// even if `accounts.strict` is set.
     public var allowsAccessTokens = false
     public var web: Web?
 
@@ -69,7 +73,8 @@ public struct IssuerSettings: Hashable, Sendable {
         self.keys = keys
     }
 
-    /// These settings for a node that has read `secrets`.
+    /// These settings for a node that has read `secrets`. If they contain a client secret for this
+    /// issuer, the node exchanges authorization codes.
     public func completed(by secrets: NodeSecrets) -> Self {
         var issuer = self
         if secrets.issuers[name] != nil { issuer.web?.exchangesCodes = true }

@@ -1,12 +1,13 @@
 /// The settings of the write-ahead log.
 public struct LogStorageSettings: Hashable, Sendable {
-    /// Bytes of a segment. Higher: rarer rotation, longer recovery, more disk space.
+    /// Bytes of a segment. With larger segments the log begins a new file less often, but its
+    /// recovery takes longer and it needs more disk space.
     public var segmentBytes = 32 << 20
     /// Bytes of one write to the disk. Further records wait for the next write. This limits the
     /// duration of a sync.
     public var batchBytesMaximum = 4 << 20
-    /// Segments prepared in advance, so that rotation does not wait for zeros to be written. They
-    /// are also the reserve for a full disk.
+    /// Segments that are filled with zeros in advance, so that the log need not wait for that when
+    /// it begins a new one. They are also the reserve for a full disk.
     public var spareSegments = 2
     /// Damaged segments that are kept for inspection. Older ones are removed.
     public var damagedSegmentsKept = 4

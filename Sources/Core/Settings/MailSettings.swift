@@ -6,7 +6,7 @@ public struct MailSettings: Hashable, Sendable {
     public var isLoopback: Bool
     /// The sender of all mails, a valid `EmailAddress`.
     public var from: String
-    /// Nil if the server needs no log-in. The password is the secret `mail`.
+    /// Nil if the server needs no log-in. The password is in the secret file `mail`.
     public var user: String?
 
     public init(url: String, isLoopback: Bool = false, from: String, user: String? = nil) {

@@ -16,7 +16,7 @@ public struct NodeSecrets: Sendable {
     public var coordinationSuper: Bytes?
     /// The users that can log in to the coordination service by SASL.
     public var coordinationUsers: [CoordinationUser] = []
-    /// What signs the requests to each hook, by its name.
+    /// The keys that sign the requests to hooks, the operator's HTTP endpoints, by the hook's name.
     public var hooks: SortedMap<String, Bytes> = SortedMap()
     /// The secrets that are about to replace some of `hooks`. Each request is signed with both.
     public var nextHooks: SortedMap<String, Bytes> = SortedMap()
@@ -28,7 +28,8 @@ public struct NodeSecrets: Sendable {
     public var webPushPublicKey: Bytes?
     /// The client secrets at OpenID Connect providers, by the issuer's name.
     public var issuers: SortedMap<String, Bytes> = SortedMap()
-    /// What signs the assertions of apps, by its `kid`.
+    /// The shared secrets with which apps' servers sign the JSON Web Tokens (assertions) that log
+    /// their users in, by the key id `kid`.
     public var appKeys: SortedMap<String, Bytes> = SortedMap()
 
     public init(cluster: Bytes, tokens: Bytes, admin: Bytes) {

@@ -18,21 +18,26 @@ public struct NodeSettings: Sendable {
     public var peering = PeeringSettings()
     public var router = RouterSettings()
     public var delivery = DeliverySettings()
+    /// The operator's HTTP endpoints that get events.
     public var hooks: [HookSettings] = []
     public var push = PushSettings()
     /// Nil if nodes send no mail.
     public var mail: MailSettings?
-    /// The names of the secrets with which apps sign assertions.
+    /// The names of the secrets with which apps' servers sign the JSON Web Tokens (assertions) that
+    /// log their users in.
     public var appKeys: [String] = []
+    /// The identity providers whose users may log in.
     public var issuers: [IssuerSettings] = []
     /// The initial limits of a new cluster. The cluster stores them, and from then on follows its
     /// stored limits, whatever the configuration file says.
     public var limits = MachineLimits()
     /// The names of the limits that the configuration file contains.
     public var limitsInFile: [String] = []
-    /// The longest time for which the node collects the read and received positions of its users.
+    /// The longest time for which the node collects its users' marks, before it proposes them
+    /// together.
     public var markInterval: Duration = .milliseconds(200)
-    /// Bytes of the sections in one frame between nodes. Further ones are sent in the next frame.
+    /// The most bytes of messages in one frame between nodes. Further messages are sent in the next
+    /// frame.
     public var frameBytesMaximum = 1 << 20
     /// How many segments the write-ahead log keeps. Groups that still need older segments save a
     /// snapshot.

@@ -5,10 +5,11 @@ public struct PeeringSettings: Sendable {
     /// The first delay after a failed connection attempt. It doubles with jitter.
     public var redialMinimum: Duration = .milliseconds(50)
     public var redialMaximum: Duration = .seconds(1)
-    /// The time limit of the handshake: from the start of a connection until its first section of
-    /// data.
+    /// The time limit of the handshake: from the start of a connection until the first message
+    /// after the handshake.
     public var greetingTimeout: Duration = .seconds(1)
-    /// See `Limits.smallClusterNodesMaximum`. Tests lower it, files cannot.
+    /// The most nodes of a small cluster. In a larger one, nodes batch work that they would
+    /// otherwise repeat for each peer. Only tests change this value.
     public var smallClusterNodesMaximum = Limits.smallClusterNodesMaximum
 
     public init() {}

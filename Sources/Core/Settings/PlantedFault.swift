@@ -1,6 +1,15 @@
 /// A rule broken on purpose, to show that a suite notices. Code asks for one with `isPlanted`.
 ///
-/// `PlantedFault+Search.swift` in the simulator lists the rule and the checker of each.
+/// Each case is named after the bug that it plants: with `voteNotPersisted`, a replica sends its
+/// vote without writing it to disk. `PlantedFault+Search.swift` in the simulator states the broken
+/// rule of each case, and the checker that must notice it.
+///
+/// People type these names on command lines, so some keep words that the pages do not use:
+///
+/// - "seal" is a flush, and "run" a history file. A "part" is an attachment part.
+/// - "note" is a cross-partition command, and "shard" a message group.
+/// - "repeat" is a retry, and "hold" the short pause of changes during a backup.
+/// - "crowding" means that several voters of a replica group are on one host or in one zone.
 public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     // MARK: Raft
 

@@ -1,6 +1,7 @@
 public import Base
 
-/// A service that takes notifications for devices. The raw value is a token's `provider`.
+/// A service that takes notifications for devices. The raw value is the `provider` with which a
+/// device registers its push token.
 public enum PushProvider: String, CaseIterable, Hashable, Sendable {
     case webPush = "webpush"
     case fcm
@@ -29,11 +30,12 @@ public struct PushSettings: Hashable, Sendable {
     public struct APNs: Hashable, Sendable {
         public var keyID: String
         public var team: String
-        /// The bundle id of tokens that name none.
+        /// The app's bundle id, for push tokens that name none.
         public var topic: String
         /// The further bundle ids that tokens may name.
         public var otherTopics: [String] = []
-        /// The environment of the key, and of tokens that name none.
+        /// Whether the key is for Apple's development environment, the sandbox, and not for
+        /// production. That also holds for push tokens that name no environment.
         public var isSandbox = false
         /// The id of a second key, with which a node in production serves the sandbox too.
         public var sandboxKeyID: String?
@@ -47,6 +49,7 @@ public struct PushSettings: Hashable, Sendable {
         }
     }
 
+    /// The most elements of `hostsAllowed`.
     public static let hostsMaximum = 32
     public static let otherTopicsMaximum = 8
 

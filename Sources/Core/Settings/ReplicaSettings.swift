@@ -1,11 +1,11 @@
 /// The settings of one replica.
 public struct ReplicaSettings: Sendable {
     public var raft = RaftSettings()
-    /// A snapshot is saved when the log since the last one exceeds this size and that of the
-    /// snapshot.
+    /// A snapshot is saved when the log has grown since the last snapshot by more than this size,
+    /// and also by more than that snapshot's size.
     public var snapshotLogBytes = 16 << 20
-    /// A snapshot is saved after this many entries at the latest. This limits the time of a
-    /// recovery.
+    /// A snapshot is saved after this many entries at the latest. This limits how much a restart
+    /// must replay.
     public var snapshotLogEntries = 1_000_000
     /// Entries kept in the log after a snapshot, for followers that lag a little.
     public var keptEntries = 4_096
@@ -16,7 +16,7 @@ public struct ReplicaSettings: Sendable {
     /// Bytes of one piece when a snapshot is sent to a follower.
     public var snapshotPartBytes = 256 << 10
     /// Bytes of snapshots that a node sends in a second, over all its groups; 0 means no limit.
-    /// Lower: more bandwidth for messages, followers lag longer.
+    /// A lower value leaves more bandwidth for messages, but followers take longer to catch up.
     public var snapshotBytesPerSecondMaximum = 64 << 20
     /// How long the leader waits for the answer to a piece of a snapshot before it stops the
     /// transfer. In this time the follower must be able to restore and save a whole snapshot.

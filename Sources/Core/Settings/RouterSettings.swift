@@ -1,6 +1,6 @@
 /// Limits of the requests that a node sends to replica groups.
 public struct RouterSettings: Sendable {
-    /// The time limit from `submit` to the answer.
+    /// The time limit of a request, from when the router gets it until its answer.
     public var requestTimeout: Duration = .seconds(10)
     /// The first interval between attempts while no leader is known. A message from a new leader
     /// ends the wait.
