@@ -3,7 +3,8 @@ import Glibc
 
 /// Unpacks one DEFLATE stream (RFC 1951) with the system's zlib.
 public final class Inflater {
-    /// Source: z_stream in zlib.h. It has 14 words, and we use four of them.
+    /// The positions of fields in zlib's struct z_stream, which this class treats as an array of
+    /// machine words. `count` is the struct's size. Source: zlib.h.
     private enum Word {
         static let (input, inputCount, output, outputCount, count) = (0, 1, 3, 4, 14)
     }
@@ -55,6 +56,7 @@ public final class Inflater {
         let used = input.count - Int(stream[Word.inputCount])
         output.removeLast(Int(stream[Word.outputCount]))
         input = input.suffix(from: used)
+        // 0 is Z_OK, and 1 is Z_STREAM_END.
         return (0...1).contains(status) && used + output.count > 0 ? Bytes(output) : nil
     }
 

@@ -34,7 +34,7 @@ public enum StandardError {
         return queue.offer(line)
     }
 
-    /// Gives the offered lines 2 s to be written. `exit` does so by itself.
+    /// Waits up to 2 s until the offered lines are written. This also happens at `exit`.
     public static func flush() { queue?.flush(timeout: .seconds(2)) }
 
     /// Whether standard error is a full pipe or socket, so that a write would block.

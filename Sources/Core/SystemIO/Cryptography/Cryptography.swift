@@ -33,6 +33,7 @@ public final class Cryptography: @unchecked Sendable {
     private static let tagBytes = 16
 
     let openSSL: OpenSSL
+    /// libcrypto's functions for elliptic curves, for RSA, and for verifying signatures.
     let curve: CurveCalls
     let rsa: RSACalls
     let verifying: VerifyingCalls
@@ -133,6 +134,8 @@ public final class Cryptography: @unchecked Sendable {
         return key
     }
 
+    /// Takes this thread's OpenSSL errors, and returns their cause as an error that begins with
+    /// `subject`.
     func takeFailure(_ subject: String) -> CryptographyFailure {
         CryptographyFailure(openSSL.takeFailure(subject).description)
     }

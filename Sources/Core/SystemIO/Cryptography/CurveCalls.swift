@@ -1,7 +1,8 @@
-/// The calls of libcrypto for P-256.
+/// The functions of OpenSSL's libcrypto for the curve P-256. `init` shows the C name of each.
 ///
-/// These are the direct calls, which OpenSSL 3 and 4 have. The calls for keys of any kind look up a
-/// provider and build the curve anew for each key, and each Web Push message needs a key.
+/// These are the low-level functions, which OpenSSL 3 and 4 still have. The general (EVP) functions
+/// would be slow: they look up a provider and build the curve anew for each key, and each Web Push
+/// message needs a new key.
 final class CurveCalls {
     typealias Object = OpenSSL.Object
     typealias Input = Cryptography.Input
@@ -29,6 +30,7 @@ final class CurveCalls {
 
     let newKey: @convention(c) () -> Object
     let freeKey: @convention(c) (Object) -> Void
+    /// Gets the elliptic-curve key out of a general key (EVP_PKEY).
     let unwrap: @convention(c) (Object) -> Object
     let generate: @convention(c) (Object) -> Int32
     let groupOfKey: @convention(c) (Object) -> Object
@@ -37,12 +39,14 @@ final class CurveCalls {
     let setSecret: @convention(c) (Object, Object) -> Int32
     let point: @convention(c) (Object) -> Object
     let setPoint: @convention(c) (Object, Object) -> Int32
+    /// Computes the shared secret of ECDH.
     let agree: @convention(c) (Output, Int, Object, Object, Object) -> Int32
 
     let sign: @convention(c) (Input, Int32, Object) -> Object
     let verify: @convention(c) (Input, Int32, Object, Object) -> Int32
     let newSignature: @convention(c) () -> Object
     let freeSignature: @convention(c) (Object) -> Void
+    /// The two halves of an ECDSA signature are its numbers r and s.
     let firstHalf: @convention(c) (Object) -> Object
     let secondHalf: @convention(c) (Object) -> Object
     let setHalves: @convention(c) (Object, Object, Object) -> Int32

@@ -8,12 +8,15 @@ enum DER {
     static let ed25519: [UInt8] = [6, 3, 0x2B, 0x65, 0x70]
     private static let ellipticCurve: [UInt8] = [6, 7, 0x2A, 0x86, 0x48, 0xCE, 0x3D, 2, 1]
 
+    /// A SubjectPublicKeyInfo. Tag 3 is a bit string, whose first byte says that no bit is unused.
     static func publicKey(_ bits: [UInt8], of algorithm: [UInt8]) -> [UInt8] {
         sequence(sequence(algorithm) + value(tag: 3, [0] + bits))
     }
 
     static func sequence(_ contents: [UInt8]) -> [UInt8] { value(tag: 0x30, contents) }
 
+    /// An integer (tag 2). A leading zero keeps a set top bit from making it negative.
+    ///
     /// - Parameter magnitude: big-endian, without a sign.
     static func integer(_ magnitude: some Collection<UInt8>) -> [UInt8] {
         let digits = Array(magnitude.drop { $0 == 0 })

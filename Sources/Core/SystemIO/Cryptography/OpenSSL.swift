@@ -11,6 +11,8 @@ public struct TLSFailure: Error, Hashable, Sendable, CustomStringConvertible {
 
 /// The calls of the system's OpenSSL 3 or 4. It is loaded at run time, so programs that use no TLS
 /// run without it.
+///
+/// Each function is a property here, and `init` shows its name in C.
 public struct OpenSSL: Sendable {
     typealias Object = OpaquePointer?
     typealias Decoder = @convention(c) (Object, Object, Object, UnsafeRawPointer) -> Object
@@ -144,7 +146,8 @@ public struct OpenSSL: Sendable {
         guard start(Self.noCleanupAtExit, nil) == 1 else { throw takeFailure() }
     }
 
-    /// The caller owns the result. Nil after a failure.
+    /// Reads a key or a certificate from a PEM block. The caller must free the result. Nil after a
+    /// failure.
     func decode(_ block: PEMFile.Block, with decoder: Decoder) -> Object {
         guard let buffer = newBuffer(memoryMethod()) else { return nil }
         defer { _ = freeBuffer(buffer) }

@@ -46,10 +46,10 @@ public final class P256Key: @unchecked Sendable {
     /// - Parameter pem: PKCS #8, as in Apple's `.p8` files, or SEC 1.
     public convenience init(pem: [UInt8], using library: Cryptography) throws(CryptographyFailure) {
         let calls = library.curve
-        let envelope = try library.readKey(pem, of: .ellipticCurve)
-        defer { library.openSSL.freeKey(envelope) }
+        let evpKey = try library.readKey(pem, of: .ellipticCurve)
+        defer { library.openSSL.freeKey(evpKey) }
 
-        guard let key = calls.unwrap(envelope) else { throw library.takeFailure("cannot read it") }
+        guard let key = calls.unwrap(evpKey) else { throw library.takeFailure("cannot read it") }
         defer { calls.freeKey(key) }
 
         guard calls.curveName(calls.groupOfKey(key)) == CurveCalls.p256 else {

@@ -20,6 +20,7 @@ public struct PBKDF2Hash: Sendable {
     private let digest: String
     private let rounds: Int32
     private let salt: [UInt8]
+    /// The key that the right password derives.
     let key: [UInt8]
 
     /// Nil for any other text.
@@ -28,6 +29,8 @@ public struct PBKDF2Hash: Sendable {
         let words = parts.dropLast(2).joined(separator: ",").lowercased()
             .split { "_:-,=".contains($0) }
         guard words.first == "pbkdf2", let last = parts.last else { return nil }
+        // Drop the names of the parameters. What remains is the hash function and the numbers, of
+        // which the first is the rounds.
         let values = words.dropFirst().filter { !["f", "w", "i", "l"].contains($0) }
         let digest = values.first { Int32($0) == nil } ?? "sha1"
         let given = parts[parts.count - 2]

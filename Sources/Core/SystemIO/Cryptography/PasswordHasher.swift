@@ -19,7 +19,7 @@ public struct PasswordHasher: Sendable {
             throw SystemCallFailure("crypt_gensalt_rn", code: EINVAL, subject: "cost \(cost)")
         }
         self.cost = UInt(cost)
-        // Random bytes as hexadecimal digits: no one uses this password.
+        // The decoy is the hash of 32 random characters, which nobody knows.
         let random = SystemRandom.bytes(16).flatMap { [$0 >> 4 | 0x40, $0 & 0xF | 0x40] }
         decoyHash = try Self.hash(Bytes(random), cost: UInt(cost))
     }
@@ -45,7 +45,8 @@ public struct PasswordHasher: Sendable {
         }
         guard let found = try crypt(password, setting: hash) else { return false }
         if areEqual(Array(hash.utf8), Array(found.utf8)) { return true }
-        // Rocket.Chat hashes the SHA-256 of a password, and its hashes do not say so.
+        // Rocket.Chat applies bcrypt, whose hashes begin with `$2`, to the SHA-256 of a password.
+        // Its hashes do not say so, so try that too.
         guard hash.hasPrefix("$2") else { return false }
         let digest = HexDigits.encode(SHA256.hash(password))
         let second = try crypt(Bytes(digest), setting: hash) ?? ""

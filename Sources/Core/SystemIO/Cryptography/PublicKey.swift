@@ -19,7 +19,7 @@ public final class PublicKey: @unchecked Sendable {
     /// Source: RSA_PKCS1_PSS_PADDING and RSA_PSS_SALTLEN_DIGEST in openssl/rsa.h.
     private static let pss: (padding: Int32, saltAsLongAsHash: Int32) = (6, -1)
 
-    /// Its `kid`.
+    /// The key's id (`kid`), by which a token names it.
     public let id: Bytes?
     /// The algorithms that a token may name for this key. An RSA key without `alg` has several, and
     /// every other key has one.

@@ -7,7 +7,8 @@ public struct PublicKeySet: Sendable {
     private static let bytesMaximum = 64 << 10
 
     public private(set) var keys: [PublicKey] = []
-    /// Why a key was left out. A provider's set may have keys for other purposes.
+    /// Why the last unusable key was left out. That is no error, because a provider's set may have
+    /// keys for other purposes.
     private var omission = "the set is empty"
 
     /// Why the set is useless; nil if it has a key.
@@ -34,7 +35,8 @@ public struct PublicKeySet: Sendable {
 
     public init(file path: String, using library: Cryptography) throws(CryptographyFailure) {
         let bytes = try Self.read(path)
-        // An editor may have put a byte-order mark first.
+        // A file with a brace is JSON. Skip what comes before it, such as an editor's byte-order
+        // mark.
         if let start = bytes.array.firstIndex(of: UInt8(ascii: "{")) {
             try self.init(json: bytes.suffix(from: start), using: library)
         } else {
@@ -78,6 +80,7 @@ public struct PublicKeySet: Sendable {
     private static func key(
         _ member: JSONValue, _ library: Cryptography
     ) throws(CryptographyFailure) -> PublicKey {
+        // Only private keys have the member `d`.
         guard member["d"] == nil else { throw CryptographyFailure("a key is private") }
         guard (member["use"]?.string ?? "sig") == "sig",
             member["key_ops"]?.array?.contains(.text("verify")) != false

@@ -10,10 +10,10 @@ public final class RSAKey: @unchecked Sendable {
 
     /// - Parameter pem: PKCS #8 or PKCS #1.
     public init(pem: [UInt8], using library: Cryptography) throws(CryptographyFailure) {
-        let envelope = try library.readKey(pem, of: .rsa)
-        defer { library.openSSL.freeKey(envelope) }
+        let evpKey = try library.readKey(pem, of: .rsa)
+        defer { library.openSSL.freeKey(evpKey) }
 
-        guard let key = library.rsa.unwrap(envelope) else {
+        guard let key = library.rsa.unwrap(evpKey) else {
             throw library.takeFailure("cannot read it")
         }
         let bits = library.rsa.bits(key)
@@ -43,6 +43,7 @@ public final class RSAKey: @unchecked Sendable {
 struct RSACalls {
     typealias Object = OpenSSL.Object
 
+    /// Gets the RSA key out of a general key (EVP_PKEY).
     let unwrap: @convention(c) (Object) -> Object
     let free: @convention(c) (Object) -> Void
     let bits: @convention(c) (Object) -> Int32

@@ -11,6 +11,7 @@ struct SigningCurve {
     let name: String
     /// OpenSSL's number for it.
     let id: Int32
+    /// The curve's AlgorithmIdentifier in DER.
     let der: [UInt8]
     let algorithm: PublicKey.Algorithm
     /// The size of a coordinate, and of each half of a signature.

@@ -9,6 +9,7 @@ public final class TLSCertificate: @unchecked Sendable {
     let object: OpaquePointer
     /// Such as `/CN=chat.example`. OpenSSL escapes what is not printable ASCII.
     public let subject: String
+    /// The period in which the certificate is valid.
     public let begin: WallTime
     public let end: WallTime
 

@@ -5,12 +5,13 @@ extension TLSIdentity {
     public struct Trial {
         /// Nil if the client accepts the server.
         public let failure: TLSFailure?
-        /// From the server's certificate towards an authority, as far as the client got.
+        /// The chain from the server's certificate towards an authority, as far as the client could
+        /// follow it.
         public let path: [TLSCertificate]
     }
 
-    /// Shakes hands in memory with a client that expects `host`, so the verdict is that of a real
-    /// connection at this moment.
+    /// Runs a TLS handshake in memory, with a client that expects `host` and trusts `trust`. So the
+    /// result is the same as for a real connection at this moment.
     public func trial(as host: String, before trust: TLSTrust) -> Trial {
         let buffer = ReadBuffer()
         var dialled: TLSSession?

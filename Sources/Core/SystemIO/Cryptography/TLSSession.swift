@@ -5,6 +5,8 @@ public import Base
 /// Call `takeOutgoing` after each `send`, `receive` and `end`, or after several of them. One thread
 /// at a time may use a session, each with its own `ReadBuffer`.
 public final class TLSSession {
+    /// Whether this side's closing alert (close_notify) has been asked for by `end`, or was already
+    /// written.
     private enum Ending { case none, wanted, sent }
 
     /// A client's first byte (RFC 8446 §5.1).
@@ -169,6 +171,7 @@ public final class TLSSession {
         guard result == count else { throw library.takeFailure() }
     }
 
+    /// Moves the bytes that OpenSSL has written into `encrypted`.
     private func collect(from buffers: TLSBuffers.Pair, using buffer: borrowing ReadBuffer) {
         while true {
             let count = library.readBuffer(
@@ -178,6 +181,8 @@ public final class TLSSession {
         }
     }
 
+    /// Interprets the result of an OpenSSL call. Returns false if the call needs more input, or if
+    /// the other side has ended the session. Throws for any other failure.
     private func succeeds(_ result: Int32) throws(TLSFailure) -> Bool {
         if result > 0 { return true }
         let outcome = library.outcome(session, result)

@@ -1,6 +1,7 @@
 import Base
 
-/// The calls with which OpenSSL gets the keys of tickets from `TLSTicketKeys`.
+/// Gives OpenSSL the keys that protect TLS session tickets, from `TLSTicketKeys`. With a ticket, a
+/// client resumes a session without a full handshake.
 ///
 /// Source: SSL_CTX_set_tlsext_ticket_key_cb(3).
 struct TicketCalls: Sendable {
@@ -23,9 +24,13 @@ struct TicketCalls: Sendable {
     private struct Ticket {
         let session: Object
         let name: UnsafeMutableRawPointer
+        /// The initialization vector.
         let vector: UnsafeMutableRawPointer
+        /// OpenSSL's contexts for the ticket's encryption and for its HMAC. The callback sets their
+        /// keys.
         let cipher: Object
         let code: Object
+        /// True if OpenSSL makes a ticket, and false if it reads one from a client.
         let isNew: Bool
     }
 

@@ -3,9 +3,10 @@ import Glibc
 
 /// A node's data directory or the folder of a backup, whose files are known by their names alone.
 ///
-/// One directory of ext4 takes only about five million attachment parts. So from format 6 on, a new
-/// part goes into `attachments/<its flush modulo 64>`. The parts of one flush then need only one
-/// more sync. No file is ever moved, so a crash cannot interrupt a migration.
+/// One directory of ext4 takes only about five million attachment parts. So from format 6 on, new
+/// parts go into 64 subdirectories of `attachments`. The number of a part's flush, modulo 64, picks
+/// the subdirectory, so a flush must sync only one more directory. Existing files are never moved
+/// there, so there is no migration that a crash could interrupt.
 ///
 /// A part at the top level takes precedence. Earlier releases have left their parts there, and an
 /// operator puts the replacement of a damaged one there.

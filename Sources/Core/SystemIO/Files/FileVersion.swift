@@ -2,6 +2,7 @@ import Glibc
 
 /// A value that changes when a file is written or replaced, even if the path is a symbolic link.
 public struct FileVersion: Hashable, Sendable {
+    /// The inode, the size and the time of the last change.
     private let numbers: [Int]
 
     /// Nil if the file is missing or out of reach.

@@ -102,14 +102,15 @@ public struct Folder: Hashable, Sendable {
         try synchronize()
     }
 
-    /// The space of its disk: what this process can still use, and all of it. A file system without
-    /// a limit on files has 0 inodes in all.
+    /// The free and the total space of the directory's disk. Free is what this process can still
+    /// use. A file system without a limit on files reports 0 as `totalInodes`.
     public func space() throws(SystemCallFailure) -> (
         freeBytes: Int, totalBytes: Int, freeInodes: Int, totalInodes: Int
     ) {
         var status = statvfs()
         guard statvfs(path, &status) == 0 else { throw .last("statvfs", path) }
-        // Network file systems report the largest number for what they do not know.
+        // Network file systems report the largest number for what they do not know, so clamp the
+        // counts to avoid an overflow.
         let block = max(1, Int(clamping: status.f_frsize))
         let blocksMaximum = Int.max / 2 / block
         return (

@@ -8,6 +8,10 @@ public struct CurlFailure: Error, Hashable, Sendable, CustomStringConvertible {
 
 /// The calls of the system's libcurl. It is loaded at run time, so programs that send no request
 /// with it run without it. Load it before threads use it.
+///
+/// Each function is a property here, and `init` shows its name in C. A transfer is libcurl's "easy"
+/// handle. A pool is its "multi" handle, which runs many transfers at once. Authorities are
+/// certificate authorities.
 public struct Curl: Sendable {
     typealias Handle = UnsafeMutableRawPointer
 
@@ -69,7 +73,7 @@ public struct Curl: Sendable {
         case connectionsMaximum = 13
     }
 
-    /// Source: CURLINFO in curl/curl.h.
+    /// What `curl_easy_getinfo` can tell about a transfer. Source: CURLINFO in curl/curl.h.
     enum Fact: Int32 {
         case authoritiesFile = 0x10_003D
         case status = 0x20_0002
@@ -168,8 +172,8 @@ public struct Curl: Sendable {
             .contains { $0.map { String(cString: $0) } == "smtps" }
     }
 
-    /// Whether libcurl can abandon a DNS lookup. Otherwise a transfer that is ended waits for its
-    /// lookup, and blocks all other transfers of its pool meanwhile.
+    /// Whether libcurl can abandon a DNS lookup, as it can from 7.87 on. Otherwise a transfer that
+    /// is ended waits for its lookup, and blocks all other transfers of its pool meanwhile.
     var canAbandonLookups: Bool { version >= 0x07_57_00 }
 
     func requireSMTP() throws(CurlFailure) {

@@ -8,11 +8,12 @@ final class CurlTransfer {
 
     private static let retryField = "retry-after"
     private static let headerBytesMaximum = 64 << 10
-    /// The limit for the body in which a store explains a status other than 2xx.
+    /// The limit for the body in which an object store explains a status other than 2xx.
     private static let refusalBytesMaximum = 64 << 10
     /// Source: CURL_READFUNC_ABORT in curl/curl.h.
     private static let abortUpload = 0x1000_0000
-    /// Apple asks senders to keep their connections for hours.
+    /// How long an idle connection may be reused. Apple's push service asks senders to keep their
+    /// connections for hours.
     private static let idleSecondsMaximum = 3_600
     /// The system ends a connection whose bytes stay unacknowledged for so long. Otherwise HTTP/2
     /// would put new requests on a dead connection for a quarter of an hour.
@@ -21,16 +22,20 @@ final class CurlTransfer {
     let id: HTTPTransfer.ID
     let handle: Curl.Handle
     private(set) var deadline: Instant
-    /// The host and the port; nil for `http`, and if the transfer demands HTTP/1.1.
+    /// The host and the port, under which the transfer counts towards the limit of HTTP/2 streams.
+    /// Nil for `http`, and if the transfer demands HTTP/1.1.
     let tlsAuthority: String?
     /// Whether the transfer has been added to libcurl's pool.
     var isAdmitted = false
     private let curl: Curl
     private let limit: HTTPTransfers.TimeLimit
     private let bodyBytesMaximum: Int
+    /// True for a request to an object store, where a successful answer is useless if its body is
+    /// cut off.
     private let needsWholeBody: Bool
     /// Nil if the transfer goes directly to its host.
     private let proxy: HTTPProxy?
+    /// The lists of header lines that libcurl refers to. They are freed with the transfer.
     private var lists: [Curl.Handle] = []
     private var upload: UploadedBody?
     private var destination: TransferredFile?
@@ -208,9 +213,11 @@ final class CurlTransfer {
         try set(.proxyHeaders, lines: proxy.headers)
     }
 
+    /// Sets the file of trusted certificate authorities; nil keeps libcurl's default.
     private func setAuthorities(_ file: String?) throws(HTTPTransfer.Failure) {
         if let file { try set(.authoritiesFile, file) }
-        // With a folder beside the file, libcurl parses the file anew for each connection.
+        // With a folder beside the file, libcurl parses the file anew for each connection. So turn
+        // the folder off.
         if file != nil || curl.fact(.authoritiesFile, of: handle) != 0 {
             try set(.authoritiesFolder, 0)
         }

@@ -88,7 +88,8 @@ public struct HTTPTransfer: Sendable {
     /// Replaces the time limit of `HTTPTransfers`.
     public var limit: HTTPTransfers.TimeLimit?
     public var needsNewConnection = false
-    /// Nil unless this is a request for a stored object.
+    /// Nil unless this is a request to an object store such as S3. Other requests are a POST if
+    /// they have a `body`, and otherwise a GET.
     private(set) var method: Method?
 
     public init(

@@ -95,26 +95,27 @@ public final class HTTPTransfers {
     ///
     /// It does not clear `wakeUp`.
     public func wait(until deadline: Instant?, or wakeUp: WakeUp?) -> [HTTPTransfer.Finished] {
-        var bell = pollfd(fd: wakeUp?.descriptor ?? -1, events: Int16(POLLIN), revents: 0)
-        var hastyRounds = 0
+        var wakePoll = pollfd(fd: wakeUp?.descriptor ?? -1, events: Int16(POLLIN), revents: 0)
+        var quickPolls = 0
         var expiry: Instant?
         while true {
             advance()
             let now = SystemClock.instant()
-            guard finished.isEmpty, bell.revents == 0, deadline.map({ now < $0 }) ?? true else {
+            guard finished.isEmpty, wakePoll.revents == 0, deadline.map({ now < $0 }) ?? true else {
                 defer { finished = [] }
                 return finished
             }
             // If a deadline has moved, bytes were transferred, so the loop is not spinning.
             let nextExpiry = running.lazy.map(\.deadline).min()
-            if nextExpiry != expiry { (expiry, hastyRounds) = (nextExpiry, 0) }
+            if nextExpiry != expiry { (expiry, quickPolls) = (nextExpiry, 0) }
             let end = Instant.earliest(deadline, expiry)
             let milliseconds = EventPoll.milliseconds(of: end.map { $0 - now } ?? .seconds(3_600))
-            failAll(unless: curl.poll(pool, &bell, wakeUp == nil ? 0 : 1, milliseconds, nil))
-            // While a server's window is full, libcurl 7.88 waits for a socket that is writable
-            // already. Without a rest, a slow server would cost a whole processor.
-            hastyRounds = SystemClock.instant() - now < .microseconds(200) ? hastyRounds + 1 : 0
-            if hastyRounds > 8 { _ = poll(&bell, 1, 2) }
+            failAll(unless: curl.poll(pool, &wakePoll, wakeUp == nil ? 0 : 1, milliseconds, nil))
+            // While a server's HTTP/2 window is full, libcurl 7.88 waits for a socket that is
+            // writable already, so its poll returns at once. A slow server would then cost a whole
+            // processor. So after more than 8 such polls in a row, sleep for 2 ms.
+            quickPolls = SystemClock.instant() - now < .microseconds(200) ? quickPolls + 1 : 0
+            if quickPolls > 8 { _ = poll(&wakePoll, 1, 2) }
         }
     }
 
@@ -135,6 +136,7 @@ public final class HTTPTransfers {
         }
     }
 
+    /// Adds the waiting transfers to libcurl's pool, as far as `streamsMaximum` allows.
     private func admit() {
         for transfer in running where !transfer.isAdmitted {
             if let host = transfer.tlsAuthority {

@@ -37,7 +37,8 @@ public struct MailRefusal: Sendable {
         text += ([0x20] + words).prefix(Self.bytesMaximum - text.count)
     }
 
-    /// Nil if the server has refused nothing.
+    /// The refusal as an error, in whose text any of `secrets` is replaced by `***`. Nil if the
+    /// server has refused nothing.
     public func failure(hiding secrets: [Bytes]) -> MailServer.Failure? {
         guard let status else { return nil }
         let shown = shownText(hiding: secrets)
@@ -47,6 +48,7 @@ public struct MailRefusal: Sendable {
     }
 
     private func shownText(hiding secrets: [Bytes]) -> String {
+        // Compare without regard to case: setting bit 5 turns ASCII letters to lower case.
         let folded = text.map { $0 | 0x20 }
         var isHidden = [Bool](repeating: false, count: text.count)
         for secret in secrets.map({ $0.array.map { $0 | 0x20 } }) {

@@ -56,7 +56,8 @@ public struct MailServer: Sendable {
         return isName && domain.contains(".") ? "\(url)/\(domain)" : url
     }
 
-    /// Blocks this thread, since libcurl waits for some replies of SMTP even in a pool.
+    /// Sends one mail. This blocks the thread, since libcurl waits for some replies of SMTP even in
+    /// its non-blocking interface.
     ///
     /// - Parameters:
     ///   - text: headers and body with CRLF. libcurl doubles a dot at the start of a line.

@@ -5,7 +5,7 @@ public struct ChildProcess: ~Copyable {
     /// The process id, valid until the process is reaped.
     public let id: Int32
     /// The target of `kill`: the process id, or its negative for a process group.
-    private let victims: Int32
+    private let killTarget: Int32
     private var status: ExitStatus?
 
     /// How a process ended.
@@ -69,12 +69,12 @@ public struct ChildProcess: ~Copyable {
 
     private init(id: Int32, leadsGroup: Bool) {
         self.id = id
-        victims = leadsGroup ? -id : id
+        killTarget = leadsGroup ? -id : id
     }
 
     deinit {
         guard status == nil else { return }
-        kill(victims, SIGKILL)
+        kill(killTarget, SIGKILL)
         waitpid(id, nil, 0)
     }
 
@@ -96,7 +96,7 @@ public struct ChildProcess: ~Copyable {
     /// Sends SIGKILL and waits for the end of the process.
     public mutating func end() throws(SystemCallFailure) {
         guard status == nil else { return }
-        guard kill(victims, SIGKILL) == 0 else { throw .last("kill") }
+        guard kill(killTarget, SIGKILL) == 0 else { throw .last("kill") }
         try reap(0)
     }
 

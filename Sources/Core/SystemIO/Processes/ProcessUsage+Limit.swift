@@ -1,5 +1,7 @@
 import Glibc
 
+/// Reads how much memory and how many processors this process may use. In a container, Linux's
+/// control groups (cgroups), of version 1 or 2, set these limits.
 extension ProcessUsage {
     /// The machine's memory, or the lowest limit of this process's control groups.
     ///

@@ -15,7 +15,8 @@ public struct ProcessUsage: Hashable, Sendable {
         let folder = Folder("/proc/\(process.map { String($0) } ?? "self")")
         let status = try text(of: "status", in: folder)
         let stat = try text(of: "stat", in: folder)
-        // The second field is the program's name in parentheses, which may contain anything.
+        // The second field is the program's name in parentheses, which may contain anything, so
+        // count from its end. `fields[12]` and `fields[13]` are then the user and system time.
         let fields = stat[(stat.lastIndex(of: ")") ?? stat.startIndex)...].split(separator: " ")
         guard fields.count > 13, let user = Int(fields[12]), let kernel = Int(fields[13]) else {
             throw SystemCallFailure("read", code: EINVAL, subject: folder.path(of: "stat"))

@@ -38,8 +38,9 @@ nonisolated(unsafe) private var descriptorsEnd: Int32 = 0
 nonisolated(unsafe) private var killTimer: timer_t?
 nonisolated(unsafe) private var actionsBefore: UnsafeMutablePointer<sigaction>?
 
-/// `shutdown`, not `close`: other threads still run, and must not write into a descriptor that has
-/// become another file. Afterwards the crash goes its usual way.
+/// The signal handler. It ends the connections with `shutdown`, and not with `close`: other threads
+/// still run, and must not write into a descriptor that has become another file. Afterwards the
+/// earlier handler gets the signal, and reports the crash as usual.
 private func crashed(
     _ signal: Int32, _ information: UnsafeMutablePointer<siginfo_t>?,
     _ context: UnsafeMutableRawPointer?

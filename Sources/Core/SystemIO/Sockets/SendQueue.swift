@@ -11,6 +11,7 @@ public struct SendQueue: Sendable {
     /// Bytes that wait. The caller of `append` must limit them.
     public private(set) var byteCount = 0
 
+    /// The size of the buffer into which small pieces are copied for one write.
     private static let stagingBytes = 64 << 10
 
     public init() {}
@@ -25,7 +26,8 @@ public struct SendQueue: Sendable {
 
     /// Writes until the queue is empty or the kernel accepts no more.
     ///
-    /// - Parameter isLast: `endWriting` follows at once: see `StreamSocket.write`.
+    /// - Parameter isLast: whether the caller ends the stream next, with `endWriting`. The kernel
+    ///   then sends the last bytes and the end together.
     /// - Returns: the number of bytes written. If some remain, wait until the socket is writable.
     @discardableResult
     public mutating func flush(

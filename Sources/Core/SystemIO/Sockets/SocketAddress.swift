@@ -5,7 +5,7 @@ import Glibc
 public struct SocketAddress: Hashable, Sendable, CustomStringConvertible {
     /// A socket on `::` sees IPv4 clients as IPv6 addresses with this prefix (RFC 4291 §2.5.5.2).
     /// They are converted to IPv4, because as IPv6 addresses they would all be in one network and
-    /// share its limits.
+    /// share its rate and connection limits.
     private static let mappedPrefix: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255]
 
     /// 4 or 16 bytes.

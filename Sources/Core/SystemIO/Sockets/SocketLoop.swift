@@ -1,7 +1,7 @@
 public import Base
 
-/// The TCP client of the tools: many connections on one thread, with an epoll and queues of unsent
-/// bytes. Each connection has a key that is never reused.
+/// Runs many TCP connections on one thread, for the command-line tools, with an epoll and queues of
+/// unsent bytes. Each connection has a key that is never reused.
 ///
 /// A class, because it owns file descriptors.
 public final class SocketLoop {

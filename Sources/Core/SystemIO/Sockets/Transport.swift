@@ -42,7 +42,8 @@ public final class Transport: @unchecked Sendable {
 
     /// Encrypts what waits, and writes until the kernel accepts no more.
     ///
-    /// - Parameter isLast: `endWriting` follows at once: see `StreamSocket.write`.
+    /// - Parameter isLast: whether the caller ends the stream next, with `endWriting`. The kernel
+    ///   then sends the last bytes and the end together.
     /// - Returns: the number of bytes written.
     /// - Throws: a `TLSFailure` or a `SystemCallFailure`.
     @discardableResult

@@ -1,8 +1,8 @@
 /// Remembers that a socket is readable, for edge-triggered polling.
 ///
-/// With `changesOnly` the poll reports new input only once. A caller can therefore postpone a read,
-/// or read only a part, without a system call to take the socket out of the poll. But it must
-/// remember that input is left.
+/// An edge-triggered poll (`changesOnly`) reports new input only once. A caller can therefore
+/// postpone a read, or read only a part, without a system call to take the socket out of the poll.
+/// But it must remember that input is left.
 ///
 /// Source: epoll(7) — a short read has emptied a stream socket.
 public struct UnreadInput: Sendable {

@@ -11,7 +11,7 @@ public struct WorkerThread: ~Copyable {
     /// The scheduling priority of a thread.
     public enum Urgency: Sendable {
         case normal
-        /// Runs only if other threads leave processor time.
+        /// A low priority: other threads get most of the processor time if they want it.
         case patient
     }
 
