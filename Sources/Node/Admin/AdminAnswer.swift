@@ -21,6 +21,7 @@ public struct AdminAnswer: Error, Sendable {
         AdminAnswer(status: status, body: AdminError(code: code, message: message).encoded())
     }
 
+    /// The HTTP status, error code and message for a response that an operation did not expect.
     public static func describe(
         _ answer: ClusterResponse
     ) -> (status: Int, code: String, message: String) {

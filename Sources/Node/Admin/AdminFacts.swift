@@ -3,22 +3,26 @@ import NodeReplicas
 import Placement
 import Settings
 
-/// What the operations of this module may read of the node, at the moment of one step.
+/// What the code that serves an operator's request may read of the node. It is taken anew for each
+/// step of the request.
 public struct AdminFacts: Sendable {
     let id: NodeID
     let settings: NodeSettings
     let replicas: ReplicaSet
     let ring: Ring
-    /// The maps by which the node sends requests about chats and about accounts.
+    /// The map from partitions of chats to message groups.
     let partitions: PartitionMap
+    /// The map from partitions of accounts to membership groups.
     let accounts: PartitionMap
     let limits: MachineLimits
     public var clusterID: ClusterID?
     /// The wall time that the nodes agree on.
     public var agreedTime: WallTime = WallTime(milliseconds: 0)
-    /// The time by which tokens and codes expire.
+    /// The time that clients are told, by which tokens and mailed codes expire.
     public var clientTime: WallTime = WallTime(milliseconds: 0)
+    /// Whether an operator's test mail is on its way.
     public var isTestingMail: Bool = false
+    /// Whether the node already runs as many test notifications as it allows.
     public var hasAllPushTests: Bool = false
 
     public init(

@@ -11,15 +11,16 @@ public protocol AdminSteps: Sendable {
     associatedtype Node
 
     mutating func start(on node: borrowing Node, at moment: Moment) -> [AdminDirective]
-    /// Takes the response to `ask`. Returns nil for a failure, a refusal or an unexpected answer,
-    /// which all operations report in the same way.
+    /// Takes a replica group's response to the last `AdminDirective.ask`. Returns nil for a
+    /// failure, a refusal or an unexpected answer, which all operations report in the same way.
     mutating func next(_ response: ClusterResponse, on node: borrowing Node)
         -> [AdminDirective]?
     /// The change that the request makes, for the log and the audit log. Nil for a read.
     var change: AuditedChange.Request? { get }
 }
 
-/// The steps that serve one of the `AdminRoutes`. `AdminOperations` lists all.
+/// An operation: the steps that serve one route of the admin port, from `AdminRoutes`.
+/// `AdminOperations` lists them all.
 public protocol AdminOperation: AdminSteps {
     associatedtype Input: AdminInput
     associatedtype Answer

@@ -2,9 +2,11 @@ import AdminWire
 import Base
 import HTTPWire
 
-/// The lists of operations, one for each topic. `ClusterNode` joins them.
+/// The operations that serve the routes of the admin port, in one list for each topic.
+/// `ClusterNode` joins the lists.
 public enum AdminOperations {
-    /// Finding chats, and deleting what a list of erasures names.
+    /// Finding and deleting chats. Listing all that was deleted or erased, and deleting it again
+    /// after a restore.
     public static let chats: [ServedRoute] = [
         .operation(ListErasures.self), .operation(ApplyErasure.self), .operation(DeleteChat.self),
         .operation(FindChat.self),

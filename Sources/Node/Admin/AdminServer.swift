@@ -7,6 +7,9 @@ import Settings
 
 /// The operators' connections: their HTTP requests, the operations that wait, and the responses
 /// that are ready. A connection has one request at a time, so its answers keep their order.
+///
+/// An operation is the small state machine that serves one request (`AdminSteps`). The node takes
+/// it from here and runs it. While it waits for something, this server keeps it.
 public struct AdminServer: Sendable {
     public enum Directive: Sendable {
         case send(ConnectionID, Bytes)
@@ -49,8 +52,10 @@ public struct AdminServer: Sendable {
     /// The time allowed for the first whole request. `idleTimeout` applies between later requests.
     private static let firstTimeout: Duration = .seconds(10)
     private static let idleTimeout: Duration = .seconds(75)
-    /// The delay of `runSoon`: long enough for a follower to learn of the latest commit.
+    /// The delay of an operation that asks to start a little later (`AdminDirective.runSoon`). It
+    /// is long enough for a follower to learn of the latest commit.
     private static let postponement: Duration = .milliseconds(50)
+    /// The `Content-Security-Policy` of the operator's web page.
     private static let pagePolicy =
         "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'"
 
@@ -63,19 +68,23 @@ public struct AdminServer: Sendable {
     @usableFromInline var responses: [(ConnectionID, AdminAnswer)] = []
     /// Connections that may have another request.
     @usableFromInline var due: [ConnectionID] = []
-    /// The operations that wait for a group. They outlast their connections.
+    /// The operations that wait for a replica group's response. They outlast their connections, so
+    /// that a change is audited even if the operator has left.
     private var waiting: SortedMap<ConnectionID, any AdminSteps> = SortedMap()
-    /// The operations that wait for reports or for the tree. They outlast their connections, too.
+    /// The operations that wait for the nodes' status reports, the coordination tree or the bucket.
+    /// They outlast their connections, too.
     private var suspended: SortedMap<ConnectionID, any ResumedSteps> = SortedMap()
     /// Operations that start later, the earliest first.
     @usableFromInline var postponed:
         [(connection: ConnectionID, steps: any AdminSteps, start: Instant)] = []
     /// The postponed operations whose time has come, and the resumed ones.
     @usableFromInline var ready: [(ConnectionID, any AdminSteps)] = []
-    /// The connection that waits for each chat list. `ChatRequests` also serves the gateway, whose
-    /// request numbers count up, so these numbers count down from the highest.
+    /// The connection that waits for each list of a user's chats, by the number of the request for
+    /// it. The gateway asks for such lists too, and counts its numbers up. So these numbers count
+    /// down from the highest.
     private var lists: SortedMap<RequestID, ConnectionID> = SortedMap()
     private var lastList = UInt64.max
+    /// Requests to the S3 bucket that the node has not taken yet.
     private var objectRequests: [(ConnectionID, ObjectRequest)] = []
     public var pushTests = PushTests()
     public var mailTest: MailTest?
@@ -288,7 +297,9 @@ public struct AdminServer: Sendable {
         responses.append((connection, answer))
     }
 
-    /// Drops the responses to connections that are closed.
+    /// Sends the waiting responses, and drops those whose connections are closed.
+    ///
+    /// - Parameter answerer: this node's id and the cluster id, which go into headers.
     public mutating func sendResponses(
         as answerer: Answerer, at now: WallTime, into directives: inout [Directive]
     ) {
@@ -314,8 +325,9 @@ public struct AdminServer: Sendable {
 
     // MARK: Authorization
 
-    /// Whether the request has the admin token, or a page's token or the metrics token that permits
-    /// it. The comparison takes the same time for every wrong token.
+    /// Whether the request's token permits it. That may be the admin token, the token for
+    /// `/metrics`, or a short-lived, read-only token of the operator's web page (`PageToken`). The
+    /// comparison takes the same time for every wrong token.
     private func admits(_ request: HTTPRequest, to access: AdminPath.Access, at now: WallTime)
         -> Bool
     {

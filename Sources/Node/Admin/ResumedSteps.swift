@@ -2,8 +2,9 @@ import AdminWire
 import Base
 import ZooKeeperWire
 
-/// Steps that wait for the nodes' reports, the coordination tree or the bucket. When the result
-/// arrives, the server sets `result` and calls `start` again.
+/// The steps of an operator's request, if they wait for the nodes' status reports, the coordination
+/// tree or the S3 bucket. When the result arrives, `AdminServer` sets `result`, and `start` is
+/// called again.
 public protocol ResumedSteps: AdminSteps {
     var result: AwaitedResult? { get set }
 }
@@ -13,6 +14,7 @@ public enum AwaitedResult: Sendable {
     case reports([StatusReport])
     /// The tree has accepted or refused a change of the tables.
     case written(ZooKeeperError?)
+    /// The bucket's answer.
     case object(ObjectResult, ObjectLifecycle)
 }
 

@@ -1,9 +1,11 @@
 import AdminWire
 import Base
 
-/// A row of the table of operations: a route, and the steps with which its requests begin.
+/// A route of the admin port, together with the code that serves it. That code is a small state
+/// machine for each request, called its steps (`AdminSteps`).
 public struct ServedRoute: Sendable {
     public let path: AdminPath
+    /// Decodes the parts of a request, such as its query and its body, and makes its steps.
     let begin: @Sendable (AdminParts) throws(AdminFailure) -> any AdminSteps
 
     public static func operation<Operation: AdminOperation>(_: Operation.Type) -> Self {
@@ -12,8 +14,9 @@ public struct ServedRoute: Sendable {
         }
     }
 
-    /// For a route that reads nothing of the node, and leaves its request to a component or to
-    /// other steps. The row names no `change`, so only those steps can write to the audit log.
+    /// For a route that needs no steps of its own, because it only passes its request on: to a
+    /// component of the node, or to other steps. Such a route itself writes nothing to the audit
+    /// log.
     public static func passing<Input: Sendable, Answer>(
         _ route: AdminRoute<Input, Answer>,
         to directives: @escaping @Sendable (Input, Moment) -> [AdminDirective]

@@ -5,6 +5,7 @@ import MembershipWire
 
 // Lists an account's current log-ins. `ChangeUser` ends them.
 
+/// Lists an account's current log-ins for an operator. `ChangeUser` ends them.
 struct ListLogIns: AdminOperation {
     static let route = AdminRoutes.userLogIns
     let input: UserReference
@@ -21,13 +22,15 @@ struct ListLogIns: AdminOperation {
         switch response {
         case .found(.account(let account)): return [.ask(.lookUp(.logIns(of: account.user)))]
         case .found(.logIns(let all)):
-            let living = all.filter { !$0.hasEnded(at: now) }
-            return [respond(LogInStatusList(logIns: living.map(LogInStatus.init)))]
+            let current = all.filter { !$0.hasEnded(at: now) }
+            return [respond(LogInStatusList(logIns: current.map(LogInStatus.init)))]
         default: return nil
         }
     }
 }
 
+/// Lists the outside identities that are linked to an account: its ids at identity providers or at
+/// the app's server.
 struct ListIdentities: AdminOperation {
     static let route = AdminRoutes.userIdentities
     let input: UserReference
@@ -48,6 +51,9 @@ extension AccessSummary {
         self.init(hasPassword: !account.hash.isEmpty)
         recoveryCodesCount = account.access.recoveryCodesCount.map { Int($0) }
         let address = account.access.recovery
+        // The rest describes the e-mail address for password resets. `next` is an address that is
+        // to replace it. Its standing says whether the user has only entered it, a server key or an
+        // operator has set it (vouched), or the user has confirmed it with a code.
         guard !address.text.isEmpty else { return }
         (recoveryEmail, nextEmail) = (address.text, address.next.isEmpty ? nil : address.next)
         standing =

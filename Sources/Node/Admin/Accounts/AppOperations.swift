@@ -5,6 +5,10 @@ import ClusterRequests
 import Hooks
 import MembershipWire
 
+// The operator's calls about server keys, users' abuse reports and the audit log. `start` returns a
+// call's first request to the membership groups, which is a query (`lookUp`) or a command
+// (`decide`). `next` gets the response.
+
 extension AdminOperations {
     /// Server keys, reports and the audit log.
     public static let apps: [ServedRoute] = [
@@ -81,6 +85,7 @@ struct RevokeKeys: AdminOperation {
         let unknown = AdminError(code: "not_found", message: "no such bot or key")
         return switch response {
         case .membership(.revoked): [.audit, respond(input)]
+        // This may be the retry of a revocation that not all nodes know of yet.
         case .membership(.refused(.notFound)):
             [.run(AwaitRevocations(user: nil, change: change, then: [.refuse(404, unknown)]))]
         default: nil

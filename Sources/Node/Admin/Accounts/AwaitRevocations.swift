@@ -8,7 +8,9 @@ import MembershipWire
 struct AwaitRevocations: AdminSteps {
     /// Nil if the account was not found, so that any membership group may have had it.
     let user: UserID?
+    /// What the operator has asked for, for the audit log.
     let change: AuditedChange.Request?
+    /// What to do after the wait, such as sending the answer.
     let then: [AdminDirective]
 
     func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {

@@ -40,16 +40,19 @@ struct ShowUserView: AdminOperation {
     }
 }
 
-/// A page of the entries that a user has added. The pages go through all message groups.
+/// Returns one page of the entries that a user has written, for an export of the user's data. The
+/// pages go through all message groups.
 struct ListUserEntries: AdminOperation {
     static let route = AdminRoutes.userEntries
     private let input: EntriesQuery
-    /// The group that was asked. The map may change before it answers.
+    /// The group that was asked, with its partitions. A split may change the map from partitions to
+    /// groups before it answers.
     private var asked: GroupShare?
 
     init(input: EntriesQuery) { self.input = input }
 
-    /// An export changes nothing, but the audit log must show who has read a user's data.
+    /// An export changes nothing, but the audit log must show who has read a user's data. Only the
+    /// first page is recorded.
     var change: AuditedChange.Request? {
         input.cursor == nil ? .export(input.user) : nil
     }

@@ -23,6 +23,7 @@ struct ListAccounts: AdminOperation {
 
     func next(_ response: ClusterResponse, on node: AdminFacts) -> [AdminDirective]? {
         switch response {
+        // `only` has found its user. Pages go down from `before`, so this asks for that one row.
         case .found(.account(let account)):
             return [ask(before: account.user.rawValue + 1, limit: 1)]
         case .found(.refused(.notFound)): return [respond(AccountList(accounts: [], next: nil))]

@@ -8,6 +8,10 @@ import MembershipWire
 import MessageWire
 import Placement
 
+// The operator's calls about one account. `start` returns a call's first request to a replica
+// group, such as a query (`lookUp`) or a command (`decide`). `next` gets each response, and returns
+// nil for a failure or an unexpected answer, which the node then reports.
+
 extension AdminOperations {
     /// Accounts, their devices and tokens.
     public static let users: [ServedRoute] = [
@@ -49,6 +53,7 @@ struct ShowUser: AdminOperation {
         status?.data = account.app.data?.json
         status?.access = AccessSummary(account)
         // Ask the leader for the chats, because this node may have no replica of the user's group.
+        // Only their number is needed, so ask for the changes since the highest possible index.
         return [.ask(.lookUp(.chatList(user: account.user, since: LogIndex(.max))))]
     }
 }
@@ -171,6 +176,8 @@ struct ImportUser: AdminOperation {
     }
 }
 
+/// Issues an access token for a new device of an account, without its password. It finds the
+/// account, opens the device, and reads the token epoch, which the signature must cover.
 struct IssueToken: AdminOperation {
     static let route = AdminRoutes.issueToken
     let input: TokenRequest
@@ -224,7 +231,8 @@ struct IssueToken: AdminOperation {
         return [.tell(.record(.account(naming))), askEpoch(of: group)]
     }
 
-    /// A token's signature covers the token epoch, of which each membership group has its own.
+    /// Asks for the group's token epoch. Each membership group has its own, and reports it with its
+    /// revocations. None of those is needed, so this asks for those after the highest index.
     private mutating func askEpoch(of group: ReplicaGroupID) -> AdminDirective {
         asked = group
         return .ask(.lookUpIn(.revocations(after: LogIndex(.max)), group))

@@ -4,6 +4,10 @@ import ClusterRequests
 import MessageWire
 import Placement
 
+// The calls with which `clusterctl` checks the attachment parts in the S3 bucket, and repairs them.
+// An operation's `next` gets the responses of replica groups. After a request to the bucket, its
+// `start` is called again, with the bucket's answer in `result`.
+
 extension AdminOperations {
     /// The steps of `clusterctl bucket check`. The node keeps nothing from one to the next, so each
     /// may be interrupted and repeated.
@@ -14,6 +18,7 @@ extension AdminOperations {
     ]
 }
 
+/// Returns one page of the cold parts of the message group that has the given partition.
 struct ListColdParts: AdminOperation {
     static let route = AdminRoutes.coldParts
     let input: ColdPartsQuery
@@ -39,6 +44,7 @@ struct ListColdParts: AdminOperation {
     }
 }
 
+/// Returns one page of the objects in the bucket.
 struct ListObjects: AdminOperation, ResumedSteps {
     static let route = AdminRoutes.bucketObjects
     let input: ObjectsQuery
@@ -60,12 +66,12 @@ struct ListObjects: AdminOperation, ResumedSteps {
     }
 }
 
-/// Finds out what the given objects are to their group: needed, unknown, or strays that nothing
-/// needs.
+/// Asks a message group for the standing of objects in the bucket: whether it needs them, does not
+/// know them, or will never need them. The last are called strays.
 ///
 /// It deletes nothing itself. If asked to, it has the group mark the strays as pending deletion.
-/// The group checks them again when it applies that command, and its leader checks the prefix's
-/// owner before it deletes them.
+/// The group checks them again when it applies that command, and before its leader deletes them, it
+/// checks that this cluster owns the bucket's prefix.
 struct FindStandings: AdminOperation {
     static let route = AdminRoutes.partStandings
     let input: StandingsQuery
@@ -104,6 +110,7 @@ struct FindStandings: AdminOperation {
     }
 }
 
+/// Reads a part's object from the bucket, and says whether it is intact.
 struct VerifyObject: AdminOperation, ResumedSteps {
     static let route = AdminRoutes.verifyObject
     let input: ContentQuery
@@ -129,8 +136,9 @@ struct VerifyObject: AdminOperation, ResumedSteps {
 /// Writes an attachment part's object into the bucket again, or accepts its loss.
 ///
 /// Accepting the loss deletes the attachment, so the operation trusts no listing. It checks in this
-/// order, within one epoch of the bucket: the part is only in the bucket, this cluster owns the
-/// prefix, and a read does not find the object.
+/// order that the part is only in the bucket, that this cluster owns the prefix, and that a read
+/// does not find the object. The group refuses the deletion if the bucket was turned off and on
+/// again meanwhile, which changes the bucket's epoch.
 struct RepairPart: AdminOperation, ResumedSteps {
     private enum Phase {
         case readingOwner
@@ -141,6 +149,7 @@ struct RepairPart: AdminOperation, ResumedSteps {
 
     static let route = AdminRoutes.repairPart
     private let part: AttachmentPart
+    /// The content to write. Nil if the operator accepts the loss.
     private var bytes: Bytes?
     private var bucket: BucketSummary?
     private var phase = Phase.readingOwner
@@ -170,7 +179,8 @@ struct RepairPart: AdminOperation, ResumedSteps {
             if case .bytes = found { return [respond(.damaged)] }
             guard found == .missing else { return [AdminDirective(failing: found)] }
             guard bucket.isLeaving else { return [part.propose(.lose([part]), in: bucket)] }
-            // The leader may have fetched the part before the bucket lost it.
+            // The bucket is being turned off, so the leader may have fetched the part before the
+            // bucket lost it.
             let id = part.attachment
             let query = AttachmentQuery.bytes(id, offset: part.offset, count: part.bytesCount)
             return [.ask(.query(.attachment(query), chat: id.route))]

@@ -3,7 +3,8 @@ import ChatTypes
 import ClusterRequests
 import MembershipWire
 
-/// The audit entries of this node that the membership group has not committed yet.
+/// The entries that this node wants in the audit log, and that the membership group, which stores
+/// that log, has not committed yet.
 ///
 /// One batch is on its way at a time, and is retried unchanged until it is committed.
 public struct AuditQueue: Sendable {
@@ -63,6 +64,7 @@ public struct AuditQueue: Sendable {
         }
     }
 
+    /// Adds an entry that says how many entries were dropped.
     private mutating func recordLoss() {
         guard let (count, time) = lost else { return }
         lost = nil

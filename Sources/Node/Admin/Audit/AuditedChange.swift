@@ -5,34 +5,40 @@ import ChatTypes
 /// A change that an operator asked for with the admin token, and how it ended.
 public struct AuditedChange: Hashable, Sendable {
     public enum Request: Hashable, Sendable {
-        /// `action` as `clusterctl` and the admin port name it.
+        /// A change of a replica group's voters or leader. `action` is its name in `clusterctl` and
+        /// on the admin port.
         case group(ReplicaGroupID, action: String, NodeID)
         case split(ReplicaGroupID)
+        /// The cancellation of a move of the group's replicas.
         case cancel(ReplicaGroupID)
-        /// `action` as `clusterctl` names it.
+        /// A change of the node list. `action` is its name in `clusterctl`.
         case node(NodeID, action: String)
         /// A node that is added at this peer address.
         case newNode(at: String)
         case userImport(name: String)
-        /// The server keys of a bot. `action` as `clusterctl` names it.
+        /// A change of the server keys of a bot. `action` is its name in `clusterctl`.
         case key(name: String, action: String)
         /// A token for the account with this name. Once the account is found, `tokenOfUser` is
         /// used.
         case token(name: String)
         case tokenOfUser(UserID)
         case export(UserID)
+        /// The invalidation of all tokens.
         case voidTokens
         case pushTest(UserID)
         case mailTest
-        /// `action` as `clusterctl` names it.
+        /// A change of an account. `action` is its name in `clusterctl`.
         case account(UserID, action: String)
         case backup
         case bucket(action: String)
         case purge
+        /// The operator confirms that the time is right although it has jumped, so that purges may
+        /// go by it.
         case acceptTime
-        /// A message that is deleted again, from a list of erasures.
+        /// A message that is deleted again, because a restore has brought it back.
         case deletion(ChatID, SequenceNumber)
         case chatDeletion(ChatID)
+        /// The closing of a user's abuse report.
         case reportClosing(ReportID)
         /// The format that the cluster should write.
         case upgrade(ClusterFormat)

@@ -6,7 +6,7 @@ import MembershipWire
 import MessageWire
 
 /// Erases again what a restore from a backup has brought back, with the same commands as the
-/// original erasure.
+/// original erasure. An erasure here is any deleted chat, account or message, or an erased user.
 struct ApplyErasure: AdminOperation {
     static let route = AdminRoutes.applyErasure
     let input: ErasureOrder
@@ -64,6 +64,7 @@ private struct RemoveAccount: AdminSteps {
             name = account.name
             if account.isDeleted, removal == .delete { return [.result(.unchanged)] }
             return [isDryRun ? .result(.pending, name) : remove]
+        // The command has done only a part of its work, and must be sent again.
         case .membership(.unfinished): return [remove]
         // An earlier attempt has already deleted the account.
         case .membership(.refused(.notFound)): return [.result(.unchanged)]
@@ -81,6 +82,8 @@ private struct RemoveAccount: AdminSteps {
 private struct DeleteMessage: AdminSteps {
     let chat: ChatID
     let seq: SequenceNumber
+    /// The latest time at which the message can have been written. After a restore, a newer message
+    /// can have the same `seq`, and must stay.
     let notAfter: WallTime
     let id: ClientMessageID
     let isDryRun: Bool
@@ -132,6 +135,7 @@ private struct DeleteMessage: AdminSteps {
             chat: chat, sender: deleters.removeFirst(), clientID: id,
             body: MessageBody(text: Bytes()))
         post.extras = MessageExtras(amendment: Amendment(.delete, of: seq))
+        // Name a server key, so that the chat treats the deletion as that of a key.
         post.extras?.key = "erasures"
         return .ask(.command(.post(post), chat: chat))
     }

@@ -6,8 +6,8 @@ import MembershipWire
 import MessageWire
 import Placement
 
-/// Finds a chat by its id or by its external id. The membership groups map one id to the other, and
-/// the chat's message group knows the rest.
+/// Finds a chat for an operator, by its id or by its external id, which is the app's own id for it.
+/// The membership groups map one id to the other, and the chat's message group knows the rest.
 struct FindChat: AdminOperation {
     static let route = AdminRoutes.chats
     private let input: ChatQuery

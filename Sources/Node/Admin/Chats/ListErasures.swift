@@ -9,7 +9,8 @@ import NodeReplicas
 import Placement
 import Replication
 
-/// A page of everything that a group has ever deleted or erased.
+/// Returns a page of everything that a replica group has ever deleted or erased. With this list, an
+/// operator can delete it all again after a restore from an older backup.
 ///
 /// Only the group's leader answers. It reads its own state after a linearizable read, so no query
 /// for this is needed between nodes. A group that was split refuses, and `clusterctl` then begins
@@ -36,6 +37,7 @@ struct ListErasures: AdminOperation {
             return [respond(page)]
         }
         guard node.replicas.isLeader(of: group) else { return [notLeader(node.replicas)] }
+        // The answer is not used. The read only confirms that this leader's state is current.
         return [.ask(.counts(of: group))]
     }
 

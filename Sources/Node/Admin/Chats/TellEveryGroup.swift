@@ -8,7 +8,9 @@ import Placement
 public struct TellEveryGroup: AdminSteps {
     public let change: AuditedChange.Request?
     private let command: MessageCommand
+    /// The steps that take the operator's request over when all groups have the command.
     private let last: any AdminSteps
+    /// The groups that have yet to get the command.
     private var left: [ReplicaGroupID] = []
     private var asked: [ReplicaGroupID] = []
 
@@ -30,6 +32,7 @@ public struct TellEveryGroup: AdminSteps {
             left = groups.filter { !asked.contains($0) }
             return tellNext()
         }
+        // `marked` is a group's reply to such a command when it has succeeded.
         return response == .message(.marked) ? tellNext() : nil
     }
 

@@ -4,15 +4,17 @@ import ChatTypes
 import ClusterRequests
 import ZooKeeperWire
 
-/// What an operation wants done, in array order.
+/// What an operation wants the node to do. An operation, also called steps, is the small state
+/// machine that serves one request of an operator.
 public enum AdminDirective: Sendable {
     case respond(AdminAnswer)
-    /// The operation's `next` gets the response.
+    /// Sends a request to a replica group. The operation's `next` gets the response.
     case ask(ClusterRequest)
-    /// Nobody waits for the response.
+    /// Sends a request to a replica group. Nobody waits for the response.
     case tell(ClusterRequest)
     /// Records in the audit log that the operation's `change` is done.
     case audit
+    /// Like `audit`, with the given result.
     case auditResult(AuditedChange.Result)
     /// Responds with the error. The audit log says that the operation's `change` has failed.
     case refuse(Int, AdminError)
@@ -20,23 +22,26 @@ public enum AdminDirective: Sendable {
     case run(any AdminSteps)
     /// Like `run`, but a moment later, when a follower has learned of the latest commits.
     case runSoon(any AdminSteps)
-    /// The steps start again with the reports of all nodes.
+    /// Asks all nodes for their status reports. The steps then start again with those.
     case survey(any ResumedSteps)
     /// The steps start again when the coordination tree has accepted or refused this transaction.
     case write([MultiOperation], any ResumedSteps)
-    /// The steps start again with the bucket's answer.
+    /// Sends a request to the S3 bucket at this address. The steps start again with its answer.
     case request(ObjectRequest.Action, at: String, any ResumedSteps)
     case beginScrub
-    /// Remembers these digests of the groups' states for later reports.
+    /// Remembers the digests (hashes) of these groups' states for later status reports.
     case keepDigests([GroupStatus])
     /// Remembers what this readiness probe has found, for later probes.
     case keepReadiness(ReplicaReadiness)
 
     // For the following directives, a component of the node sends the response.
 
-    /// Responds with this node's status report. The monitor records the symptoms in it.
+    /// Responds with this node's status report. The node's monitor also records the signs of
+    /// trouble in it.
     case report
     case issueToken(UserID, DeviceID, TokenEpoch)
+    /// Responds with a view of the whole cluster, such as its problems, which it gathers from all
+    /// nodes.
     case gather(MonitorRequest)
     /// Responds with the page of metrics.
     case scrape
@@ -45,7 +50,9 @@ public enum AdminDirective: Sendable {
     case changeSetting(SettingsStatus.Setting)
     case finishUpgrade(UpgradeOrder)
     case backup(BackupRequest)
+    /// Responds with this node's copy of an attachment part.
     case readFile(of: AttachmentPart)
+    /// Takes a step in rebuilding a replica group that has lost all its replicas.
     case rebuild(RebuildStep)
     case testPush(PushTest)
     case testMail(to: EmailAddress)
@@ -61,6 +68,8 @@ public enum AdminDirective: Sendable {
         .refuse(409, AdminError(code: "not_allowed", message: reason))
     }
 
+    /// Whether the directive writes to the audit log. Only these are carried out if the operator
+    /// has disconnected.
     public var isAudited: Bool {
         if case .audit = self { true } else if case .refuse = self { true } else { false }
     }

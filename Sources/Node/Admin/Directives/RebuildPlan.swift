@@ -6,14 +6,19 @@ import Messages
 import Placement
 import Replication
 
-/// What the first replica of a lost group is made from.
+/// How an operator rebuilds a replica group that has lost all its replicas: what its first new
+/// replica is made from. That is the group's state in a backup, or an empty state. The resulting
+/// first snapshot is called the image.
 public struct RebuildPlan: Sendable {
+    /// A random number that identifies this attempt in all its steps.
     public let rebuild: UInt64
     public let share: GroupShare
-    /// Nil if the group begins empty.
+    /// What the backup's manifest says of the group. Nil if the group begins empty.
     public let saved: SavedGroup?
+    /// The group's history files in the backup.
     public let runs: [Run]
     public let rules: MachineRules
+    /// The node and the id of the new replica, which is the group's only voter.
     public let node: NodeID
     public let replica: ReplicaID
 
@@ -27,7 +32,9 @@ public struct RebuildPlan: Sendable {
 
     public var group: ReplicaGroupID { share.group }
 
-    /// - Parameter state: the backup's, if there is one.
+    /// Returns the work, for a worker thread, that makes the image.
+    ///
+    /// - Parameter state: the group's state in the backup, if there is one.
     public func making(from state: Bytes) -> any MachineRestoration {
         guard GroupNumbers.storesAccounts(group) else {
             return making(from: state, or: MessageMachine(group: group))
@@ -44,8 +51,9 @@ public struct RebuildPlan: Sendable {
             under: rules, voter: (node, replica))
     }
 
-    /// A successor learns its partitions only from its `Descent`. An empty one must inherit
-    /// nothing, so it names the coordination group as its parent, which has no history files.
+    /// The ancestry for an empty group that once came from a split. Such a successor learns its
+    /// partitions only from its `Descent`, which must name a parent. But it must inherit no history
+    /// files. So it names the coordination group, which has none.
     private var newDescent: Descent? {
         guard GroupNumbers.isSuccessor(group) else { return nil }
         let none = GroupShare(GroupNumbers.coordination, partitions: .allPartitions)
@@ -76,7 +84,9 @@ public struct RebuildPlan: Sendable {
 /// One step of an operator who rebuilds a lost group.
 public enum RebuildStep: Sendable {
     case begin(RebuildPlan)
+    /// Asks how far the rebuild with this number has come.
     case poll(UInt64)
+    /// Hands the node bytes from the backup that it has asked for.
     case take(RebuildPiece)
     /// The recovery is recorded in the coordination tree, so the new replica may be installed.
     case install(UInt64, Era)

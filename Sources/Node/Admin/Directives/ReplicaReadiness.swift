@@ -8,7 +8,8 @@ import Base
 /// them dies.
 ///
 /// A follower cannot tell how far it is behind, because heartbeats carry only the index that it has
-/// reached. So a probe asks all nodes for their reports, and relies on those of the leaders.
+/// reached. So for a probe, the node asks all nodes for their status reports (a survey), and relies
+/// on those of the leaders.
 public struct ReplicaReadiness: Sendable {
     /// Whether the node started without any replica. If so, it may be the replacement for a machine
     /// that had another id.

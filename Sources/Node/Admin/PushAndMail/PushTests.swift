@@ -3,11 +3,12 @@ import MembershipWire
 import PushWire
 import Settings
 
-/// A test notification for each of a user's devices.
+/// An operator's test of push notifications: one notification for each of a user's devices.
 public struct PushTest: Sendable {
+    /// The part of the test that concerns one device.
     struct Trial: Sendable {
         let device: PushDevice
-        /// Nil if the node does not send to this token.
+        /// The notification. Nil if this node does not itself send to the device's push service.
         let notice: PushNotice?
         fileprivate(set) var answer: PushAnswer?
     }

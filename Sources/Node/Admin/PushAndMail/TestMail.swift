@@ -4,7 +4,7 @@ import ChatTypes
 import Gateway
 import Settings
 
-/// Sends one mail. `ReportMailTest` responds when the mail server has answered.
+/// Sends an operator's test mail. `ReportMailTest` responds when the mail server has answered.
 struct TestMail: AdminOperation {
     static let route = AdminRoutes.testMail
     let input: MailTestRequest

@@ -5,7 +5,8 @@ import MembershipWire
 import PushWire
 import Settings
 
-/// Finds the user's push tokens. `PushTests` sends the notices, and `ReportPushTest` responds.
+/// Begins an operator's test of push notifications, by finding the user's push tokens. `PushTests`
+/// then sends a notification to each, and `ReportPushTest` responds.
 struct TestPush: AdminOperation {
     static let route = AdminRoutes.testPush
     let input: UserReference
@@ -43,6 +44,7 @@ struct ReportPushTest: AdminSteps {
     let test: PushTest
 
     func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {
+        // Remove the push tokens that their service no longer knows.
         let dead = test.trials.filter { $0.answer?.outcome == .dead }
         let removals = dead.map { trial -> AdminDirective in
             let change = AccountCommand.Change.dropPush(trial.device.device, trial.device.target)
@@ -65,6 +67,8 @@ struct ReportPushTest: AdminSteps {
                 reason: reason)
         }
         if let answer = trial.answer { return row(outcome(answer), answer.reason) }
+        // The node has sent nothing to this device. Say why, and whether a hook, which is a server
+        // of the operator's, gets its notifications instead.
         let cause = PushRoute.causeOfAbsence(
             provider: target.provider, token: target.token, options: target.options,
             under: settings.push)
