@@ -12,12 +12,17 @@ struct ChatNodeArguments {
     var config: String
     var node: NodeID
     var log: ObservationPrinter.Format
-    /// The term of `--recover-coordination`: see `NodePlan.lostCoordinationTerm`.
+    /// The term of `--recover-coordination`. With it, an operator says that the coordination group
+    /// has lost its majority for good, and that its replica on this node has this term.
     var lostCoordinationTerm: Term?
-    /// The number of `--keep-log`: see `NodePlan.keptLog`.
+    /// The number of `--keep-log`. With it, an operator tells the node to use its write-ahead log,
+    /// although the disk seems to have gone back to an older state.
     var keptLog: UInt64?
     var servesEcho = false
+    /// The count of `--connection-threads`.
     var threadsCount: Int?
+    /// For tests: the threads that write to clients get even a single write, which the node's own
+    /// thread would otherwise do itself.
     var handsOverSingleWrites = false
 
     func threads(for share: MachineShare) -> ConnectionThreads.Options {

@@ -80,12 +80,14 @@ enum ChatNodeCommand {
             refuse("\(error)", arguments)
         }
         let configuration = file.configuration
+        // Take the files' versions before reading the certificates, so that a change in between is
+        // noticed later.
         let certificateVersions = configuration.tls?.versions ?? []
         let files = StartFiles(of: configuration)
         guard files.failures.isEmpty else {
             refuse(files.failures.map(\.text).joined(separator: "\n"), arguments)
         }
-        for text in files.warnings { printer.print(ShellObservation.secretDoubted(reason: text)) }
+        for text in files.warnings { printer.print(ShellObservation.secretWarning(reason: text)) }
         guard let node = configuration.node(arguments.node) else {
             let known = configuration.nodes.map(\.id.digits).joined(separator: ", ")
             let what =

@@ -13,6 +13,8 @@ public struct FileInspection: Sendable {
         /// The certificates that the node uses from now on.
         var certificates: Certificates?
         public var certificatesInUse: [CertificateInUse]
+        /// What would keep the node from starting again or from rejoining, as sentences for
+        /// operators.
         public var restartObstacles: [String]
         var observations: [ShellObservation]
     }
@@ -37,7 +39,9 @@ public struct FileInspection: Sendable {
     private var certificateVersions: [FileVersion?]
     /// Why the certificates on the disk are not in use.
     private var refusal: String?
+    /// The further files that the next start would read, such as secrets.
     private var paths: [String] = []
+    /// The versions of all watched files at the last inspection.
     private var versions: [FileVersion?] = []
     private var due = Instant(nanoseconds: 0)
     private var obstacles: [String] = []
@@ -55,7 +59,7 @@ public struct FileInspection: Sendable {
         self.certificateVersions = certificateVersions
     }
 
-    /// Nil if no file has changed, and the last report is recent.
+    /// Inspects the files. Returns nil if no file has changed, and the last report is recent.
     public mutating func look(at now: Instant) -> Report? {
         let found = ([configurationFile] + (running.tls?.paths ?? []) + paths).map(FileVersion.init)
         guard found != versions || due <= now else { return nil }

@@ -4,8 +4,8 @@ import SystemIO
 /// Runs the `FileInspection` of the node's configuration, secrets and certificates on a thread, one
 /// inspection at a time.
 struct FileWatch {
-    /// An inspection that takes longer is itself an obstacle, because a restart would hang on the
-    /// same files.
+    /// An inspection that takes longer is itself reported as an obstacle to a restart, because a
+    /// restart would hang on the same files.
     private static let lookSecondsMaximum = 10
 
     let worker: FileWorker
@@ -27,7 +27,7 @@ struct FileWatch {
         ]
     }
 
-    /// Call it once a second.
+    /// Starts an inspection, unless one is running. Call it once a second.
     mutating func ask(at now: Instant) {
         secondsWaited = isLooking ? secondsWaited + 1 : 0
         if !isLooking { worker.tasks.post(now) }
@@ -43,6 +43,7 @@ struct FileWatch {
 /// The thread that runs the inspections.
 final class FileWorker: ThreadBody {
     let tasks: Mailbox<Instant>
+    /// The initial state of the inspection. The thread goes on with a copy that only it changes.
     private let first: FileInspection
     private let results: Mailbox<ShellMessage>
 

@@ -1,6 +1,6 @@
 public import Base
 
-/// Something in the process has stood still.
+/// The log lines about a thread of the process that is blocked.
 public enum HangObservation: Loggable {
     /// The node's own thread has hung for this long.
     case began(seconds: Int)

@@ -17,6 +17,7 @@ struct ObservationPrinter {
     private let format: Format
     private var repeats = RepeatedLogLines()
     private var lines: [LogLine] = []
+    /// The lines for `takePrinted`, which the node keeps as recent events for operators.
     private var printed: [(time: WallTime, line: LogLine)] = []
     /// The number of dropped lines that has not been reported yet, and when to try that again.
     private var gap: (count: Int, retryAt: Instant)?

@@ -15,6 +15,7 @@ package struct PeerAddresses {
         package let address: SocketAddress
     }
 
+    /// What is known about one host name or IP address, with its port.
     private struct Name {
         var addresses: [SocketAddress]
         /// The place of the address that the next dial takes.
@@ -27,14 +28,15 @@ package struct PeerAddresses {
 
     /// The names that wait for `takeLookUps`.
     private var lookUps: [PeerEndpoint] = []
-    /// The nodes through which this one joins. A node without seeds gets one when a member of its
-    /// cluster calls it.
+    /// The seeds: the addresses through which this node joins its cluster. A node without seeds
+    /// gets one when a member of its cluster calls it.
     private var seeds: [PeerEndpoint]
+    /// The addresses in the configuration file, and those in the cluster's node list.
     private var inFile = SortedMap<NodeID, PeerEndpoint>()
     private var inRoster = SortedMap<NodeID, PeerEndpoint>()
     /// By the text of their endpoints.
     private var names = SortedMap<String, Name>()
-    /// The last dial of each channel, by peer.
+    /// The last dial for each of the two connections (channels) to a peer.
     var lastDials = SortedMap<NodeID, [PeerChannel: Dial]>()
 
     package init(seeds: [PeerEndpoint], nodes: [NodeConfiguration]) {

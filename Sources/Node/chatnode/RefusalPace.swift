@@ -6,6 +6,7 @@ public import Base
 /// and the kernel more than a request. So if there are many, the node keeps them open and closes
 /// them one after the other.
 public struct RefusalPace {
+    /// When there are many refused connections, one is closed in each such interval.
     private static let interval: Duration = .milliseconds(25)
     private static let delayMaximum: Duration = .seconds(30)
 

@@ -8,13 +8,17 @@ import SystemIO
 /// Other nodes take over by themselves, because the heartbeats end. So the watchdog only tells the
 /// operator, and ends a process that should end but cannot.
 final class Watchdog: ThreadBody {
+    /// What the node's thread tells the watchdog.
     enum Sign: Sendable {
-        /// Comes about once a second.
+        /// A sign of life, which comes about once a second.
         case running
         case stopping
     }
 
+    /// After a hang of this length the watchdog logs an error.
     private static let reportSeconds = 5
+    /// After a hang of this length it ends the process, if that was asked to stop or its standard
+    /// error is blocked.
     private static let endSeconds = 15
 
     let signs: Mailbox<Sign>

@@ -4,6 +4,9 @@ public import SystemIO
 
 /// Decides what becomes of the bulk lane's directives when the disk has no space for them.
 ///
+/// The bulk lane is the thread that writes the large files, such as snapshots and history files. A
+/// token is a marker among the directives: the lane reports it when all before it are done.
+///
 /// The writing of a file can be given up, because the component that wrote it is told and begins
 /// again. A removal cannot: the node has already forgotten the file, which may contain deleted
 /// texts. Yet a file system that copies on write can refuse even a removal. So the backlog keeps

@@ -3,8 +3,9 @@ import ClusterNode
 import LogStorage
 import SystemIO
 
-/// Carries out storage directives on two lanes, each in its own order: the write-ahead log does not
-/// wait for snapshots.
+/// Carries out storage directives on two lanes. A lane is a queue that keeps its order. One is for
+/// the write-ahead log. The other, `bulk`, is for snapshots and all other large files, so that the
+/// log does not wait for those.
 ///
 /// While the disk is fast, the node's thread writes and syncs the log itself, at the end of each
 /// iteration of the event loop: passing a batch to a thread and getting its report costs as much as
@@ -15,6 +16,7 @@ struct DiskScheduler: ~Copyable {
     private let bulk: DiskWorker<ShellMessage>
     private let meter: DiskMeter
     private let folder: Folder
+    /// Writes the log when the node's own thread does that (an inline sync).
     private var inlineLane: DiskLane
     private var policy = InlineSyncPolicy()
     /// The directives that the node's thread writes itself at the end of this loop iteration.
@@ -43,6 +45,7 @@ struct DiskScheduler: ~Copyable {
         inlineLane = DiskLane(folder: folder)
     }
 
+    /// How long the log's batches have taken to write and sync.
     var syncs: Histogram { policy.times }
 
     func start() throws(SystemCallFailure) {
@@ -52,7 +55,8 @@ struct DiskScheduler: ~Copyable {
         _ = try WorkerThread.start(name: "measuring", meter)
     }
 
-    /// `diskMeasured` follows. Returns false if the last measurement has not ended.
+    /// Starts to measure the disk's free space. The result arrives as `ShellMessage.diskMeasured`.
+    /// Returns false if the last measurement has not ended.
     mutating func beginMeasurement() -> Bool {
         guard !isMeasuring else { return false }
         isMeasuring = true
@@ -126,6 +130,7 @@ extension StorageDirective {
         if case .create = self { false } else { true }
     }
 
+    /// Whether the directive ends a batch, so that its completion is reported to the node.
     fileprivate var isReported: Bool {
         if case .complete = self { true } else { false }
     }

@@ -2,7 +2,8 @@ import Base
 public import LogStorage
 public import SystemIO
 
-/// What a disk worker reports to its node.
+/// What a disk worker reports to its node. A token is a marker that the node puts among the
+/// directives, to learn when those before it are done.
 public enum DiskReport: Hashable, Sendable {
     /// Everything before the token was carried out.
     case completed(StorageToken)
@@ -21,8 +22,9 @@ public protocol DiskReportCarrying: Sendable {
 /// Carries out storage directives in a data directory, on a thread of its own.
 ///
 /// One worker is one lane: it carries out directives in order. A node has two, so that a snapshot
-/// never delays the log. They never use the same file at the same time: the bulk lane gets segments
-/// that the log lane no longer writes, and creates spare ones for it.
+/// never delays the log: the log lane for the write-ahead log, and the bulk lane for large files.
+/// They never use the same file at the same time: the bulk lane gets segments that the log lane no
+/// longer writes, and creates spare ones for it.
 ///
 /// A failure ends the lane: nothing after it is tried, and a file's failed sync is never retried.
 /// Only a full disk may be survived, see `FullDisk`. A directory's sync that lacked space is then
@@ -30,7 +32,8 @@ public protocol DiskReportCarrying: Sendable {
 public final class DiskWorker<Message: DiskReportCarrying>: ThreadBody {
     /// What a lane does when the disk is full.
     public enum FullDisk: Sendable {
-        /// Stops the lane, as after any other failure. The log uses this, because it has a reserve.
+        /// Stops the lane, as after any other failure. The log uses this, because its segments are
+        /// written in advance and need no new space.
         case fail
         /// Gives up the file that is being written, and reports its token. All other directives are
         /// retried, with the next work and once a second; see `DiskBacklog`.
@@ -191,6 +194,7 @@ public struct DiskLane: ~Copyable {
 
     private mutating func create(_ name: FileName) throws(SystemCallFailure) -> OpenFile {
         let place = try folder.createFolder(for: name.text)
+        // A spare segment of the log may take a reserved inode if the disk has no free one.
         if SegmentNames.isSpare(name) { return try InodeReserve(folder: place).create(name.text) }
         recordChanges(in: [place])
         return try OpenFile(place.path(of: name.text), .replace)

@@ -21,7 +21,7 @@ struct HistoryThreads {
     /// The reader of each unfinished read. `loads` counts these reads for each reader.
     private var assigned = HashTable<WorkID, Int>()
     private var loads = [Int](repeating: 0, count: readersCount)
-    /// The reader that was woken last, and until when it takes further readings.
+    /// The reader that was woken last, and until when further reads go to it.
     private var woken: (reader: Int, until: Instant)?
 
     init(
@@ -71,6 +71,7 @@ private final class HistoryThread: ThreadBody {
     let tasks: Mailbox<(WorkID, HistoryWork)>
     private let results: Mailbox<ShellMessage>
     private let folder: Folder
+    /// The initial value of the worker. The thread goes on with a copy that only it changes.
     private let firstWorker: HistoryWorker
 
     init(
@@ -141,7 +142,8 @@ private final class FolderFiles: ListedRunFiles {
             var pieceBegan: Instant = SystemClock.instant()
             if lastName != file { close() }
             let opened = try lastOrOpened(file)
-            // A range beyond the file must not be allocated.
+            // Cut a large range at the end of the file, so that no memory is allocated for bytes
+            // that do not exist. For a small range that is not worth a system call.
             let end =
                 range.count > 1 << 20
                 ? min(range.upperBound, try opened.byteCount) : range.upperBound
@@ -157,7 +159,7 @@ private final class FolderFiles: ListedRunFiles {
         }
     }
 
-    /// Reports the piece if it was slow, and returns its end.
+    /// Reports it if one piece of a read, up to 1 MiB, was slow. Returns when that piece ended.
     private func timePiece(ofReadOf bytes: Int, from start: Instant) -> Instant {
         let now: Instant = SystemClock.instant()
         if let slow = DiskProgress.ofRead(bytes: bytes, pieceTime: now - start) {

@@ -1,6 +1,7 @@
 public import Base
 
 /// Whether the disk is fast enough for the node's thread to write and sync the log itself.
+/// Such a write is called inline.
 ///
 /// One slow batch gives the log a thread of its own, until enough batches in a row were fast. The
 /// log also gets its thread if most batches take longer than `usualBatchMaximum`, as on network

@@ -1,8 +1,8 @@
 import Settings
 import SystemIO
 
-/// Empty files that keep inodes for the log. Each start needs a new segment, also when another
-/// program has taken all free inodes of the disk.
+/// Empty files that reserve inodes for the write-ahead log. Each start of the node needs a new
+/// segment, also when another program has taken all free inodes of the disk.
 struct InodeReserve {
     static let names = (1...LogStorageSettings.reservedInodes).map { "inode-\($0)" }
 

@@ -5,10 +5,12 @@ public import LogStorage
 public import SystemIO
 
 extension StoredFiles {
-    /// The files in `folder`. It opens only those that have one of the node's own names.
+    /// Lists the data directory at a node's start. It reads the content of the log's segments, the
+    /// snapshots and the file `marks`. Other files get an empty content, and at most their size.
     ///
-    /// - Parameter keptLog: the number of `--keep-log`. The node restores the log that it has set
-    ///   aside under this number, so those files are read too.
+    /// - Parameter keptLog: the number of `--keep-log`. A node sets its log aside under a number if
+    ///   its disk seems to have gone back to an older state. This option restores that log, so its
+    ///   files are read too.
     /// - Throws: if the folder cannot be read, or if a file cannot be read for another reason than
     ///   a fault of the disk.
     public init(in folder: Folder, keptLog: UInt64? = nil) throws(SystemCallFailure) {
@@ -16,10 +18,10 @@ extension StoredFiles {
         let ignored = Set(["lock"] + InodeReserve.names)
         for text in try DataFolder(folder).names() {
             guard !ignored.contains(text), let name = FileName(text) else { continue }
-            let returns = keptLog.map { LeftFiles.contains(name, under: $0) } ?? false
+            let isKept = keptLog.map { LeftFiles.contains(name, under: $0) } ?? false
             if SegmentNames.isSpare(name) {
                 try recordSize(of: name, in: folder)
-            } else if returns || SegmentNames.isLogFile(name) || name == LogMarks.file
+            } else if isKept || SegmentNames.isLogFile(name) || name == LogMarks.file
                 || SnapshotFile.identify(name) != nil
             {
                 try read(name, in: folder)

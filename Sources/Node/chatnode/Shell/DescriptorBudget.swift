@@ -12,14 +12,15 @@ public struct DescriptorBudget: Hashable, Sendable {
     public let limit: Int
     /// For other nodes: two connections to each, some more while they are replaced.
     public let peersMaximum: Int
+    /// For connections to the admin port.
     public let adminsMaximum: Int
-    /// For chat and coordination clients together. Each leaves some for the other.
+    /// For chat clients and ZooKeeper clients together. Neither kind may take all: see `hasRoom`.
     public let clientsMaximum: Int
     /// The most connections to each push provider.
     public let pushConnectionsMaximum: Int
 
-    /// - Parameter mailboxesCount: the mailboxes of the connection threads, whose number depends on
-    ///   the machine.
+    /// - Parameter mailboxesCount: the number of threads that write to clients or compute their
+    ///   handshakes. Each needs a descriptor for its mailbox, the queue of its tasks.
     public init(
         limit: Int, otherNodes: Int, hooks: [HookSettings] = [], providersCount: Int = 0,
         issuersCount: Int = 0, mailServersCount: Int = 0, mailboxesCount: Int = 0,
@@ -27,8 +28,8 @@ public struct DescriptorBudget: Hashable, Sendable {
     ) {
         self.limit = limit
         pushConnectionsMaximum = min(256, max(4, limit / 64))
-        // A connection takes two descriptors while it looks for an address, or tries IPv6 beside
-        // IPv4. The mailbox and libcurl's own wake-up take three.
+        // A connection to a push provider takes two descriptors while it resolves a name, or tries
+        // IPv6 beside IPv4. The worker's mailbox and libcurl's own wake-up take three more.
         let pushing = providersCount * (2 * pushConnectionsMaximum + 3)
         let mailing = mailServersCount * MailWorker.descriptorsMaximum
         let posting = hooks.reduce(mailing) {
@@ -69,6 +70,9 @@ public struct ConnectionCounts {
         hostCounts[source] = count > 0 ? count : nil
     }
 
+    /// Whether another connection may be accepted. One host may take three quarters of the peer
+    /// port or the admin port. Chat clients and ZooKeeper clients each leave an eighth of their
+    /// common share, and at most 256 descriptors, for the other kind.
     public func hasRoom(on port: NodePort, for host: String, in budget: DescriptorBudget) -> Bool {
         let own = counts[port] ?? 0
         switch port {
@@ -83,7 +87,8 @@ public struct ConnectionCounts {
         }
     }
 
-    /// True while half of the clients' descriptors are free.
+    /// Whether a refused connection may be kept open for a while, to slow its client's retries.
+    /// That is so while half of the clients' descriptors are free.
     public func hasRoomForRefused(in budget: DescriptorBudget) -> Bool {
         let clients = counts[.client, default: 0] + counts[.coordination, default: 0]
         return clients + refused < budget.clientsMaximum / 2

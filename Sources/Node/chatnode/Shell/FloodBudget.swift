@@ -6,10 +6,11 @@ public struct FloodBudget {
     /// The budget applies only while at least this many connections wait to be read or are
     /// throttled.
     private static let crowdCount = 128
+    /// The share of the thread's time that all flooding clients together may use.
     private static let percent: Int64 = 3
-    /// How long the budget stays in force after the last read of an ordinary client. Such clients
-    /// wait for a processor as well as for this thread, so the node must leave some processors free
-    /// before their next request comes.
+    /// How long the budget stays in force after the last read of an ordinary client, one that does
+    /// not flood. Such a client's next request must not wait for a processor. So the node has to be
+    /// holding the floods back before that request comes.
     private static let protectionTime: Duration = .seconds(5)
 
     private var budget = TimeBudget(burst: .milliseconds(20))

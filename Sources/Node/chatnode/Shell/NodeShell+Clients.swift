@@ -5,12 +5,18 @@ import Settings
 import SystemIO
 
 /// Divides the time of a turn, which is one iteration of the event loop, between the clients.
+///
+/// Clients for which a turn has no time left wait in a fair queue, `waiting`. A client's `tag` is
+/// its place there, and grows with the time that it uses. A client that has used up its own share
+/// of the time is throttled, or "resting". A client is quiet if its last read was short, and is
+/// flooding if it sends faster than it is read. Under overload, a client that has waited too long
+/// is overdue, and its messages are refused ("shed").
 extension NodeShell {
     /// The time that an iteration spends on reading from all clients together. The read that
     /// exceeds it is the last one.
     private static var turnNanoseconds: Int64 { 2_000_000 }
     /// The reading time while clients wait in the queue. Short iterations keep replication fast for
-    /// the quiet clients. It also applies while `OverloadControl.hasReadTooMuch`.
+    /// the quiet clients. It also applies while the node has read more than it can pass on.
     private static var crowdedTurnNanoseconds: Int64 { 300_000 }
     /// The reading time during an overload. Clients then wait far longer than an iteration anyway,
     /// and each iteration costs as much as a dozen messages.
@@ -28,6 +34,7 @@ extension NodeShell {
     }
 
     func handleClients() {
+        // Operators, and new connections that may be a load balancer's probes, skip the queue.
         if !waiting.isEmpty {
             serveFirst(.admin)
             serveFirst(.new)
@@ -57,7 +64,7 @@ extension NodeShell {
             }
         }
         readyBuffers.giveBack(ready)
-        // One read in any case, so that the queue moves.
+        // Serve at least one waiting client even if the time is up, so that the queue moves.
         repeat {
             guard let id = waiting.next() else { return }
             overload.remove(id)

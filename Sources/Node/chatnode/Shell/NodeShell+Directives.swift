@@ -8,9 +8,11 @@ import PushWire
 import Settings
 import SystemIO
 
-/// Carrying out the node's directives.
+/// Carries out the node's directives. Also reads the process's vitals, which are its figures for
+/// operators, such as its use of memory.
 extension NodeShell {
-    /// Carries out all directives in order. Bytes for one socket are sent together.
+    /// Carries out all directives in order. Bytes for one socket are sent together: a connection
+    /// is only marked as dirty at first, and is written to after each batch of directives.
     func perform() {
         while !directives.isEmpty || !dirty.isEmpty || !dirtyPeers.isEmpty {
             let batch = directiveBuffers.take(&directives)
@@ -66,6 +68,8 @@ extension NodeShell {
                 mailWorker.tasks.post((work, mail))
             }
         case .observe(let observation): printer.print(observation)
+        // The exit statuses are those of sysexits.h: 70 for an internal failure, and 78 for a
+        // configuration that cannot work.
         case .halt(let reason):
             printer.print(ShellObservation.halted(reason: reason))
             exit(70)

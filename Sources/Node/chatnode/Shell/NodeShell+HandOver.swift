@@ -1,7 +1,8 @@
 import Base
 import SystemIO
 
-/// Handing connections to the `ConnectionThreads`, and taking them back.
+/// Lends clients' connections to other threads, the `ConnectionThreads`, which write to them or
+/// compute their TLS handshakes. Until a connection comes back, new bytes for it are held.
 extension NodeShell {
     /// Writes to these clients. A few are written at once, since a hand-over would take longer.
     func flush(clients: [ShellConnection]) {
@@ -25,6 +26,7 @@ extension NodeShell {
         }
     }
 
+    /// Takes connections back from the other threads, and continues with what has waited for them.
     func takeBack(_ outcomes: [ConnectionWorker.Outcome]) {
         for outcome in outcomes {
             threads.finished(outcome)

@@ -4,7 +4,8 @@ import Configuration
 import Monitoring
 import SystemIO
 
-/// Gives the node's monitor the facts that only the shell can measure.
+/// Gives the node's monitor the figures that only the shell can measure, such as the process's
+/// memory and CPU time. The code calls them vitals.
 extension NodeShell {
     func beginMonitoring() {
         node.beginMonitoring(

@@ -13,10 +13,13 @@ extension NodeShell {
     func accept(from listener: Listener) {
         if listener.port == .client, threads.isBackedUp { return pauseAccepting(on: .client) }
         // Accept only a few at a time, so that many new connections do not hold up the event loop.
+        // Accept even fewer while clients wait to be read.
         for _ in 0..<(waiting.isEmpty ? 64 : 8) {
             do throws(SystemCallFailure) {
                 guard let socket = try listener.socket.accept() else { return }
                 let host = socket.peerAddress?.host ?? "?"
+                // Accepted connections get odd ids. The node chooses even ones for those that it
+                // dials.
                 lastAccepted += 2
                 let connection = ShellConnection(
                     id: ConnectionID(lastAccepted), port: listener.port, socket: socket,
@@ -34,6 +37,8 @@ extension NodeShell {
         }
     }
 
+    /// Turns a connection away for lack of descriptors. If there are many such, it stays open for a
+    /// while, so that its client cannot come back at once.
     private func refuse(_ connection: ShellConnection) throws(SystemCallFailure) {
         printer.print(ShellObservation.connectionRefused(connection.port, limit: descriptors.limit))
         guard let end = delayOfRefusal() else { return }
@@ -45,6 +50,7 @@ extension NodeShell {
     }
 
     private func admit(_ connection: ShellConnection, from host: String) throws(SystemCallFailure) {
+        // With certificates, the first byte tells whether the other side speaks TLS.
         connection.awaitsFirstByte = certificates != nil
         connection.host = host
         try open(connection)

@@ -5,7 +5,7 @@ import Monitoring
 import Settings
 import SystemIO
 
-/// Files that change while the node runs.
+/// Applies changes of the certificates and of the configuration file while the node runs.
 extension NodeShell {
     func filesInspected(_ report: FileInspection.Report?) {
         fileWatch.answered(report)
@@ -16,8 +16,9 @@ extension NodeShell {
         for observation in report.observations { printer.print(observation) }
     }
 
-    /// After SIGHUP. Clients' limits (`gateway`) count at once, and so do the addresses at which
-    /// other nodes are dialled, and the bucket's key. Everything else counts at the next start.
+    /// Reads the configuration again after SIGHUP. The limits for clients (`gateway`), the
+    /// addresses of other nodes and the bucket's access key take effect at once. Everything else
+    /// takes effect at the next start.
     func readConfigurationAgain() {
         bucketWorker?.tasks.post(.readKeyAgain)
         let file: NodeFile

@@ -3,7 +3,11 @@ import ClusterNode
 import Configuration
 import SystemIO
 
-/// Open sockets: reading, writing, closing.
+/// Reads, writes and closes open sockets.
+///
+/// A connection is dirty if it has new bytes to write. Its backlog is the bytes that its socket has
+/// not taken yet. It is handed over while another thread uses its socket. A closed connection first
+/// drains, that is, sends its last bytes, and then lingers until the other side closes too.
 extension NodeShell {
     // MARK: Reading
 
@@ -12,7 +16,8 @@ extension NodeShell {
     /// budget for clients.
     private static var handshakeReadBytes: Int { 4 << 10 }
 
-    /// Serves a peer at once. A client is listed for `handleClients`.
+    /// Handles the poll's report on a socket. A peer is read at once. A client is only added to the
+    /// list that `handleClients` reads later in this iteration.
     func handle(_ item: EventPoll.Ready, of connection: ShellConnection) {
         guard connection.port == .peer else {
             if item.isWritable, connection.queuedBytes > 0 { markDirty(connection) }
@@ -39,7 +44,7 @@ extension NodeShell {
         }
     }
 
-    /// Returns how many bytes have come.
+    /// Reads once from the socket, and returns how many bytes have come.
     func read(_ connection: ShellConnection, bytesMaximum: Int = .max) -> Int {
         let transport = connection.transport
         let isNew = connection.awaitsFirstByte || transport.isInHandshake
@@ -190,7 +195,8 @@ extension NodeShell {
         updateInterest(of: connection)
     }
 
-    /// Call it after each change of what a connection waits for.
+    /// Tells the poll which events a connection waits for, and lists a client that has input to
+    /// read. Call it after each change of the connection's state.
     func updateInterest(of connection: ShellConnection) {
         guard connection.phase != .closed else { return }
         if connection.needsListing {
@@ -230,7 +236,7 @@ extension NodeShell {
         return refusals.next(at: SystemClock.instant())
     }
 
-    /// Keeps a refused connection open until `end`: see `RefusalPace`.
+    /// Keeps a refused connection open until `end`, so that its client cannot come back at once.
     ///
     /// - Precondition: the connection is in the poll, and does not count for its port.
     func hold(_ connection: ShellConnection, until end: Instant) {
@@ -251,6 +257,7 @@ extension NodeShell {
             connection.phase = .lingering
         }
         guard hasProgress || !closing.contains(connection.id) else { return }
+        // Drop the connection after 2 s of lingering, or after 30 s of draining without progress.
         let end = SystemClock.instant() + .seconds(isSent ? 2 : 30)
         closing.set(connection.id, atNanoseconds: end.nanoseconds)
     }

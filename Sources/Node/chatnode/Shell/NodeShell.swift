@@ -21,8 +21,9 @@ struct ShellSettings: Sendable {
     var log: ObservationPrinter.Format
     var descriptors: DescriptorBudget
     var threads: ConnectionThreads.Options
+    /// This node's share of a machine that may run several nodes.
     var share: MachineShare
-    /// Nil unless a hook needs it.
+    /// Nil unless a hook, an HTTP endpoint of the operator's, has an `https` address.
     var tls: OpenSSL?
     /// Nil unless a hook checks messages.
     var curl: Curl?
@@ -30,6 +31,7 @@ struct ShellSettings: Sendable {
     var push: [PushCredentials] = []
     var mail: MailServer?
     var proxy: HTTPProxy?
+    /// The identity providers whose users may log in.
     var issuers: [IssuerKeySource] = []
 }
 
@@ -60,10 +62,12 @@ final class NodeShell {
     let tickets: TLSTicketKeys
     var fileWatch: FileWatch
     let signals: ProcessSignals
+    /// The queue through which all worker threads report to this one.
     let messages: Mailbox<ShellMessage>
     var disk: DiskScheduler
     var threads: ConnectionThreads
     var hashing: HashingWorkers
+    /// The thread that encodes, restores and frees snapshots.
     let encoding: ComputeWorker
     /// The thread for splits. Clients wait during a split, so it has its own thread at normal
     /// priority.
@@ -84,6 +88,7 @@ final class NodeShell {
     /// By the names of their issuers.
     var issuers = SortedMap<String, IssuerWorker>()
     private let lock: LockFile
+    /// How much later than its deadline a timer may fire.
     private let timerSlack: Duration
 
     var connections = HashTable<ConnectionID, ShellConnection>()
@@ -95,12 +100,14 @@ final class NodeShell {
     /// more. Otherwise a quick worker would leave the last reference, and so the work, to this
     /// thread.
     var releases: [ComputeWorker.Task] = []
+    /// The clients and the peers that have new bytes to write.
     var dirty: [ShellConnection] = []
     var dirtyPeers: [ShellConnection] = []
     /// The clients that the next iteration writes to, because this one had too many.
     var postponed: [ShellConnection] = []
     var dirtyBuffers = DoubleBuffer<ShellConnection>()
-    /// The connections whose backlog the node learns in the next iteration.
+    /// The connections whose backlog, the bytes that the socket has not taken, has changed. The
+    /// node learns of it in the next iteration.
     var backlogs: [ShellConnection] = []
     /// When connections that the node closed are dropped.
     var closing = DeadlineQueue<ConnectionID>()
@@ -112,11 +119,17 @@ final class NodeShell {
     /// Until this time the current iteration may read a peer more than once. Nil until it first
     /// needs to.
     var peersReadEnd: Instant?
+    /// The clients with input for which the iterations have had no time yet.
     var waiting = FairQueue()
     var overload = OverloadControl()
+    /// The common time budget of clients that send faster than they are read.
     var floodBudget = FloodBudget()
+    /// Delays the closing of refused connections, to slow their retries.
     var refusals = RefusalPace()
+    /// Makes a busy node pause briefly between iterations, so that input gathers.
     private var pace = TurnPace()
+    /// The id of the last accepted connection. These ids are odd, and those of dialled connections
+    /// are even.
     var lastAccepted: UInt64 = 1
     /// Until then some listeners pause, for want of descriptors or of time for handshakes.
     var acceptsAgainAt: Instant?
@@ -126,6 +139,7 @@ final class NodeShell {
     private var received = ContiguousArray<ShellMessage>()
     private var nextMeasurement = Instant(nanoseconds: 0)
     var nextVitalsReading = Instant(nanoseconds: 0)
+    /// The process's figures for operators, such as its memory and CPU time.
     var vitals = NodeVitals()
     /// The second, by the monotonic clock, in which the last sample was taken.
     var sampledSecond = Int64.min
@@ -292,6 +306,7 @@ final class NodeShell {
         return false
     }
 
+    /// Adds the listeners to the poll, and starts all threads.
     private func openEverything() throws(SystemCallFailure) {
         vitals.pid = getpid()
         vitals.startedAt = SystemClock.instant()
@@ -336,6 +351,7 @@ final class NodeShell {
 
     private var hasClientsToRead: Bool { !readyClients.isEmpty || !waiting.isEmpty }
 
+    /// How long the poll may wait; nil for no limit.
     private var waitingTime: Duration? {
         guard backlogs.isEmpty, postponed.isEmpty, !hasClientsToRead, disk.reports.isEmpty else {
             return .zero

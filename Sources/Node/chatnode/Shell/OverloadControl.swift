@@ -2,7 +2,7 @@ public import Base
 
 /// Decides whether the node is overloaded, by how long clients wait until it reads their sockets.
 /// It also decides which clients are overdue, that is, have waited so long that their messages are
-/// refused. It holds the same clients as the `FairQueue`.
+/// refused. It tracks the same clients as the `FairQueue`, in which they wait to be read.
 ///
 /// The node is behind while many ordinary clients wait, and one of them has waited long. Time spent
 /// behind adds to the pressure, and all other time subtracts from it. At a pressure of 0.5 s the

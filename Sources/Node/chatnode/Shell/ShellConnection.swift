@@ -4,7 +4,7 @@ import SystemIO
 
 /// One connection, as the node's thread sees it. Only its `transport` ever goes to another thread.
 ///
-/// A class, because it owns a descriptor and several lists refer to it: see the module's page.
+/// A class, because it owns a descriptor and several lists refer to it.
 final class ShellConnection: Pollable {
     enum Phase {
         /// Dialed, but not accepted yet.
@@ -14,15 +14,17 @@ final class ShellConnection: Pollable {
         case draining
         /// All is sent. A close now could reset the connection before the other side has read it.
         case lingering
-        /// Turned away without an answer. It is not read, and waits for the `RefusalPace`.
+        /// Turned away without an answer. It is not read, and stays open for a while
+        /// (`RefusalPace`), so that its client cannot come back at once.
         case refused
         case closed
     }
 
     /// The node stops reading from a client that has left more bytes of answers unread.
     private static let unreadBytesMaximum = 1 << 20
-    /// Fewer held bytes do not count as a backlog while another thread has the transport. A report
-    /// costs the node two events, and would slow a client whose socket takes everything.
+    /// The node is told a connection's backlog, the bytes that wait to be written, to notice slow
+    /// clients. Bytes in `held` count towards it only from this size on. A report costs the node
+    /// two events, and would slow a client whose socket takes everything.
     private static let heldBytesUnreported = 64 << 10
 
     let id: ConnectionID
@@ -34,15 +36,17 @@ final class ShellConnection: Pollable {
     var phase: Phase
     /// What the poll waits for.
     var interest: EventPoll.Interest = []
-    /// Where this node dials, until the connection stands.
+    /// The address that this node is dialing, until the connection is established.
     var dial: PeerAddresses.Dial?
 
+    /// The socket with its TLS session and its queue of unsent bytes.
     private let ownTransport: Transport
     /// A `ConnectionWorker` has the transport.
     private(set) var isHandedOver = false
     /// The first byte will tell whether the other side speaks TLS.
     var awaitsFirstByte = false
-    /// What is sent while the transport is handed over, or before the first byte.
+    /// Bytes for this connection that must wait, because the transport is handed over or it is not
+    /// known yet whether to encrypt them.
     private var held: [Bytes] = []
     private var heldBytes = 0
     /// Something was appended since the last flush.
@@ -53,22 +57,26 @@ final class ShellConnection: Pollable {
     var reportedBacklog = 0
 
     var input = UnreadInput()
-    /// Whether it is among the shell's `readyClients`.
+    /// Whether it is in the shell's list of clients to read in this iteration, `readyClients`.
     var isListed = false
+    /// Whether any bytes have come from the other side, and whether the node has sent any.
     var wasRead = false
     var wasAnswered = false
     /// Whether the other side has closed its sending direction.
     var isHalfClosed = false
     /// The node asked not to read from it for now.
     var isPaused = false
+    /// Limits the share of the node's thread that reading this connection may take.
     var budget = TimeBudget()
     /// Whether the connection is throttled, because its time budget is used up.
     var isResting = false
-    /// Whether it is in the `FairQueue`, and its tag there.
+    /// Whether it waits in the `FairQueue` to be read.
     var isQueued = false
+    /// Its virtual time in that queue. The connection with the lowest tag is read first.
     var tag = Int64.min
     var reads = ReadPattern()
-    /// True during a read whose messages the node must refuse.
+    /// True during a read whose messages the node must refuse, because they have waited too long on
+    /// an overloaded node.
     var isOverdue = false
 
     init(id: ConnectionID, port: NodePort, socket: consuming StreamSocket, phase: Phase) {
@@ -86,13 +94,15 @@ final class ShellConnection: Pollable {
 
     var speaksHTTP: Bool { port == .client || port == .admin }
 
-    /// Whether closing it now refuses a new client or an unauthenticated peer.
+    /// Whether closing it now would be a refusal: it is a peer that the node has never answered, or
+    /// a ZooKeeper client that was neither read nor answered.
     var isUnwelcome: Bool {
         host != nil && !wasAnswered && (port == .peer || port == .coordination && !wasRead)
     }
 
     // MARK: Reading
 
+    /// Whether the socket should be read now.
     var wantsBytes: Bool {
         guard phase != .refused, !isHalfClosed, !isResting else { return false }
         return phase != .open

@@ -8,7 +8,8 @@ public enum ShellFailure: Error, CustomStringConvertible {
     case dataDirectory(SystemCallFailure)
     /// Another process holds the lock of the data directory.
     case dataDirectoryInUse(Folder)
-    /// Nothing can listen where the configuration says. `setting` names the port there.
+    /// The node cannot listen at a configured address. `setting` is the name of that port's
+    /// setting.
     case listener(setting: String, SystemCallFailure)
     case system(SystemCallFailure)
     case node(NodeStartFailure, in: Folder)

@@ -16,8 +16,8 @@ public enum ShellObservation: Loggable, Sendable {
     case acceptFailed(SystemCallFailure)
     /// The process cannot read how much of the machine's resources it uses.
     case usageUnreadable(SystemCallFailure)
-    /// The configuration file was read again. `changed` counts at once, `postponed` at the next
-    /// start.
+    /// The configuration file was read again. The settings in `changed` take effect at once, and
+    /// those in `postponed` at the next start.
     case reloaded(path: String, changed: [SettingKey], postponed: [SettingKey])
     case reloadFailed(reason: String)
     /// The reloaded configuration has another section `tls`, which applies only at the next start.
@@ -29,7 +29,7 @@ public enum ShellObservation: Loggable, Sendable {
     case restartEndangered(reason: String)
     /// At its start, the node has found a probable mistake in its secret files, such as a blank
     /// around a password, or a token key that it must ignore. It starts anyway.
-    case secretDoubted(reason: String)
+    case secretWarning(reason: String)
     /// The host name of a peer could not be resolved.
     case nameUnknown(NodeID, reason: String)
     /// The host name of a seed, an address at which a node first contacts the cluster, could not be
@@ -109,7 +109,7 @@ public enum ShellObservation: Loggable, Sendable {
         case .restartEndangered(let reason):
             .error(
                 "node.found_restart_obstacle", "a restart would fail: \(reason)", .reason(reason))
-        case .secretDoubted(let reason): .warn("node.doubted_secret", "\(reason)", .reason(reason))
+        case .secretWarning(let reason): .warn("node.doubted_secret", "\(reason)", .reason(reason))
         case .seedUnknown(let reason):
             .warn(
                 "node.failed_seed_lookup", "cannot find the address of a seed: \(reason)",

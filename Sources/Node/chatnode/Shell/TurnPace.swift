@@ -8,6 +8,7 @@ public import Base
 /// most of its reads are from different connections. It does not decide by how busy it is, because
 /// pausing lowers that figure, and would turn itself off.
 public struct TurnPace {
+    /// While the node pauses, this is the time from one poll to the next.
     public static let interval: Duration = .milliseconds(2)
     /// The reads of one window decide whether the node pauses during the next one.
     public static let window: Duration = .milliseconds(100)
@@ -28,7 +29,7 @@ public struct TurnPace {
     public init() {}
 
     public mutating func recordRead(from connection: ConnectionID) {
-        // Ids of accepted connections are odd.
+        // Ids of accepted connections are odd, so halve them to use every bit.
         let number = connection.rawValue / 2
         let (word, bit) = (Int(number / 64 % UInt64(seen.count)), UInt64(1) << (number % 64))
         if seen[word] & bit == 0 { connectionsCount += 1 }

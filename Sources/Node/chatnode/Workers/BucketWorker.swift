@@ -11,11 +11,12 @@ import SystemIO
 final class BucketWorker: ThreadBody {
     enum Task: Sendable {
         case perform(WorkID, ObjectRequest)
+        /// Reads the secret file with the bucket's access key again before the next request.
         case readKeyAgain
     }
 
-    /// A connection takes two descriptors while it looks for an address. The mailbox and libcurl's
-    /// own wake-up take three.
+    /// The file descriptors that this worker may need. A connection takes two while it resolves a
+    /// name. The worker's mailbox and libcurl's own wake-up take three more.
     static let descriptorsMaximum = 2 * BucketClient.connectionsMaximum + 3
 
     let tasks: Mailbox<Task>
@@ -57,6 +58,7 @@ final class BucketWorker: ThreadBody {
     private struct State {
         let worker: BucketWorker
         var running: [HTTPTransfer.ID: (work: WorkID, call: ObjectCall)] = [:]
+        /// False if the secret file must be read again before the next request.
         var isKeyCurrent = false
         var client: BucketClient?
         /// The content of the secret that `client` uses; nil if it uses the environment.

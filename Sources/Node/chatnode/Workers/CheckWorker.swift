@@ -5,18 +5,19 @@ import Hooks
 import Settings
 import SystemIO
 
-/// The thread that calls the hook which checks messages before they are published, with hundreds of
-/// requests at a time.
+/// The thread for the app's check: it shows messages to the app's server (a hook) before they are
+/// published, with hundreds of requests at a time.
 ///
 /// A sender waits for each answer. So unlike `HookWorker` it keeps its connections open, and starts
 /// no thread for a request.
 final class CheckWorker: ThreadBody {
-    /// A connection takes two descriptors while it looks for an address. The mailbox and libcurl's
-    /// own wake-up take three.
+    /// The file descriptors that this worker may need. A connection takes two while it resolves a
+    /// name. The worker's mailbox and libcurl's own wake-up take three more.
     static let descriptorsMaximum = 2 * CheckSettings.runningMaximum + 3
 
     let tasks: Mailbox<(WorkID, HookPost)>
     private let timeout: Duration
+    /// The secret that signs the requests.
     private let key: Bytes
     /// The second key, while `key` is being replaced.
     private let nextKey: Bytes?

@@ -3,14 +3,16 @@ import ClusterNode
 import Configuration
 import SystemIO
 
-/// The thread that exchanges authorization codes at one provider's token endpoint.
+/// The thread that exchanges the authorization codes of OpenID Connect log-ins for ID tokens, at
+/// the token endpoint of one identity provider (an issuer).
 final class CodeWorker: ThreadBody {
     private static let timeout: Duration = .seconds(8)
     private static let connectionsMaximum = 4
     /// The most exchanges at a time, including those that wait for a connection. Further ones are
     /// refused at once.
     private static let exchangesMaximum = 64
-    /// The mailbox, libcurl's wake-up, and two for each connection while it looks for an address.
+    /// The file descriptors that this worker may need. A connection takes two while it resolves a
+    /// name. The worker's mailbox and libcurl's own wake-up take three more.
     static let descriptorsMaximum = 3 + 2 * connectionsMaximum
 
     let tasks: Mailbox<(WorkID, CodeExchange)>

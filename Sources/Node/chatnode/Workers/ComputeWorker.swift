@@ -43,12 +43,14 @@ final class ComputeWorker: ThreadBody {
         switch request {
         case .hash(let password): return .hashed(Bytes(try hasher.hash(password)))
         case .verify(let password, let hash):
+            // For an unknown account there is no hash. Check against a decoy, which takes as long.
             let isRight = try PasswordHasher.verify(
                 password, against: hash?.text ?? hasher.decoyHash)
             return .verified(isRight && hash != nil)
         case .encode(let snapshot): return .encoded(snapshot.encode())
         case .restore(let restoration), .makeSuccessor(let restoration), .diagnose(let restoration):
             return .restored(restoration.restore())
+        // The request holds the last reference to a large value, so ending the task frees it.
         case .release: return .released
         case .history, .post, .push, .mail, .check, .checkMessage, .bucket:
             unreachable("this work has its own workers")

@@ -6,6 +6,7 @@ import SystemIO
 /// threads of their own, and no write waits behind them.
 struct ConnectionThreads {
     struct Options: Sendable {
+        /// The valid values of `count`.
         static let counts = 1...64
 
         /// The number of threads that write, and also of those for handshakes.
@@ -18,7 +19,7 @@ struct ConnectionThreads {
             count = min(max(1, share.processorsCount / 4), Self.counts.upperBound)
         }
 
-        /// Each thread has a mailbox.
+        /// The file descriptors of all these threads: each needs one for its mailbox of tasks.
         var descriptorsCount: Int { 2 * count }
     }
 

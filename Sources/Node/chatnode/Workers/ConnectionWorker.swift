@@ -2,7 +2,8 @@ import Base
 import SystemIO
 
 /// A thread that writes to clients' sockets, or computes their TLS handshakes. It owns a
-/// connection's transport for one task, and then gives it back to the node's thread.
+/// connection's transport, which is its socket and TLS session, for one task, and then gives it
+/// back to the node's thread.
 final class ConnectionWorker: ThreadBody {
     /// Continue the handshake with `received`, if that is given, and write what waits.
     struct Task: Sendable {
@@ -16,7 +17,7 @@ final class ConnectionWorker: ThreadBody {
     struct Outcome: Sendable {
         let connection: ConnectionID
         let wasHandshake: Bool
-        /// What the client sent behind its handshake.
+        /// The decrypted bytes that the client sent right after its handshake.
         var plain: Bytes?
         var failure: (any Error)?
     }

@@ -7,11 +7,13 @@ public import Base
 /// The queue's own clock follows WF²Q+ (Bennett and Zhang, 1997), so it moves even if new clients
 /// keep coming.
 public struct FairQueue {
-    /// How much unused time a quiet client may save up, so that it comes before all busy ones.
+    /// How much unused time a quiet client may save up, so that it comes before all busy ones. A
+    /// client is quiet if its last read was short.
     private static let creditNanoseconds: Int64 = 5_000_000
 
+    /// The clients, ordered by their tags in place of deadlines.
     private var waiting = DeadlineQueue<ConnectionID>()
-    /// The tag of a client that has used exactly its share.
+    /// The queue's own clock: the tag of a client that has used exactly its share.
     private var present: Int64 = 0
 
     public init() {}

@@ -4,8 +4,8 @@ public import Hooks
 public import Settings
 public import SystemIO
 
-/// One request to a hook, on a connection of its own. The final status alone decides. Redirects
-/// are not followed.
+/// One request that posts events to a hook, an HTTP endpoint of the operator's, on a connection of
+/// its own. Only the final status decides whether it has succeeded. Redirects are not followed.
 public struct HookCall: Sendable {
     /// After the status, the call reads the rest of the answer within these bounds. A server that
     /// is still writing would otherwise see a reset, and log an error.
@@ -18,7 +18,7 @@ public struct HookCall: Sendable {
     /// The time limit for the whole request.
     ///
     /// Source: Standard Webhooks, "Request timeouts" — 15 to 30 s. A request that hangs holds up
-    /// its chats, so this is the lower end.
+    /// the later events of its chats, so this is the lower end.
     public var timeout: Duration = .seconds(15)
 
     public init(to address: HookAddress, trusting trust: TLSTrust?, proxy: HTTPProxy?) {
@@ -103,7 +103,7 @@ public struct HookCall: Sendable {
             count += bytes.count
             guard head.status != nil else { continue }
             connection.deadline = min(connection.deadline, SystemClock.instant() + restTimeout)
-            // The strict decoder only finds the end. If it throws, the status stands.
+            // `whole` only finds the end of the answer. If it throws, the status still counts.
             if head.isComplete, try count > answerBytesMaximum || whole.next() != nil { return }
         }
         try head.finish()

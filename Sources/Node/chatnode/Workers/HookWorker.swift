@@ -4,19 +4,21 @@ import Hooks
 import Settings
 import SystemIO
 
-/// The thread that starts the requests to one hook, so that a hook that hangs delays no other.
+/// The thread that starts the requests to one hook, an HTTP endpoint of the operator's. Each hook
+/// has its own, so that a hook that hangs delays no other.
 ///
 /// Each request gets a thread that ends with it. So a request that hangs delays no other, and an
 /// idle hook has one thread. A thread costs less than the request's connection.
 final class HookWorker: ThreadBody {
     private static let requestsMaximum = 8
-    /// The descriptors of two mailboxes, and for each request a socket, or two while it looks for
-    /// an address.
+    /// The descriptors of two mailboxes, and for each request a socket, or two while it resolves
+    /// a name.
     static let descriptorsMaximum = 2 + 2 * requestsMaximum
 
     let tasks: Mailbox<(WorkID, HookPost)>
     /// One message for each request that has ended.
     private let endings: Mailbox<WorkID>
+    /// The secret that signs the requests.
     private let key: Bytes
     /// The second key, while `key` is being replaced.
     private let nextKey: Bytes?

@@ -3,7 +3,8 @@ public import ClientOperations
 public import ClusterNode
 public import SystemIO
 
-/// The known keys of one issuer. It checks signatures, and decides when to read the keys again.
+/// The known public keys of one issuer, that is, an identity provider. It checks the signatures of
+/// its tokens, and decides when to read the keys again.
 ///
 /// - A check with a known key never waits, and a failed reading keeps the known keys.
 /// - Any other check waits until the keys are read again (a reading), so a new key works at its

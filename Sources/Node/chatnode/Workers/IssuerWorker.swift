@@ -4,12 +4,12 @@ import ClusterNode
 import Configuration
 import SystemIO
 
-/// The thread that reads one issuer's keys and checks its signatures. It goes on checking while a
-/// provider hangs.
+/// The thread that reads the public keys of one issuer, that is, an identity provider, and checks
+/// the signatures of its tokens. It goes on checking while a request for the keys hangs.
 final class IssuerWorker: ThreadBody {
     private static let timeout: Duration = .seconds(4)
-    /// The descriptors of the mailbox, libcurl's wake-up, one connection while it looks for an
-    /// address, and the `CodeWorker`.
+    /// The descriptors of the mailbox, libcurl's wake-up, one connection while it resolves a
+    /// name, and the `CodeWorker`.
     static let descriptorsMaximum = 6 + CodeWorker.descriptorsMaximum
 
     /// Exchanges authorization codes on a thread of its own, so that no exchange delays a

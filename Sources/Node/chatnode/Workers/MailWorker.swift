@@ -5,8 +5,9 @@ import SystemIO
 /// The thread that starts a thread for each mail, so that a mail server that hangs costs only its
 /// mails. The node bounds their number, and does not wait for them when it stops.
 final class MailWorker: ThreadBody {
-    /// The descriptors of the mailbox, and for each mail and an operator's test: two sockets,
-    /// libcurl's wake-ups for the transfer and for its look-up, and the file of the authorities.
+    /// The file descriptors that this worker may need: one for its mailbox of tasks, and seven for
+    /// each running mail and for an operator's test mail. The seven are two sockets, libcurl's
+    /// wake-ups for the transfer and for its name look-up, and the file of certificate authorities.
     static let descriptorsMaximum = 1 + 7 * (Mail.runningMaximum + 1)
 
     let tasks: Mailbox<(WorkID, Mail)>

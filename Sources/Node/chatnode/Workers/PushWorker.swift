@@ -25,7 +25,7 @@ final class PushWorker: ThreadBody {
     func run() {
         var batch = ContiguousArray<(WorkID, PushNotice)>()
         while true {
-            // A node that has nothing to send opens nothing.
+            // Wait for the first notification before setting libcurl up.
             tasks.receive(into: &batch)
             do throws(CurlFailure) {
                 var shell = try PushShell<WorkID>(

@@ -4,7 +4,8 @@ public import ClientOperations
 public import Settings
 public import SystemIO
 
-/// Writes the requests to a provider's token endpoint, and reads its answers (RFC 6749 §4.1.3).
+/// Writes the requests that exchange an authorization code for an ID token at an OpenID Connect
+/// provider, and reads the answers (RFC 6749 §4.1.3).
 public struct TokenEndpoint: Sendable {
     static let wrongCode = "invalid_grant"
     /// The error codes of RFC 6749 §5.2. Any other text from a provider may quote the code or the

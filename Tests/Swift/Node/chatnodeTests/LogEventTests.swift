@@ -172,7 +172,7 @@ struct LogEventTests {
         .usageUnreadable(SystemCallFailure("open", code: 24)), .halted(reason: "x"), .stopped,
         .restarting, .reloaded(path: "x", changed: [], postponed: []), .reloadFailed(reason: "x"),
         .tlsPostponed, .certificatesReloaded, .certificatesUnusable(reason: "x"),
-        .restartEndangered(reason: "x"), .secretDoubted(reason: "x"),
+        .restartEndangered(reason: "x"), .secretWarning(reason: "x"),
         .nameUnknown(peer, reason: "x"), .seedUnknown(reason: "x"), .hashingFailed(reason: "x"),
         .keysUnread(issuer: "work", reason: "x"), .codeUnexchanged(issuer: "work", reason: "x"),
         .tlsFailed(.peer, address: "a", reason: "x"), .tlsFailed(.admin, address: "a", reason: "x"),
