@@ -3,8 +3,6 @@ import Base
 import ClusterRequests
 import MembershipWire
 
-// Lists an account's current log-ins. `ChangeUser` ends them.
-
 /// Lists an account's current log-ins for an operator. `ChangeUser` ends them.
 struct ListLogIns: AdminOperation {
     static let route = AdminRoutes.userLogIns
