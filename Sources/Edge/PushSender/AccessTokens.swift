@@ -3,6 +3,7 @@ import PushWire
 
 /// The access token for FCM, and when to fetch the next one.
 struct AccessTokens {
+    /// The token as the value of an `Authorization` header, and when to stop using it.
     private var current: (authorization: String, expiresAt: Instant)?
     private var renewsAt = Instant(nanoseconds: 0)
     /// When the running fetch of a token began; nil if none runs.
@@ -35,6 +36,7 @@ struct AccessTokens {
         renewsAt = now + .seconds(60)
     }
 
+    /// Forgets the token after FCM has refused it, unless a newer token has replaced it already.
     mutating func drop(_ authorization: String) {
         if current?.authorization == authorization { current = nil }
     }

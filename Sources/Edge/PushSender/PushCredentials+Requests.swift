@@ -3,15 +3,17 @@ import PushWire
 import Settings
 import SystemIO
 
-/// Why a notice cannot be sent at all. It has the answer that the notice gets instead.
+/// Why no request can be made for a push notification. `answer` is reported in place of a push
+/// service's answer.
 struct PushRefusal: Error {
     let answer: PushAnswer
 
     init(rejecting reason: String) { answer = PushAnswer(.rejected, reason: reason) }
 
+    /// For a push token that is malformed.
     init(ofToken reason: String) { answer = PushAnswer(.tokenRefused, reason: reason) }
 
-    /// For a failure of the library that no token can cause.
+    /// For a failure of libcrypto that no push token can cause.
     init(_ failure: CryptographyFailure) {
         answer = PushAnswer(.serviceFailed(retryAfter: .zero), reason: "\(failure)")
     }

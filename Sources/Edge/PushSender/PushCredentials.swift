@@ -3,7 +3,8 @@ import PushWire
 public import Settings
 import SystemIO
 
-/// What a node needs to send to one push service: its settings, its key and the libraries.
+/// What a node needs to send to one push service: its settings, its key, and the libraries
+/// libcrypto and libcurl.
 public struct PushCredentials: Sendable {
     /// Why a node cannot start. It names the file and the cause, or the missing library.
     public struct Failure: Error, Hashable, Sendable, CustomStringConvertible {
@@ -16,8 +17,8 @@ public struct PushCredentials: Sendable {
         case apns(PushSettings.APNs, P256Key)
     }
 
-    /// Loaded at the first use. A running node checks its files again, and must not start the
-    /// libraries a second time beside the threads that use them.
+    /// Loaded once, at the first use. A running node makes credentials again when it checks its key
+    /// files, and must not initialize the libraries a second time while threads use them.
     private static let libraries = Result { (try Cryptography(), try Curl()) }
 
     public let provider: PushProvider
@@ -29,9 +30,10 @@ public struct PushCredentials: Sendable {
     let curl: Curl
 
     /// Loads libcrypto and libcurl, and reads the key. A process must make its first credentials
-    /// before it starts threads, since older versions of libcurl cannot begin beside them.
+    /// before it starts threads, since the initialization of older versions of libcurl is not
+    /// thread-safe.
     ///
-    /// - Parameter path: of the file that holds `secret`, for messages.
+    /// - Parameter path: the file that holds `secret`. Error messages name it.
     /// - Precondition: `provider` is one of `settings.providers`.
     public init(
         _ provider: PushProvider, settings: PushSettings, secret: Bytes, path: String
@@ -54,13 +56,15 @@ public struct PushCredentials: Sendable {
         sandboxKey = try reader.apnsKey()
     }
 
-    /// The uncompressed point with which browsers subscribe; nil for other providers.
+    /// The public VAPID key with which browsers subscribe, as an uncompressed point of P-256; nil
+    /// for other providers.
     public var webPushPublicKey: Bytes? {
         guard case .webPush(_, let key) = service else { return nil }
         return Bytes(key.publicPoint)
     }
 }
 
+/// Parses the key file of a push service.
 private struct SecretReader {
     typealias Failure = PushCredentials.Failure
 
@@ -106,7 +110,8 @@ private struct SecretReader {
         } catch {
             throw failure(error.text)
         }
-        // Google gives an access token to whoever has the assertion, so only tests may skip TLS.
+        // Google gives an access token to whoever has the node's signed request for one, so only
+        // tests may skip TLS.
         guard account.tokenAddress.usesTLS || fcm.address != nil else {
             throw failure("has a \"token_uri\" that does not begin with https://")
         }

@@ -4,9 +4,11 @@ public import PushWire
 import Settings
 public import SystemIO
 
-/// Turns the notices for one provider into requests, and their results into answers.
+/// Sends push notifications (notices) to one provider: Web Push, FCM or APNs. It turns each notice
+/// into an HTTP request, and the request's result into a `PushAnswer`.
 ///
-/// It opens no connection and reads no clock. Each notice gets one answer, with its `Ticket`.
+/// It opens no connection and reads no clock. Each notice gets one answer, with the `Ticket` by
+/// which the caller knows the notice.
 public struct PushInstance<Ticket> {
     public enum Directive {
         /// Send this request, and report its result within `requestTimeout`.
@@ -18,8 +20,10 @@ public struct PushInstance<Ticket> {
     public static var requestTimeout: Duration { .seconds(12) }
     /// No request begins later than this after its notice, so each answer comes within 25 s.
     private static var startTimeout: Duration { .seconds(13) }
+    /// The id of each request for an FCM access token. The ids of other requests begin at 1.
     private static var fetchID: HTTPTransfer.ID { HTTPTransfer.ID(rawValue: 0) }
 
+    /// A notice that has no answer yet.
     private struct Task {
         let ticket: Ticket
         let notice: PushNotice
@@ -27,13 +31,18 @@ public struct PushInstance<Ticket> {
         /// The real origin of the service, even if a test sends the request to another address.
         let origin: String
         let startDeadline: Instant
-        var isRepeat = false
+        /// Whether the request is sent a second time, because the service has refused the node's
+        /// own token.
+        var isRetry = false
     }
 
+    /// A request in flight.
     private struct Attempt {
         let task: Task
         let authorization: String
         let beganAt: Instant
+        /// Whether the host is known to belong to a push service. A client chooses the host of its
+        /// Web Push subscription, so the failure of an unknown host must affect only that device.
         let isHostKnown: Bool
     }
 
@@ -47,14 +56,15 @@ public struct PushInstance<Ticket> {
     /// The tasks that wait for FCM's access token. The caller limits the number of notices.
     private var waiting: [Task] = []
     private var attempts: [HTTPTransfer.ID: Attempt] = [:]
+    /// The requests in flight to hosts that are not known.
     private var unknownAttemptsCount = 0
     private var lastID: UInt64 = 0
 
     /// When to call `timeDidAdvance`.
     public private(set) var nextDeadline: Instant?
 
-    /// - Parameter unknownAttemptsMaximum: how many requests may be in flight to hosts that have
-    ///   not delivered yet. They must leave connections for the others.
+    /// - Parameter unknownAttemptsMaximum: how many requests may be in flight to hosts that are not
+    ///   known to belong to a push service. These requests must leave connections for the others.
     public init(_ credentials: PushCredentials, unknownAttemptsMaximum: Int) {
         self.credentials = credentials
         self.unknownAttemptsMaximum = unknownAttemptsMaximum
@@ -89,10 +99,10 @@ public struct PushInstance<Ticket> {
         }
         let attempt = takeAttempt(id)
         var task = attempt.task
-        if response.asksForNewToken(of: credentials.provider), !task.isRepeat,
+        if response.asksForNewToken(of: credentials.provider), !task.isRetry,
             drop(attempt.authorization, at: now.monotonic), now.monotonic < task.startDeadline
         {
-            task.isRepeat = true
+            task.isRetry = true
             return beginLate(task, at: now, into: &directives)
         }
         let answer = response.answer(of: credentials.provider)
@@ -109,9 +119,10 @@ public struct PushInstance<Ticket> {
         }
         let attempt = takeAttempt(id)
         let answer = PushAnswer.unanswered(by: credentials.provider, reason: reason)
-        let isShared =
+        // The whole service is failing only if a known host has delivered nothing else meanwhile.
+        let isOutage =
             attempt.isHostKnown && !hosts.hasDelivered(attempt.task.origin, after: attempt.beganAt)
-        directives.append(.answer(attempt.task.ticket, isShared ? answer : answer.forOneDevice))
+        directives.append(.answer(attempt.task.ticket, isOutage ? answer : answer.forOneDevice))
     }
 
     public mutating func timeDidAdvance(to now: Instant, into directives: inout [Directive]) {
@@ -144,8 +155,8 @@ public struct PushInstance<Ticket> {
         directives.append(.post(id, task.request.authorized(by: authorization)))
     }
 
-    /// Begins a task that has waited for a token. If its message expires, the request is built anew
-    /// with the time to live that is left.
+    /// Begins a task that has waited for a token that authorizes the node. If its message expires,
+    /// the request is built anew with the time to live that is left.
     private mutating func beginLate(
         _ task: Task, at now: Moment, into directives: inout [Directive]
     ) {
@@ -153,7 +164,8 @@ public struct PushInstance<Ticket> {
             return begin(task, at: now, into: &directives)
         }
         guard now.wall < expires else {
-            // The node reads the chat again, and finds nothing or another message to send.
+            // After this answer the node reads the chat again, and finds either nothing or another
+            // message to send.
             let answer = PushAnswer(.deviceFailed(retryAfter: .zero), reason: "the message expired")
             return directives.append(.answer(task.ticket, answer))
         }
@@ -176,7 +188,8 @@ public struct PushInstance<Ticket> {
 
     // MARK: Tokens
 
-    /// Nil if the task has to wait, or has got its answer.
+    /// The value of the `Authorization` header. Nil if the task has to wait for an access token, or
+    /// has failed and got its answer.
     private mutating func authorization(
         for task: Task, at now: Moment, into directives: inout [Directive]
     ) -> String? {
@@ -211,7 +224,7 @@ public struct PushInstance<Ticket> {
         switch credentials.provider {
         case .webPush: return false
         case .apns:
-            // Only one of the two has this token. The other returns true and drops nothing.
+            // Only one of these two caches has the token. The other returns true and drops nothing.
             return signedTokens.dropProviderToken(authorization, at: now)
                 && sandboxTokens.dropProviderToken(authorization, at: now)
         case .fcm:
@@ -247,6 +260,7 @@ public struct PushInstance<Ticket> {
         beginLate(task, at: now, into: &directives)
     }
 
+    /// Lets the task wait for FCM's access token.
     private mutating func hold(_ task: Task) {
         waiting.append(task)
         nextDeadline = Instant.earliest(nextDeadline, task.startDeadline)
@@ -257,6 +271,7 @@ public struct PushInstance<Ticket> {
         return waiting
     }
 
+    /// The answer for a notice that could not be sent because FCM's access token is missing.
     private static func noAccess(_ cause: String) -> PushAnswer {
         .unanswered(by: .fcm, reason: "no access token: \(cause)")
     }

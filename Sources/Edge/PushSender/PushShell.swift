@@ -4,7 +4,9 @@ public import PushWire
 import Settings
 public import SystemIO
 
-/// Carries out the directives of a `PushInstance` with libcurl. It belongs to one thread.
+/// Sends push notifications with libcurl, by carrying out the directives of a `PushInstance`. It
+/// belongs to one thread. A `Ticket` is the caller's id for a notification, and returns with the
+/// answer.
 public struct PushShell<Ticket> {
     private var instance: PushInstance<Ticket>
     private let transfers: HTTPTransfers
@@ -15,12 +17,13 @@ public struct PushShell<Ticket> {
     public init(
         _ credentials: PushCredentials, connectionsMaximum: Int, proxy: HTTPProxy?
     ) throws(CurlFailure) {
-        // The hosts of Web Push share the connections. One that hangs may take only a quarter.
+        // The hosts of Web Push share the connections. A host that hangs may take only a quarter of
+        // them.
         let share = max(1, connectionsMaximum / 4)
         instance = PushInstance(credentials, unknownAttemptsMaximum: share)
         var hostConnectionsMaximum = share
-        // APNs allows one stream until it has seen a token, and libcurl would open a connection
-        // for each further request.
+        // APNs allows only one HTTP/2 stream on a connection until it has seen the node's token.
+        // Without a low limit, libcurl would open a connection for each further request.
         if case .apns(let settings, _) = credentials.service, settings.address?.usesTLS ?? true {
             hostConnectionsMaximum = min(4, share)
         }
@@ -31,7 +34,8 @@ public struct PushShell<Ticket> {
         version = credentials.provider == .apns ? .http2 : .negotiated
     }
 
-    /// `wait` returns its answer once, within 25 s. The caller bounds the notices in flight.
+    /// Starts to send a notification. `wait` returns the answer once, within 25 s. The caller must
+    /// limit the notifications in flight.
     public mutating func send(_ notice: PushNotice, ticket: Ticket) {
         instance.send(notice, ticket: ticket, at: SystemClock.now(), into: &directives)
         perform()

@@ -1,11 +1,12 @@
 import Base
 import Settings
 
-/// Knows which hosts really belong to a push service, and so may pause it by failing.
+/// Knows which hosts really belong to a push service. Only a failure of such a host may make the
+/// node pause its requests to the service.
 ///
 /// A client chooses the host of its Web Push subscription. Where `push.hostsAllowed` has a
-/// wildcard, it can name a host that does not exist or never answers. That must not pause the
-/// notifications of other users.
+/// wildcard, the client can name a host that does not exist or never answers. That must not pause
+/// the notifications of other users.
 struct ServiceHosts {
     private static let originsMaximum = 256
     /// For so long after a delivery a host counts as part of the service.
@@ -13,7 +14,8 @@ struct ServiceHosts {
     /// All subscriptions of Firefox and Safari point here.
     private static let usualHosts = ["updates.push.services.mozilla.com", "web.push.apple.com"]
 
-    /// Nil if requests go only to an address that the operator chose.
+    /// The origins that are known without a delivery. Nil if clients cannot choose the host, so
+    /// that every origin is known.
     private let namedOrigins: Set<String>?
     private var deliveredAt: [String: Instant] = [:]
 

@@ -3,8 +3,8 @@ import PushWire
 import Settings
 import SystemIO
 
-/// The tokens that the node signs by itself and then uses for a while: one for each origin of Web
-/// Push, or one for APNs.
+/// A cache of the JSON Web Tokens with which the node identifies itself to push services: one VAPID
+/// token for each origin of Web Push, or one provider token for APNs.
 struct SignedTokens {
     private struct Token {
         let authorization: String
@@ -14,17 +14,19 @@ struct SignedTokens {
         /// minute.
         func isYounger(than age: Duration, at now: Moment) -> Bool {
             let passed = now.monotonic - signedAt.monotonic
-            let shown = Duration.milliseconds(now.wall.milliseconds - signedAt.wall.milliseconds)
-            return passed < age && shown - passed < .seconds(60) && passed - shown < .seconds(60)
+            let wall = Duration.milliseconds(now.wall.milliseconds - signedAt.wall.milliseconds)
+            return passed < age && wall - passed < .seconds(60) && passed - wall < .seconds(60)
         }
     }
 
     /// The most cached tokens. Clients choose the origins, so for further origins a token is signed
     /// for each request.
     private static let originsMaximum = 256
-    /// When a token is renewed: after half of its lifetime. Apple asks for at least an hour.
+    /// The age at which a VAPID token is renewed: half of its lifetime. Apple asks senders not to
+    /// renew it more than once an hour.
     private static let vapidAge = Duration.seconds(6 * 3600)
-    /// APNs refuses tokens that are older than 60 minutes, or that change within 20.
+    /// The age at which the provider token is renewed. APNs refuses tokens that are older than 60
+    /// minutes, or that change within 20.
     private static let providerAge = Duration.seconds(40 * 60)
     private static let providerAgeMinimum = Duration.seconds(20 * 60)
 
@@ -32,6 +34,8 @@ struct SignedTokens {
     private var providerToken: Token?
     private var providerTokenDroppedAt: Instant?
 
+    /// The `Authorization` header for a Web Push service.
+    ///
     /// Source: RFC 8292 §3.
     mutating func vapid(
         for origin: String, under settings: PushSettings.WebPush, key: P256Key, at now: Moment
@@ -48,6 +52,7 @@ struct SignedTokens {
         return authorization
     }
 
+    /// The `Authorization` header for APNs.
     mutating func provider(
         _ keyID: String, of team: String, key: P256Key, at now: Moment
     ) throws(CryptographyFailure) -> String {

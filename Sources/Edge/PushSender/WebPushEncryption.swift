@@ -7,7 +7,8 @@ public import SystemIO
 /// Source: RFC 8291 §3.4 and §4, RFC 8188 §2.
 public struct WebPushEncryption {
     private static let recordBytes: UInt32 = 4096
-    /// The header has 86 bytes, the delimiter 1 and the tag 16.
+    /// What is left of 4,096 bytes after the header (86), the delimiter (1) and the authentication
+    /// tag (16).
     private static let payloadBytesMaximum = 3993
 
     private let subscription: WebPushSubscription
@@ -17,7 +18,7 @@ public struct WebPushEncryption {
 
     /// Throws if the subscription's key is not on the curve.
     ///
-    /// - Parameter key: a new one for each payload, as is the `salt` of 16 bytes.
+    /// Each payload needs a new `key`, and a new `salt` of 16 bytes.
     public init(
         for subscription: WebPushSubscription, key: P256Key, salt: Bytes
     ) throws(CryptographyFailure) {

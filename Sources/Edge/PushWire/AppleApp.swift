@@ -3,6 +3,7 @@ public import Settings
 
 /// One bundle id in one environment of APNs. A device token is valid for only one of these.
 public struct AppleApp: Hashable, Sendable, CustomStringConvertible {
+    /// The app's bundle id, which APNs calls the topic.
     public let topic: String
     public let environment: PushOptions.Environment
 
@@ -10,7 +11,8 @@ public struct AppleApp: Hashable, Sendable, CustomStringConvertible {
 }
 
 extension PushSettings.APNs {
-    /// The apps to which the node sends. The first serves the tokens without options.
+    /// The apps to which the node sends. The first app is used for push tokens that were registered
+    /// without options.
     public var apps: [AppleApp] {
         let first: PushOptions.Environment = isSandbox ? .sandbox : .production
         let environments = sandboxKeyID == nil ? [first] : [first, .sandbox]
@@ -19,7 +21,8 @@ extension PushSettings.APNs {
         }
     }
 
-    /// The app of a token with these options. It may be none of `apps`.
+    /// The app of a push token that was registered with these options. The result need not be one
+    /// of `apps`.
     public func app(for options: PushOptions) -> AppleApp {
         AppleApp(
             topic: options.bundleID ?? topic,
@@ -29,7 +32,8 @@ extension PushSettings.APNs {
 
 extension PushOptions {
     /// The error for an option that matches none of these apps; nil if the options are valid.
-    /// Without apps there is nothing to check, because a hook then sends the notifications.
+    /// Without apps there is nothing to check, because a hook (a webhook at the operator's server)
+    /// then sends the notifications.
     public func fault(among apps: [AppleApp]) -> Fault? {
         guard !apps.isEmpty else { return nil }
         if let bundleID, !apps.contains(where: { $0.topic == bundleID }) {

@@ -1,7 +1,8 @@
 import Base
 
 extension JSONValue {
-    /// Nil if the bytes are not JSON. The parser's failure could show a byte of a secret.
+    /// Nil if the bytes are not JSON. The parser's error is dropped, because it could show a byte
+    /// of a secret.
     init?(document: Bytes) {
         do throws(JSONFailure) {
             self = try JSONValue.parse(document)

@@ -1,7 +1,7 @@
 /// Removes the Markdown that is most distracting on a lock screen: the marks of headings and bold
 /// text, the lines of code fences and table dividers, and the URLs of labelled links.
 ///
-/// This is not a full parser. It leaves code alone, and anything that might not be Markdown.
+/// This is not a full parser. It changes neither code nor anything that might not be Markdown.
 enum MarkdownMarks {
     private typealias Line = ArraySlice<Unicode.Scalar>
 

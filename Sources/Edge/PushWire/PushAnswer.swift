@@ -1,4 +1,5 @@
-/// What has become of a `PushNotice`.
+/// The result of sending one push notification (`PushNotice`) to a push service. "The token" is the
+/// device's push token.
 public struct PushAnswer: Hashable, Sendable {
     public enum Outcome: Hashable, Sendable {
         case delivered
@@ -8,9 +9,9 @@ public struct PushAnswer: Hashable, Sendable {
         case tokenRefused
         /// A retry would fail too, but the token is not known to be the cause.
         case rejected
-        /// Other notices may succeed, also for this device. Retry this one after this time.
+        /// Other notices may succeed, also for this device. Retry this notice after `retryAfter`.
         case noticeFailed(retryAfter: Duration)
-        /// Other devices may succeed. Send this one nothing for at least this time.
+        /// Other devices may succeed. Send nothing to this device until `retryAfter` has passed.
         case deviceFailed(retryAfter: Duration)
         /// Nothing gets through: no connection, no answer, an overload, or refused credentials.
         case serviceFailed(retryAfter: Duration)
@@ -18,7 +19,7 @@ public struct PushAnswer: Hashable, Sendable {
 
     public var outcome: Outcome
     /// For operators, such as `status 403, InvalidProviderToken`. It is one short line, and never
-    /// has a key, a token or a text.
+    /// has a key, a token or a message's text.
     public var reason: String
 
     public init(_ outcome: Outcome, reason: String) {

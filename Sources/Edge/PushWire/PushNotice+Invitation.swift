@@ -3,6 +3,7 @@ public import Base
 extension PushNotice {
     /// Another user has added the recipient to a group chat, or has sent a friend request.
     public struct Invitation: Hashable, Sendable {
+        /// The group chat to which the recipient was added.
         public struct Group: Hashable, Sendable {
             public var chat: ChatID
             /// The `seq` of the entry that adds the recipient.
@@ -44,9 +45,11 @@ extension PushNotice.Invitation {
         PushText.cut(group?.title ?? "", to: PushText.nameBytesMaximum)
     }
 
-    /// It equals the tag of the chat's messages, so the first message replaces this notification.
+    /// A notification replaces an older one with the same tag. For a group chat this is also the
+    /// tag of the chat's messages, so the first message replaces the invitation.
     var tag: String { group.map { "chat-\($0.chat.digits)" } ?? "friend-\(sender.digits)" }
 
+    /// The title and the body that a phone shows.
     var alert: JSONValue {
         let name = shortName.isEmpty ? "Somebody" : shortName
         guard group != nil else {
@@ -57,6 +60,7 @@ extension PushNotice.Invitation {
             : ["title": .text(shortTitle), "body": .text("\(name) added you")]
     }
 
+    /// The JSON fields that apps read. `user` is the recipient.
     func members(for user: UserID) -> JSONObject {
         var members: JSONObject = [
             "kind": group == nil ? "friend_request" : "added", "user": .text(user.digits),

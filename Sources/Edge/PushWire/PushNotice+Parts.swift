@@ -1,6 +1,7 @@
 import Base
 
-/// The parts that the payloads of several services share.
+/// The parts of a push notification that the payloads for Web Push, FCM and APNs share. "Members"
+/// are the fields of a JSON object here, and not the users in a chat.
 extension PushNotice {
     private static let lifetimeSecondsMaximum: Int64 = 86_400
     static let testName = "Rookery"
@@ -22,7 +23,7 @@ extension PushNotice {
                 "kind": "message", "user": .text(user.digits), "chat": .text(message.chat.digits),
                 "seq": .count(message.seq.rawValue), "sender": .text(message.sender.digits),
             ]
-            message.addRareMembers(to: &members)
+            message.addOptionalFields(to: &members)
         case .invitation(let invitation): members = invitation.members(for: user)
         case .read(let chat, let seq):
             members = [
@@ -49,7 +50,7 @@ extension PushNotice {
         return members
     }
 
-    /// The title and the body that a phone shows by itself; nil for the silent kind.
+    /// The title and the body that a phone shows by itself; nil for a notice that shows nothing.
     var alert: JSONValue? {
         switch content {
         case .message(let message): message.alert
@@ -59,7 +60,7 @@ extension PushNotice {
         }
     }
 
-    /// A notification replaces the older one that has its tag.
+    /// On the device, a notification replaces an older one with the same tag.
     var tag: String? {
         if case .invitation(let invitation) = content { return invitation.tag }
         guard case .message(let message) = content else { return nil }
@@ -72,7 +73,7 @@ extension PushNotice.Message {
     var shortTitle: String { PushText.cut(chatTitle, to: PushText.nameBytesMaximum) }
     var shortText: String { PushText.cut(text ?? "", to: PushText.textBytesMaximum) }
 
-    fileprivate func addRareMembers(to members: inout JSONObject) {
+    fileprivate func addOptionalFields(to members: inout JSONObject) {
         if let thread { members.set("thread", to: .count(thread.rawValue)) }
         if let expires { members.set("expires", to: .integer(expires.milliseconds)) }
         if isRequest { members.set("request", to: true) }
@@ -104,6 +105,7 @@ extension PushNotice.Message {
             : ["title": .text(title), "body": .text("\(name): \(body)")]
     }
 
+    /// The body of the notification if there is no text to show.
     private var summary: String {
         switch attachmentsCount {
         case ...0: isSealed ? "Encrypted message" : "New message"

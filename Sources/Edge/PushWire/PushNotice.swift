@@ -2,7 +2,7 @@ public import Base
 public import ChatTypes
 public import Settings
 
-/// What a push service should bring to one device.
+/// One push notification for one device, before it is put into the format of a push service.
 public struct PushNotice: Hashable, Sendable {
     public struct Message: Hashable, Sendable {
         public var chat: ChatID
@@ -14,9 +14,11 @@ public struct PushNotice: Hashable, Sendable {
         public var isFromBot: Bool = false
         /// Empty for a direct chat.
         public var chatTitle = ""
-        /// Tells a group whose title is empty from a direct chat.
+        /// Whether the chat is a group chat without a title. Its `chatTitle` is empty, like that of
+        /// a direct chat.
         public var isUntitledGroup: Bool = false
-        /// Nil if the operator leaves texts out. It may be longer than a service allows.
+        /// Nil if the operator has turned off texts in notifications. It may be longer than a
+        /// service allows.
         public var text: String?
         public var attachmentsCount = 0
         /// For a reply in a thread, the thread's first message.
@@ -24,9 +26,10 @@ public struct PushNotice: Hashable, Sendable {
         public var expires: WallTime?
         /// Whether the chat is a chat request that the recipient has not accepted.
         public var isRequest = false
+        /// Whether the message is end-to-end encrypted.
         public var isSealed = false
         /// The content of an end-to-end encrypted message, up to 2 KiB. Nil for a longer one, and
-        /// if the operator leaves texts out.
+        /// if the operator has turned off texts in notifications.
         public var ciphertext: Bytes?
 
         public init(chat: ChatID, seq: SequenceNumber, time: WallTime, sender: UserID) {
@@ -40,16 +43,18 @@ public struct PushNotice: Hashable, Sendable {
     public enum Content: Hashable, Sendable {
         case message(Message)
         case invitation(Invitation)
-        /// A silent notice: the user has read the chat up to here. Never for Web Push, since
-        /// browsers end a subscription whose pushes show nothing.
+        /// A silent notice, which shows nothing: the user has read the chat up to `through`. It is
+        /// never sent by Web Push, since browsers end a subscription whose pushes show nothing.
         case read(ChatID, through: SequenceNumber)
         /// From `clusterctl push test`.
         case test
     }
 
     public var provider: PushProvider
+    /// The device's push token.
     public var token: String
     public var options: PushOptions
+    /// The recipient.
     public var user: UserID
     public var content: Content
     /// The user's unread count over all chats, for the badge; nil if it is not known.
@@ -67,7 +72,7 @@ public struct PushNotice: Hashable, Sendable {
         self.unreadTotal = unreadTotal
     }
 
-    /// From this time on, the notice must not be sent.
+    /// When the message expires, if it does. From then on, the notice must not be sent.
     public var expires: WallTime? {
         if case .message(let message) = content { message.expires } else { nil }
     }

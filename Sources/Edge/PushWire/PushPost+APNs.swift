@@ -3,11 +3,11 @@ import ChatTypes
 public import Settings
 
 extension PushPost {
-    /// Apple's tokens have 64 to 200 digits. A far longer path might end the shared connection.
+    /// Apple's tokens have 64 to 200 digits. The token is part of the path, and a far longer path
+    /// might make APNs close the connection that all requests share.
     private static let deviceTokenDigitsMaximum = 512
 
-    /// The request that brings a notice to an app on a device of Apple's. Nil if the token cannot
-    /// be part of a path.
+    /// The request to APNs for a push notification. Nil if the token cannot be part of a path.
     public static func apns(
         _ notice: PushNotice, under settings: PushSettings.APNs, at now: WallTime
     ) -> PushPost? {
@@ -30,7 +30,7 @@ extension PushPost {
     }
 }
 
-/// The parts that FCM passes on to APNs too.
+/// The parts of a request to APNs. A request to FCM contains them too, for apps on iOS.
 extension PushNotice {
     private var isSilent: Bool { if case .read = content { true } else { false } }
 
@@ -47,8 +47,8 @@ extension PushNotice {
     }
 
     func apnsHeaders(at now: WallTime) -> [PushPost.Header] {
-        // APNs keeps one notification of an app for a device that is off. A silent one must not
-        // take that place from a visible one, so it expires at once.
+        // APNs keeps one notification of an app for a device that is off. A silent notification
+        // must not replace a visible one there, so it expires at once.
         let seconds = isSilent ? 0 : lifetimeSeconds(at: now)
         let expiration = seconds == 0 ? 0 : now.seconds + seconds
         // A payload with a badge counts as an alert.

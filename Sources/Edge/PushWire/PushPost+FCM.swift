@@ -3,7 +3,8 @@ import ChatTypes
 public import Settings
 
 extension PushPost {
-    /// The request that brings a notice to an app on Android or iOS.
+    /// The request to FCM (Firebase Cloud Messaging) for a push notification to an app on Android
+    /// or iOS.
     public static func fcm(
         _ notice: PushNotice, of account: ServiceAccount, under settings: PushSettings.FCM,
         at now: WallTime
@@ -16,7 +17,8 @@ extension PushPost {
             "ttl": .text("\(notice.lifetimeSeconds(at: now))s"),
         ]
         if notice.options.isDataOnly {
-            // With `notification` or a `collapse_key`, FCM would throttle and replace messages.
+            // The app shows the notification itself. With `notification` or a `collapse_key`, FCM
+            // would throttle and replace messages.
             message.set("data", to: strings(of: notice.membersWithTexts))
         } else {
             if let alert = notice.alert {
@@ -35,14 +37,17 @@ extension PushPost {
             headers: [Header("content-type", "application/json")], body: body.encoded())
     }
 
-    /// An installation id has 22 characters of base64url, or 11 if Firebase took it over from its
-    /// earlier Instance ID. Its first four bits are 0111. Registration tokens are far longer.
+    /// A device registers either a registration token or a Firebase installation id (`fid`). An
+    /// installation id has 22 characters of base64url, or 11 if Firebase took it over from its
+    /// earlier Instance ID. Its first four bits are 0111, so its first character is c, d, e or f.
+    /// Registration tokens are far longer.
     private static func isInstallationID(_ token: String) -> Bool {
         [11, 22].contains(token.utf8.count) && token.prefix(1).allSatisfy { "cdef".contains($0) }
             && token.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0)) }
     }
 
-    /// FCM takes only strings as `data`.
+    /// Converts the object's numbers and Booleans to strings, because FCM takes only strings as
+    /// `data`.
     private static func strings(of members: JSONObject) -> JSONValue {
         var strings = JSONObject()
         for member in members.members {

@@ -2,7 +2,7 @@ public import Base
 public import Settings
 
 extension PushPost {
-    /// The request that brings `body` to a browser.
+    /// The Web Push request that delivers a notification to a browser.
     ///
     /// Source: RFC 8030 §5, RFC 8291 §4.
     ///
@@ -20,8 +20,10 @@ extension PushPost {
             Header("urgency", "high"),
         ]
         if let tag = notice.tag, !subscription.isAtGoogle {
-            // Apple decodes a topic as base64url, and Mozilla documents only letters and digits: 32
-            // hexadecimal digits suit both. The HMAC keeps a service from seeing who shares a chat.
+            // A push replaces an undelivered one with the same topic. The topic is made from the
+            // tag, which names the chat. Apple decodes a topic as base64url, and Mozilla documents
+            // only letters and digits: 32 hexadecimal digits suit both. The HMAC keeps a service
+            // from seeing who shares a chat.
             let code = HMAC(key: subscription.authSecret).code(for: Bytes(tag))
             headers.append(Header("topic", HexDigits.encode(code.slice(0..<16))))
         }
@@ -35,8 +37,9 @@ extension WebPushSubscription {
     /// The origin of the subscription's push service.
     public var origin: String { endpoint.origin }
 
-    /// Google takes a topic as a collapse key. It keeps four keys for a device that is off, and
-    /// after 20 pushes with a key it delivers one in 3 minutes.
+    /// Whether the push service is Google's, which must get no `Topic` header. Google takes a topic
+    /// as a collapse key. It keeps four keys for a device that is off, and after 20 pushes with a
+    /// key it delivers one in 3 minutes.
     fileprivate var isAtGoogle: Bool {
         let host = endpoint.host.lowercased()
         return host.hasSuffix(".googleapis.com") || host.hasSuffix(".google.com")
@@ -47,8 +50,8 @@ extension PushNotice {
     /// Mozilla promises a body of only 2,744 bytes for Firefox on Android. Encryption adds 103.
     private static let webPushBytesMaximum = 2_744 - 103
 
-    /// What the service worker gets. Nil for a silent notice, since browsers end a subscription
-    /// whose pushes show nothing.
+    /// The JSON that the browser's service worker gets, shortened to fit. Nil for a notice that
+    /// shows nothing, since browsers end a subscription whose pushes show nothing.
     public var webPushPayload: Bytes? {
         if case .read = content { return nil }
         let payload = JSONValue.object(membersWithTexts).encoded()

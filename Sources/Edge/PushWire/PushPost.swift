@@ -21,7 +21,7 @@ public struct PushPost: Hashable, Sendable {
     public private(set) var headers: [Header]
     public let body: Bytes
 
-    /// Returns the request with the field that proves who sends it.
+    /// Returns the request with an `Authorization` header.
     public func authorized(by credentials: String) -> PushPost {
         var request = self
         request.headers.append(Header("authorization", credentials))
@@ -30,7 +30,7 @@ public struct PushPost: Hashable, Sendable {
 }
 
 extension HookAddress {
-    /// In lower case, and without the scheme's usual port.
+    /// The scheme, host and port of this URL, in lower case and without the scheme's usual port.
     ///
     /// Source: RFC 6454 §6.2.
     var origin: String {

@@ -1,6 +1,8 @@
 import Base
 
+/// Interprets the error responses of APNs, Apple's push service.
 extension PushResponse {
+    /// The known values of `reason`. Only these are logged, since other text might quote a token.
     private static let apnsReasons: Set<String> = [
         "BadCertificate", "BadCertificateEnvironment", "BadCollapseId", "BadDeviceToken",
         "BadEnvironmentKeyIdInToken", "BadEnvironmentKeyInToken", "BadExpirationDate",

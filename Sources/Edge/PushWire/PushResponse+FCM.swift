@@ -6,14 +6,18 @@ public struct FCMAccessToken: Hashable, Sendable {
     public let lifetime: Duration
 }
 
+/// Interprets the responses of FCM, Google's push service, and of Google's server for access
+/// tokens. Only the error codes that are listed here are logged, since other text might quote a
+/// token.
 extension PushResponse {
-    /// Google asks for this time before any retry.
+    /// Google asks senders to wait at delay this long before any retry.
     static let fcmWaitMinimum = Duration.seconds(10)
     private static let accessTokenBytesMaximum = 4096
     private static let fcmCodes: Set<String> = [
         "APNS_AUTH_ERROR", "INTERNAL", "INVALID_ARGUMENT", "QUOTA_EXCEEDED", "SENDER_ID_MISMATCH",
         "THIRD_PARTY_AUTH_ERROR", "UNAVAILABLE", "UNREGISTERED", "UNSPECIFIED_ERROR",
     ]
+    /// The fields of a request that name the device: by registration token, or by installation id.
     private static let tokenFields: Set<String> = ["message.token", "message.fid"]
     /// The statuses that all of Google's APIs share.
     private static let googleStatuses: Set<String> = [
@@ -45,7 +49,7 @@ extension PushResponse {
 
     var fcmAnswer: PushAnswer {
         let code = fcmCode
-        let least = wait(atLeast: Self.fcmWaitMinimum)
+        let delay = wait(atLeast: Self.fcmWaitMinimum)
         let outcome: PushAnswer.Outcome =
             switch status {
             case 410: .dead
@@ -55,8 +59,8 @@ extension PushResponse {
             case 400 where blamesToken: .tokenRefused
             case 400, 404, 413: .rejected
             case 400..<500 where code != nil: .rejected
-            case 500: .noticeFailed(retryAfter: least)
-            default: .serviceFailed(retryAfter: least)
+            case 500: .noticeFailed(retryAfter: delay)
+            default: .serviceFailed(retryAfter: delay)
             }
         return answer(
             outcome, code ?? Self.word(body?["error"]?["status"], among: Self.googleStatuses))

@@ -1,10 +1,13 @@
 import Base
 
+/// Interprets the error responses of the browsers' push services.
 extension PushResponse {
-    /// With these, Apple refuses the node's own token, whatever the subscription is.
+    /// The reasons with which Apple refuses the node's own VAPID token, whatever the subscription
+    /// is.
     private static let vapidReasons: Set<String> = [
         "BadAuthorizationHeader", "BadJwtToken", "BadVapidPublicKey",
     ]
+    /// The known values of `reason`. Only these are logged, since other text might quote a token.
     private static let webPushReasons: Set<String> = vapidReasons.union([
         "BadPath", "BadTtl", "BadUrgency", "BadWebPushRequest", "BadWebPushTopic", "ExpiredToken",
         "IdleTimeout", "InternalServerError", "MethodNotAllowed", "PayloadTooLarge",
@@ -21,8 +24,10 @@ extension PushResponse {
             case 404, 410: .dead
             case _ where reason.map(Self.vapidReasons.contains) == true:
                 .serviceFailed(retryAfter: wait())
+            // Microsoft throttles with 406.
             case 406, 429: .deviceFailed(retryAfter: retryAfter ?? Self.throttledWait)
             case 408, 500: .noticeFailed(retryAfter: wait())
+            // Mozilla answers 502 if it cannot pass the push on to one phone.
             case 502: .deviceFailed(retryAfter: wait())
             case 400 where reason == "IdleTimeout": .noticeFailed(retryAfter: wait())
             case 503..<600, 501: .serviceFailed(retryAfter: wait())

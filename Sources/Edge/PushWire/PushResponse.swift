@@ -1,7 +1,7 @@
 public import Base
 public import Settings
 
-/// What a push service has answered. The module's page has the table of the outcomes.
+/// The HTTP response of a push service. `answer(of:)` says what it means for the notification.
 public struct PushResponse: Hashable, Sendable {
     /// The wait after a 429 without `Retry-After`.
     static let throttledWait = Duration.seconds(10)
@@ -26,7 +26,8 @@ public struct PushResponse: Hashable, Sendable {
         }
     }
 
-    /// Whether the service has refused the node's own token, so that a new one may succeed.
+    /// Whether the service has refused the token that authorizes the node, so that a retry with a
+    /// new token may succeed.
     public func asksForNewToken(of provider: PushProvider) -> Bool {
         switch provider {
         case .webPush: false
@@ -41,8 +42,10 @@ public struct PushResponse: Hashable, Sendable {
         PushAnswer(outcome, reason: "status \(status)" + (word.map { ", \($0)" } ?? ""))
     }
 
+    /// The time before a retry: `Retry-After` or `least`, whichever is longer.
     func wait(atLeast least: Duration = .zero) -> Duration { max(least, retryAfter ?? .zero) }
 
+    /// The value if it is one of the `known` strings, and otherwise nil.
     static func word(_ value: JSONValue?, among known: Set<String>) -> String? {
         value?.string.flatMap { known.contains($0) ? $0 : nil }
     }

@@ -6,10 +6,11 @@ public import Settings
 /// queue, so one that fails delays no other.
 public struct PushRoute: Hashable, Sendable {
     public let provider: PushProvider
-    /// Among the provider's routes, in the order of `names`.
+    /// The position of this route among the provider's routes, in the order of `names`.
     public let index: Int
 
-    /// Nil if the node does not send to this token. Hooks then get its notifications.
+    /// Nil if the node does not send to this push token by itself. The operator's webhooks then get
+    /// the token's notifications.
     public init?(
         provider name: String, token: String, options: PushOptions,
         under settings: PushSettings
@@ -20,7 +21,8 @@ public struct PushRoute: Hashable, Sendable {
             switch provider {
             case .webPush: WebPushSubscription(token: token)?.index(among: settings.hostsAllowed)
             case .fcm: 0
-            // This saves building `apps` for nearly every device.
+            // A token without options belongs to the first app. Nearly all tokens have none, so
+            // this case saves building `apps`.
             case .apns where options.isEmpty: 0
             case .apns: settings.apns.flatMap { $0.apps.firstIndex(of: $0.app(for: options)) }
             }

@@ -1,12 +1,13 @@
-/// Cuts what people wrote, so that a payload stays well below the 4,096 bytes that services take.
+/// Shortens the texts and names in a push notification, so that its payload stays well below the
+/// 4,096 bytes that push services take.
 enum PushText {
     static let textBytesMaximum = 2048
-    /// For a sender's name, and for a chat's title.
+    /// The limit for a sender's name, and for a chat's title.
     static let nameBytesMaximum = 192
     private static let ellipsis = "…"
 
-    /// Returns a text that takes at most `bytesMaximum` between the quotes of JSON. If it has to
-    /// cut, it does so after a character and adds an ellipsis.
+    /// Returns a text that takes at most `bytesMaximum` as a JSON string, without the quotes. A
+    /// longer text is cut after a whole character, and gets an ellipsis.
     static func cut(_ text: String, to bytesMaximum: Int) -> String {
         guard text.utf8.count > bytesMaximum || escapedBytes(text.utf8) > bytesMaximum else {
             return text
@@ -19,7 +20,8 @@ enum PushText {
         return kept + ellipsis
     }
 
-    /// Counts six bytes for rare control characters, though some have a shorter escape.
+    /// The size of the text after JSON's escaping. It counts six bytes for rare control characters,
+    /// though some have a shorter escape.
     static func escapedBytes(_ bytes: String.UTF8View) -> Int {
         bytes.reduce(0) { count, byte in
             switch byte {

@@ -1,7 +1,7 @@
 public import Base
 public import Settings
 
-/// The file of a service account, as Google's console offers it.
+/// The key file of a Google service account, with which the node gets access tokens for FCM.
 public struct ServiceAccount: Sendable {
     /// What is wrong with the file, as words to put after its path. They quote nothing from it.
     public struct Failure: Error, Hashable, Sendable {
@@ -15,7 +15,7 @@ public struct ServiceAccount: Sendable {
     public let privateKey: Bytes
     /// Where access tokens come from.
     public let tokenAddress: HookAddress
-    /// `tokenAddress` exactly as the file spells it.
+    /// `tokenAddress` exactly as the file spells it, for the claim `aud` in a request for a token.
     let audience: String
 
     public init(file: Bytes) throws(Failure) {

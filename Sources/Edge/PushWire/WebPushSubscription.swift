@@ -8,7 +8,7 @@ public struct WebPushSubscription: Hashable, Sendable {
     public let publicKey: Bytes
     public let authSecret: Bytes
 
-    /// Nil unless it has an `https` address and keys of the sizes in RFC 8291.
+    /// Nil unless the token has an `https` address and keys of the sizes in RFC 8291.
     public init?(token: String) {
         guard let value = JSONValue(document: Bytes(token)),
             let endpoint = value["endpoint"]?.string.flatMap(HookAddress.init), endpoint.usesTLS,
@@ -20,7 +20,8 @@ public struct WebPushSubscription: Hashable, Sendable {
         authSecret = secret
     }
 
-    /// Browsers write base64url. Apps that take the keys from `getKey` often use `btoa`.
+    /// Decodes a key in either form of base64. Browsers write base64url, but apps that take the
+    /// keys from `getKey` often encode them with `btoa`.
     private static func decode(_ value: JSONValue?) -> Bytes? {
         value?.string.flatMap { text in
             let letters = text.filter { $0 != "=" }.map { $0 == "+" ? "-" : $0 == "/" ? "_" : $0 }

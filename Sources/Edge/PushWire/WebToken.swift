@@ -17,8 +17,8 @@ public struct WebToken: Hashable, Sendable {
         String(decoding: signingInput.array, as: UTF8.self) + "." + Base64URL.encode(signature)
     }
 
-    /// For a Web Push service. It lasts half of the 24 hours that are allowed, so that a clock may
-    /// be wrong in either direction.
+    /// The token that identifies the node to a Web Push service. It lasts half of the 24 hours that
+    /// are allowed, so that a clock may be wrong in either direction.
     ///
     /// Source: RFC 8292 §2.
     public static func vapid(
