@@ -2,7 +2,7 @@ import Base
 public import MembershipWire
 
 /// A change in a membership group that may need a push notification: a friend request, or a setting
-/// or block that changes the user's unread count.
+/// or block that changes the user's unread count (`counting`).
 public enum AccountNews: Sendable {
     case friendRequest(FriendRequest)
     case counting(CountingChange)

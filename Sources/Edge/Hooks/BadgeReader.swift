@@ -5,30 +5,38 @@ import MessageWire
 import Settings
 
 /// Corrects the badge on a user's devices after the user has muted, archived or cleared a chat, has
-/// blocked somebody, or has undone one of these. It sends a silent event: a push that shows nothing
-/// and has the new unread total.
-///
-///     settings ───────────────────────▶ row ──1 s──▶ devices ──▶ total ──▶ sent
-///     block ──▶ new total?  ──▶ a chat ──┘
+/// blocked somebody, or has undone one of these. It serves one destination, a webhook or a push
+/// service, and sends it a silent event: a push that shows nothing and has the new unread total.
 ///
 /// A change that affects no unread message causes no event. That is checked at once, before the
-/// user reads the messages or gets new ones. The changes wait only in memory.
+/// user reads the messages or gets new ones:
+///
+/// - After a change to a chat, the reader looks at the chat's row in the user's chat list, which
+///   has the unread count.
+/// - After a block, it compares the user's unread totals with and without the block.
+///
+/// One second later, a `NotificationBatch` looks up the user's devices and the new total, and makes
+/// the events. The changes wait only in memory.
 struct BadgeReader: HookReader {
     /// The most changes that wait. A further one replaces the oldest.
     private static let waitingMaximum = 4_096
     private static let checksMaximum = 64
     private static let batchesMaximum = 4
 
+    /// The destination, which decides which devices are served.
     private let target: NotificationTarget
     private let group: ReplicaGroupID
-    /// Ascending by time.
+    /// The changes that wait for their check, ascending by `due`.
     private var waiting: ArraySlice<(change: CountingChange, due: Instant)> = []
+    /// The users who need a silent event.
     private var updates = SilentUpdates(mergesChats: true)
-    /// The changes that are being checked. Like `batches`, by the number of their open query.
+    /// The changes that are being checked. The key, here and in `batches`, is the number of the
+    /// query whose answer is awaited.
     private var checks = SortedMap<UInt64, CountingChange>()
     private var batches = SortedMap<UInt64, (batch: NotificationBatch, totalsDeadline: Instant?)>()
     private var timeout = TotalsTimeout()
     private var lastNumber: UInt64 = 0
+    /// After a batch has failed, no other batch begins before this time.
     private var pausedUntil = Instant(nanoseconds: 0)
 
     init(for target: NotificationTarget, in group: ReplicaGroupID) {
@@ -79,8 +87,8 @@ struct BadgeReader: HookReader {
             unreachable("no batch has asked \(question)")
         }
         timeout.end(number, with: answer, at: time)
-        // Retry if the total is missing or late. The event is useless without one, and an old total
-        // could replace a newer one on the device.
+        // Retry if the total is missing or late. The event is useless without a total, and an old
+        // total could replace a newer one on the device.
         if let deadline {
             guard case .page(.totals) = answer, time <= deadline else {
                 return follow(.failed, of: asked, at: time, into: &output)
@@ -111,20 +119,23 @@ struct BadgeReader: HookReader {
         .query(.shownRow(chat: chat, user: user, cleared: .zero), chat: chat)
     }
 
+    /// Takes an answer in the check of a change. Then it asks the next question, plans the silent
+    /// event, or drops a change that affects no unread message.
     private mutating func check(
         _ change: CountingChange, with answer: ClusterResponse, at now: Instant,
         into output: inout HookOutput
     ) {
         switch answer {
+        // For a block, ask for the user's totals without it and with it.
         case .found(.filteringRecipients(let recipients)):
             guard let own = recipients.first, case .sender(let sender) = change.subject,
                 own.recipient.devices.contains(where: target.serves)
             else { return }
-            var (hearing, blocking) = (ShownChats(of: own), ShownChats(of: own))
-            hearing.blocked.removeAll { $0 == sender }
-            blocking.blocked = (hearing.blocked + [sender]).sorted()
+            var (unblocked, blocking) = (ShownChats(of: own), ShownChats(of: own))
+            unblocked.blocked.removeAll { $0 == sender }
+            blocking.blocked = (unblocked.blocked + [sender]).sorted()
             let request = ClusterRequest.merged(
-                .shownTotals([hearing, blocking]), partitions: [own.partitions, own.partitions])
+                .shownTotals([unblocked, blocking]), partitions: [own.partitions, own.partitions])
             ask(request, about: change, into: &output)
         case .page(.totals(let totals)):
             guard totals.first != totals.last else { return }
@@ -133,7 +144,8 @@ struct BadgeReader: HookReader {
             // The event must name a chat, although a block affects all of the user's chats.
             let direct = chats.first { $0.peer.map { .sender($0) } == change.subject }
             let row = (direct ?? chats.first).map { Self.row(of: $0.chat, for: change.user) }
-            // That list lacks the chats of other membership groups. If it is empty, ask for those.
+            // `chats` lacks the chats that other membership groups store. If it is empty, ask for
+            // those chats.
             ask(row ?? .lookUp(.partition(.chats(of: change.user))), about: change, into: &output)
         case .found(.partition(.chats(let chats))):
             guard let chat = chats.first else { return }
@@ -164,6 +176,7 @@ struct BadgeReader: HookReader {
 
     // MARK: Events
 
+    /// Carries out the batch's next step.
     private mutating func follow(
         _ step: NotificationBatch.Step, of batch: NotificationBatch, at now: Instant,
         into output: inout HookOutput

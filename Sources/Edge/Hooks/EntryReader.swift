@@ -3,27 +3,35 @@ import ClusterRequests
 import MessageWire
 import Settings
 
-/// Sends the entries of one message group's chats to one hook.
+/// Sends the entries of one message group's chats to one hook, which is a webhook at the operator's
+/// server.
 ///
 /// It finds the chats with new entries, reads the entries, posts them, and moves the hook's
-/// position in the group past them. If the hook fails, the position moves only past the accepted
-/// entries, and the chat is tried again after a pause.
+/// position past them. The position says how far the hook has got in each chat, and the group
+/// stores it. If the hook fails, the position moves only past the accepted entries, and the chat is
+/// tried again after a pause.
 struct EntryReader: HookReader {
+    /// Entries of one chat that are on their way to the hook.
     private struct Posting: Sendable {
         var span: ChatSpan
+        /// The events whose outcome is not known yet.
         var eventsCount: Int
         var retryAt: Instant?
     }
 
+    /// The least time between two searches for new entries.
     private static let interval: Duration = .milliseconds(20)
 
+    /// The kinds of event that the hook wants.
     private let kinds: [String]
+    /// Finds the chats with entries after the hook's position, and moves that position.
     private var chats: HookBacklog
     private var isReading = false
-    /// The chats whose events are with the dispatcher. Never iterated.
+    /// The chats whose events `HookDispatcher` is sending.
     private var posting: [ChatID: Posting] = [:]
+    /// The chats that wait for a retry.
     private var held = HeldChats()
-    /// For chats that wait for a retry, the entries that the hook has accepted. Never iterated.
+    /// For chats that wait for a retry, the entries that the hook has accepted.
     private var heldSpans: [ChatID: ChatSpan] = [:]
 
     init(for hook: HookSettings, in group: ReplicaGroupID) {
@@ -74,8 +82,8 @@ struct EntryReader: HookReader {
         }
     }
 
-    /// Makes events of the entries. The answer has a size limit and may end before the spans do.
-    /// The next search then continues from there.
+    /// Makes events of the entries. The group's answer has a size limit, so `found` may end before
+    /// the spans do. The next search for new entries then continues from there.
     private mutating func post(
         _ found: ArraySlice<FoundEntry>, of spans: [ChatSpan], into output: inout HookOutput
     ) {
@@ -99,6 +107,8 @@ struct EntryReader: HookReader {
         }
     }
 
+    /// Records the outcome of one event. `.again` means that it must be retried, so the position
+    /// may move only up to the entry before it.
     mutating func settle(_ event: HookEvent, as fate: HookEvent.Fate, at now: Instant) {
         guard var open = posting.removeValue(forKey: event.chat) else {
             unreachable("\(event.chat) has no events under way")

@@ -4,15 +4,18 @@ import MembershipWire
 import MessageWire
 import PushWire
 
-/// Turns the friend requests of the groups that this node leads into notifications for one hook or
-/// push service.
+/// Turns the friend requests of the membership groups that this node leads into notifications for
+/// one webhook or push service.
 ///
-///     waiting ──2 s──▶ devices ──▶ still open? ──▶ name ──▶ sent ──▶ done
-///        ▲───────────────────────failed, for the other devices──┘
+/// A request first waits 2 s, in which the node finds out whether the recipient is *present*, that
+/// is, using the app. If so, the notification is postponed. Otherwise the reader looks up the
+/// recipient's devices, whether the request is still open, and the sender's name, and makes an
+/// event for each device. After a failure it starts again, for the devices that have got nothing.
 ///
 /// The requests wait in memory. Look-ups find their users in any group, so the reader goes on when
 /// a group gets another leader or is split.
 struct FriendRequestReader: HookReader {
+    /// The work on one friend request.
     private struct Job: Sendable {
         let request: FriendRequest
         /// Whether `PresenceProbe` has been asked about the recipient.
@@ -21,7 +24,7 @@ struct FriendRequestReader: HookReader {
         let waitEndsAt: Instant
         /// The devices whose events in this attempt are still unanswered.
         var devices: [PushDevice] = []
-        var rung: [DeviceID] = []
+        var notifiedDevices: [DeviceID] = []
         var retryAt: Instant?
     }
 
@@ -34,15 +37,17 @@ struct FriendRequestReader: HookReader {
     private static let lifetimeMilliseconds: Int64 = 86_400_000
 
     private let target: NotificationTarget
-    /// Ascending by time.
+    /// The jobs that wait, ascending by `due`.
     private var waiting: ArraySlice<(job: Job, due: Instant)> = []
     /// The jobs that wait for a look-up or for the outcomes of their events, by number.
     private var active = SortedMap<UInt64, Job>()
     private var lastNumber: UInt64 = 0
+    /// Whether a job was dropped for lack of room, and that is not logged yet.
     private var hasDropped = false
 
     init(for target: NotificationTarget) { self.target = target }
 
+    /// Nil, because no group stores how far this reader has got.
     var backlog: HookBacklog? { nil }
 
     func record(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant? { nil }
@@ -101,7 +106,7 @@ struct FriendRequestReader: HookReader {
         switch answer {
         case .found(.pushRecipients(let recipients)):
             job.devices = recipients.flatMap(\.devices).filter {
-                target.serves($0) && !job.rung.contains($0.device)
+                target.serves($0) && !job.notifiedDevices.contains($0.device)
             }
             guard !job.devices.isEmpty else { return }
             let query = PrivacyQuery.friendRequest(from: request.sender, to: request.recipient)
@@ -126,7 +131,7 @@ struct FriendRequestReader: HookReader {
         else { unreachable("\(event.id) belongs to no friend request") }
         job.devices.removeAll { $0 == receiver.device }
         switch fate {
-        case .done: job.rung.append(receiver.device.device)
+        case .done: job.notifiedDevices.append(receiver.device.device)
         case .again(let time): job.retryAt = min(time, job.retryAt ?? time)
         }
         active[number] = job.devices.isEmpty ? nil : job

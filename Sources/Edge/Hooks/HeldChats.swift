@@ -1,8 +1,9 @@
 import Base
 
-/// Chats that wait for a retry, each with the time at which it is due.
+/// Chats whose events for a webhook or a push service must wait, as for a retry. Each has the time
+/// at which it is due.
 struct HeldChats: Sendable {
-    /// The most chats that one reader holds for a retry.
+    /// The most chats that one `HookReader` holds for a retry.
     static let countMaximum = 8_192
 
     private var times = DeadlineQueue<ChatID>()

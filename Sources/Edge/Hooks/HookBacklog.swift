@@ -2,14 +2,17 @@ import Base
 import ClusterRequests
 import MessageWire
 
-/// A reader's position in a message group: how far it has handled each chat. The group stores the
+/// A *reader* (`HookReader`) turns the entries of a message group into events for a webhook or a
+/// push service. Its *position* says how far it has handled each chat. The group stores the
 /// position, so that a new leader continues there. This type finds the chats with entries beyond
-/// it, and proposes a **move** of the position when entries are done.
+/// the position. When entries are done, it sends the group a command that advances the position,
+/// called a *move*.
 ///
 /// A chat that was found belongs to the reader until it is finished or released. Only then can it
 /// be found again, with its later entries.
 struct HookBacklog: Sendable {
-    /// The most bytes of postponements in one move, so that they fit into a command with its spans.
+    /// The most bytes of `postponed` in one move, so that they fit into a command together with the
+    /// finished entries.
     private static let postponedBytesMaximum = Limits.commandBytesMaximum / 2
 
     /// The name under which the group stores the position.
@@ -17,6 +20,7 @@ struct HookBacklog: Sendable {
     let group: ReplicaGroupID
     /// The least time between two queries, and between two moves, so that each covers many chats.
     private let interval: Duration
+    /// Whether a query has succeeded yet. The first success is logged.
     private var hasStarted = false
     /// Whether the next query may find something.
     private var hasNews = true
@@ -28,14 +32,17 @@ struct HookBacklog: Sendable {
     private var lastChat = ChatID(0)
     /// The chats that the reader is working on. Sorted, because each query lists them to skip them.
     private var taken = SortedMap<ChatID, Bool>()
+    /// The entries that are done, and wait for the next move.
     private var finished: [ChatSpan] = []
+    /// The entries of the move that is under way.
     private var moving: [ChatSpan] = []
-    /// The postponements for the next move. Losing one causes at most a duplicate notification, so
-    /// they are sent only once, and only as many as fit.
+    /// Records of members whose notification is postponed, which the next move stores for a new
+    /// leader. Losing a record causes at most a duplicate notification, so they are sent only once,
+    /// and only as many as fit.
     private var postponed: [Postponement] = []
     private var postponedBytes = 0
     /// Whether the group has no position for this reader yet. The first move creates it.
-    private var isUnknown = false
+    private var lacksPosition = false
 
     init(name: String, in group: ReplicaGroupID, interval: Duration) {
         self.name = Bytes(name)
@@ -44,7 +51,7 @@ struct HookBacklog: Sendable {
     }
 
     var takenCount: Int { taken.count }
-    private var needsMove: Bool { isUnknown || !finished.isEmpty || !postponed.isEmpty }
+    private var needsMove: Bool { lacksPosition || !finished.isEmpty || !postponed.isEmpty }
 
     /// Records that the group has applied something. Returns when the next query is due; nil if a
     /// query was already planned or is under way.
@@ -53,6 +60,7 @@ struct HookBacklog: Sendable {
         return hasNews ? nil : asksAt
     }
 
+    /// Records that these entries are done. Their chat is released once the position has moved.
     mutating func finish(_ span: ChatSpan) { finished.append(span) }
 
     mutating func store(_ postponement: Postponement) {
@@ -70,7 +78,9 @@ struct HookBacklog: Sendable {
 
     mutating func continueSearch(after chat: ChatID) { lastChat = chat }
 
-    /// Returns when more is due.
+    /// Sends the move and the query if they are due. Returns when to call this again.
+    ///
+    /// - Parameter wantsMore: whether the reader can take further chats.
     mutating func advance(to now: Instant, wantsMore: Bool, into output: inout HookOutput)
         -> Instant?
     {
@@ -82,7 +92,7 @@ struct HookBacklog: Sendable {
             (postponed, postponedBytes) = ([], 0)
             output.ask(.groupCommand(move, group), for: .move)
         }
-        let mayAsk = wantsMore && hasNews && !isUnknown
+        let mayAsk = wantsMore && hasNews && !lacksPosition
         if mayAsk, let time = asksAt, time <= now {
             (asksAt, hasNews) = (nil, false)
             let query = MessageQuery.backlog(reader: name, after: lastChat, except: taken.keys)
@@ -96,8 +106,8 @@ struct HookBacklog: Sendable {
         _ answer: ClusterResponse, at now: Instant, into output: inout HookOutput
     ) -> [ChatSpan] {
         guard case .page(.backlog(let spans)) = answer else {
-            isUnknown = answer == .page(.refused(.notFound))
-            (asksAt, hasNews) = (isUnknown ? now : now + HookOutput.retryDelay, true)
+            lacksPosition = answer == .page(.refused(.notFound))
+            (asksAt, hasNews) = (lacksPosition ? now : now + HookOutput.retryDelay, true)
             return []
         }
         if !hasStarted { output.observations.append(.started) }
@@ -113,7 +123,7 @@ struct HookBacklog: Sendable {
     mutating func moved(_ answer: ClusterResponse, at now: Instant) {
         if answer == .message(.marked) {
             for span in moving { release(span.chat) }
-            (isUnknown, movesAt) = (false, now + interval)
+            (lacksPosition, movesAt) = (false, now + interval)
         } else {
             finished += moving
             movesAt = now + HookOutput.retryDelay

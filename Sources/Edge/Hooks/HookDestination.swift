@@ -6,31 +6,39 @@ public import Settings
 /// What operators see of one push service on this node.
 public struct PushServiceState: Sendable {
     public let provider: PushProvider
-    /// Notifications, by their outcome. One that is tried again counts each time.
+    /// This count and the next three count notifications by their outcome. A notification that is
+    /// retried counts each time.
     public var delivered: UInt64 = 0
+    /// The service has said that the push token will never work again.
     public var dead: UInt64 = 0
     public var rejected: UInt64 = 0
     public var failed: UInt64 = 0
     public var problems: [String] = []
 }
 
-/// What operators see of one hook's queue of events on this node.
+/// What operators see of one hook on this node. A hook is a webhook at the operator's server.
 public struct HookState: Sendable {
     public let hook: HookSettings
     public let isFailing: Bool
+    /// Whether all requests have failed for ten minutes. The hook's events wait.
     public let isParked: Bool
+    /// The most recent failure, even if requests have succeeded since.
     public let failure: HookFailure?
 }
 
-/// A hook or a push service: its queues, and what its answers mean.
+/// A hook or a push service to which the node sends events. This type holds its queues, and decides
+/// from its answers what is retried, logged and counted.
 public struct HookDestination: Sendable {
     public enum Answer: Sendable {
+        /// The answer of a hook.
         case posted(HookAnswer)
+        /// The answer of a push service.
         case pushed(PushAnswer)
     }
 
     /// A request in flight.
     struct Sent: Sendable {
+        /// The index in `queues`.
         let queue: Int
         /// Empty for a request that only tests the hook: see `HookQueue.wantsEmptyRequest`.
         let items: [HookQueue.Item]
@@ -44,19 +52,26 @@ public struct HookDestination: Sendable {
     /// How long a rejected notification is reported as a problem.
     private static let rejectionLifetime: Duration = .seconds(600)
 
+    /// Which devices this destination notifies, and of what.
     let notifications: NotificationTarget
     /// Nil for a push service.
     let hook: HookSettings?
-    /// One for each `PushRoute`. A hook has one.
+    /// A hook has one queue. A push service has one for each *route* (`PushRoute`), such as one
+    /// host of Web Push or one app at APNs.
     var queues: [HookQueue]
+    /// The events that wait for a look-up of the app's own ids of their users and chats.
     var awaitingIDs = ExternalIDQueue()
+    /// The names of the routes, for operators.
     private let routes: [String]
     private var counts: PushServiceState?
+    /// The last notification that a push service has rejected for another reason than its token.
     private var rejection: (reason: String, time: Instant)?
+    /// Decides whether a push token that the hook has refused is dead.
     private var hookTokens = RefusedHookTokens()
-    /// One for each queue of a push service.
+    /// Like `hookTokens`, for each queue of a push service.
     private var serviceTokens: [RefusedServiceTokens] = []
     private var lastFailure: HookFailure?
+    /// The last event that was given up because the hook kept refusing it.
     private var lastSkipped: HookObservation?
     /// The group of the last request that had events. Log lines about an empty request name it.
     private var lastGroup = ReplicaGroupID(0)
@@ -103,7 +118,8 @@ public struct HookDestination: Sendable {
 
     // MARK: Answers
 
-    /// Returns the devices whose tokens have turned out to be dead.
+    /// Takes the answer to a request, and appends what to log to `seen`. Returns the devices whose
+    /// push tokens have turned out to be dead.
     mutating func take(
         _ answer: Answer, to sent: Sent, at now: Instant, into seen: inout [HookObservation]
     ) -> [HookEvent.Receiver] {
@@ -123,6 +139,7 @@ public struct HookDestination: Sendable {
             lastFailure?.isFollowedBySuccess = true
             hookTokens.recordSuccess(for: sent.receivers.map(\.device), sent: sent.time, at: now)
             return []
+        // 410 (Gone) for a request without events: the hook itself is gone, and not a push token.
         case .status(410, let pause) where sent.items.isEmpty:
             hookTokens.forgetAll()
             (failure.cause, failure.pause) = (.service, pause)
@@ -210,12 +227,14 @@ public struct HookDestination: Sendable {
             failure: lastFailure)
     }
 
+    /// The problem to show to operators while the hook is parked.
     var parked: String? {
         guard hook != nil, queues[0].retries.isParked else { return nil }
         let answer = HookAnswer.none(queues[0].retries.lastFailure)
         return HookObservation.parked(answer).logLine(ofHook: name).text
     }
 
+    /// The problem to show to operators after an event was given up.
     var skipped: String? { lastSkipped?.logLine(ofHook: name).text }
 
     func service(at now: Instant) -> PushServiceState? {
@@ -229,7 +248,7 @@ public struct HookDestination: Sendable {
         }
         var rejections: [(reason: String, time: Instant)] = rejection.map { [$0] } ?? []
         for tokens in serviceTokens {
-            if let doubted = tokens.doubted { rejections.append((doubted.reason, doubted.time)) }
+            if let last = tokens.unconfirmed { rejections.append((last.reason, last.time)) }
         }
         if let recent = rejections.first(where: { now - $0.time < Self.rejectionLifetime }) {
             state.problems.append("\(provider) has rejected a notification: \(recent.reason)")

@@ -5,8 +5,8 @@ public import MessageWire
 public import Placement
 public import Settings
 
-/// Sends events from the replica groups that this node leads to hooks and push services. The
-/// manual's `hooks.md` describes what they get.
+/// Sends events from the replica groups that this node leads to hooks (webhooks at the operator's
+/// servers) and to push services. The manual's `hooks.md` describes what they get.
 ///
 ///     group ──▶ HookReader ──events──▶ HookQueue ──requests──▶ hook or service
 ///                    ▲─────────fates────────┘
@@ -15,8 +15,9 @@ public import Settings
 /// events, and later learns the **fate** of each: it is done, or must be read and sent again.
 public struct HookDispatcher: Sendable {
     public enum Directive: Sendable {
-        /// Pass the results of `ask` and `work` to `handle`.
+        /// Send this request to a replica group, and pass the answer to `handle`.
         case ask(RequestID, ClusterRequest)
+        /// Send this request to a hook or a push service, and pass the answer to `handle`.
         case work(RequestID, HookWork)
         /// Find out which of these users have a session, and pass those to `probe`.
         case findConnected([UserID])
@@ -34,12 +35,15 @@ public struct HookDispatcher: Sendable {
         public let event: HookObservation
     }
 
+    /// A reader, with what is needed to schedule it.
     private struct Running: Sendable {
         let id: HookReaderID
         let group: ReplicaGroupID
+        /// The index in `destinations`.
         let destination: Int
         var reader: any HookReader
-        /// Whether the reader keeps a position in its group, and so ends with the leadership.
+        /// Whether the reader ends when this node stops leading the group. Such a reader stores its
+        /// *position*, how far it has got, in the group.
         let needsLeadership: Bool
         var deadline: Instant?
         /// Whether the reader has had input or output since it was last idle.
@@ -54,6 +58,7 @@ public struct HookDispatcher: Sendable {
         }
     }
 
+    /// Who gets the answer to a request to a replica group.
     private enum Purpose: Sendable {
         case reader(HookReaderID, HookQuestion, isDeferrable: Bool)
         case presence
@@ -61,14 +66,18 @@ public struct HookDispatcher: Sendable {
     }
 
     private var destinations: [HookDestination]
+    /// The membership and message groups that this node leads.
     private var groups: [ReplicaGroupID] = []
+    /// The membership group that stores users' abuse reports.
     public private(set) var reportsGroup: ReplicaGroupID?
-    /// Ascending by id.
+    /// All readers, ascending by id.
     private var running: [Running] = []
     private var recentNews = RecentAccountNews()
+    /// Finds out which users are using the app, and so need no notification yet.
     private var presence = PresenceProbe()
-    /// The open requests to replica groups, and those to destinations. Neither is iterated.
+    /// The unanswered requests to replica groups.
     private var questions: [RequestID: Purpose] = [:]
+    /// The unanswered requests to destinations.
     private var requests: [RequestID: (destination: Int, sent: HookDestination.Sent)] = [:]
     private var lastNumber: UInt64 = 0
     private var directives = DirectiveQueue<Directive>()
@@ -77,7 +86,8 @@ public struct HookDispatcher: Sendable {
     public private(set) var nextDeadline: Instant?
     /// What to log. The node takes these together with the directives.
     public var observations: [Observation] = []
-    /// The longest time for which the nodes put off a deferrable query; zero if they defer none.
+    /// In a large cluster, nodes delay queries that are not urgent, to send them together with
+    /// other traffic. This is the longest such delay, or zero.
     public var queryDeferral: Duration = .zero
     /// The message groups in which this node has seen a position for each of the `entryReaders`.
     public var preparedGroups = SortedMap<ReplicaGroupID, Bool>()
@@ -93,7 +103,7 @@ public struct HookDispatcher: Sendable {
     public var hasDirectives: Bool { !directives.isEmpty || !observations.isEmpty }
     public mutating func takeDirectives() -> [Directive] { directives.take() }
 
-    /// Whether the query of an `ask` may wait to share frames with others.
+    /// Whether the query of an `ask` may be delayed: see `queryDeferral`.
     public func isDeferrable(_ request: RequestID) -> Bool {
         guard case .reader(_, _, true)? = questions[request] else { return false }
         return queryDeferral > .zero
@@ -108,6 +118,7 @@ public struct HookDispatcher: Sendable {
     // MARK: For operators
 
     public var hookStates: [HookState] { destinations.compactMap(\.hookState) }
+    /// A line for each hook whose requests have all failed for ten minutes.
     public var parked: [String] { destinations.compactMap(\.parked) }
     public var problems: [String] { parked + destinations.compactMap(\.skipped) }
 
@@ -123,7 +134,9 @@ public struct HookDispatcher: Sendable {
 
     // MARK: Events
 
-    /// - Parameter led: the membership and message groups that this node leads now.
+    /// - Parameters:
+    ///   - led: the membership and message groups that this node leads now.
+    ///   - accounts: says which membership group stores each partition.
     public mutating func timeDidAdvance(
         to now: Moment, leading led: [ReplicaGroupID], accounts: PartitionMap
     ) {
@@ -201,6 +214,8 @@ public struct HookDispatcher: Sendable {
         advance(index, to: now)
     }
 
+    /// Takes the result of `findConnected`. Those of the users who have a push token are then
+    /// pinged.
     public mutating func probe(_ connected: [UserID], at now: Moment) {
         presence.ask(connected, at: now.monotonic)
         while let lookup = presence.nextLookup(at: now.wall) { ask(lookup, for: .presence) }
@@ -217,6 +232,8 @@ public struct HookDispatcher: Sendable {
         return index < running.count && running[index].id == id ? index : nil
     }
 
+    /// Starts the readers of the groups in `led`, and ends those of groups that the node no longer
+    /// leads.
     private mutating func follow(
         _ led: [ReplicaGroupID], reportsIn reports: ReplicaGroupID, at now: Moment
     ) {
@@ -291,7 +308,7 @@ public struct HookDispatcher: Sendable {
         if let hook, hook.events.contains(where: HookSettings.entryKinds.contains) {
             readers.append(EntryReader(for: hook, in: group))
         }
-        if target.rings || target.wantsSilentEvents {
+        if target.wantsMessages || target.wantsSilentEvents {
             readers.append(NotificationReader(for: target, in: group))
         }
         return readers

@@ -7,12 +7,14 @@ import MessageWire
 import PushWire
 import Settings
 
-/// One thing that a hook or a push service should be told.
+/// An event for a hook (a webhook at the operator's server) or for a push service: an entry of a
+/// chat, a user's abuse report, or a notification for one device.
 package struct HookEvent: Sendable {
     package enum Payload: Sendable {
         /// A JSON object for a hook.
         case document(Bytes)
-        /// - Parameter route: the `index` of its `PushRoute`.
+        /// A notification for a push service. `route` is the `index` of its `PushRoute`, and
+        /// selects the queue.
         case notice(PushNotice, route: Int)
     }
 
@@ -21,6 +23,7 @@ package struct HookEvent: Sendable {
         case chat(ChatID)
         /// A silent event, which shows nothing and corrects the badge after the user has read.
         case reading(ChatID)
+        /// A friend request from this user.
         case friendship(UserID)
     }
 
@@ -35,11 +38,12 @@ package struct HookEvent: Sendable {
     /// What has become of an event.
     package enum Fate: Hashable, Sendable {
         case done
-        /// Not delivered. At this time the reader reads the event anew, and so notices if the
-        /// message was read or deleted meanwhile.
+        /// Not delivered. At this time the `HookReader` that has made the event reads its source
+        /// anew, and so notices if the message was read or deleted meanwhile.
         case again(Instant)
     }
 
+    /// The user and the device that a notification is for.
     package struct Receiver: Sendable {
         let user: UserID
         package let device: PushDevice
@@ -47,7 +51,8 @@ package struct HookEvent: Sendable {
         var isSilent = false
         /// Whether the chat is a chat request that the user has not accepted.
         var isRequest = false
-        /// Makes the id of a silent event unique if its `read` may equal that of an earlier one.
+        /// The id of a silent event contains the user's read position. If an earlier event may have
+        /// had the same position, this time is set, and makes the id unique.
         var madeAt: WallTime?
         var friendRequest: FriendRequest?
 
@@ -66,6 +71,8 @@ package struct HookEvent: Sendable {
     private(set) var payload: Payload
     /// When the content in the payload expires.
     var expires: WallTime?
+    /// The chat and the users that the event is about. A hook can ask for the app's own ids of
+    /// these.
     private(set) var subjects = EventSubjects()
 
     package init(
@@ -92,6 +99,7 @@ package struct HookEvent: Sendable {
 
     var document: Bytes? { if case .document(let bytes) = payload { bytes } else { nil } }
 
+    /// Adds the app's own ids of `subjects` to the JSON.
     mutating func add(_ ids: ExternalIDs) {
         if let document { payload = .document(subjects.adding(ids, to: document)) }
     }

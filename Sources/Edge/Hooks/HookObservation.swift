@@ -1,17 +1,21 @@
 public import Base
 
-/// What happened to one hook or push service in one group.
+/// Something to log about sending the events of one replica group to a hook (a webhook at the
+/// operator's server) or to a push service.
 public enum HookObservation: Hashable, Sendable {
-    /// The group keeps a position for the hook, and this node continues from there.
+    /// This node has begun to send the group's events, from the point that the group has stored for
+    /// the hook.
     case started
     case failed(HookAnswer)
     /// All requests to the hook have failed for ten minutes. Its events wait.
     case parked(HookAnswer)
+    /// A parked hook has accepted a request.
     case recovered
     /// The hook has refused this event for a long time, while it accepted others.
     case skipped(event: String, HookAnswer)
-    /// This case and the next have the push service's reason.
+    /// A notification has failed, and will be retried. The string is the reason.
     case pushFailed(String)
+    /// A notification was refused, and will not be retried. The string is the reason.
     case pushRejected(String)
     case pushRecovered
     case tokenRemoved(UserID, DeviceID)

@@ -1,12 +1,13 @@
 public import Base
 public import Settings
 
-/// One request to a hook. A worker signs and sends it.
+/// One request to a hook, which is a webhook at the operator's server. A worker thread signs and
+/// sends it.
 public struct HookPost: Sendable {
     public let hook: HookSettings
     public let body: Bytes
 
-    /// The value of `Rookery-Signature`.
+    /// The value of the header `Rookery-Signature`.
     public func signature(with key: Bytes, at time: WallTime) -> String {
         let prefix = "\(time.milliseconds / 1_000)."
         return prefix
@@ -15,7 +16,8 @@ public struct HookPost: Sendable {
 
     /// The header lines of Standard Webhooks. Requests with the same body have the same id.
     ///
-    /// - Parameter nextKey: adds a second signature, so that the receiver can switch at any time.
+    /// - Parameter nextKey: adds a second signature, so that the receiver can switch to that key at
+    ///   any time.
     public func standardHeaders(with key: Bytes, and nextKey: Bytes? = nil, at time: WallTime)
         -> [String]
     {
@@ -47,9 +49,9 @@ public struct HookPost: Sendable {
 
 public enum HookAnswer: Hashable, Sendable, CustomStringConvertible {
     case status(Int, retryAfter: Duration = .zero)
-    /// Why no valid answer came. The server may have got the request.
+    /// No valid answer came, for this reason. The server may have got the request.
     case none(String)
-    /// Why the request could not be sent.
+    /// The request could not be sent, for this reason.
     case unreached(String)
 
     public var description: String {

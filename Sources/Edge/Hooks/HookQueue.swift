@@ -1,10 +1,12 @@
 import Base
 
-/// The events that wait for one route: a hook, FCM, one host of Web Push or one app at APNs.
+/// The events that wait for one route: a hook (a webhook at the operator's server), FCM, one host
+/// of Web Push or one app at APNs.
 ///
 /// Each chat has its own queue, a `Line`, and the lines are served round-robin. An event that has
-/// failed or has waited too long is not kept here. It goes back to its reader, which reads it anew.
-/// So a retry never sends a text that was deleted in the meantime.
+/// failed or has waited too long is not kept here. It goes back to the `HookReader` that has made
+/// it, which reads it anew from its replica group. So a retry never sends a text that was deleted
+/// in the meantime.
 package struct HookQueue: Sendable {
     package struct Item: Sendable {
         let reader: HookReaderID
@@ -24,7 +26,8 @@ package struct HookQueue: Sendable {
         fileprivate var bytes: Int { (event.document?.count ?? 0) + 1 }
     }
 
-    /// An event that its reader gets back.
+    /// An event that has left the queue. Its `fate` tells its reader whether it is done, or must be
+    /// retried.
     package struct Settled: Sendable {
         package let item: Item
         package let fate: HookEvent.Fate
@@ -44,26 +47,33 @@ package struct HookQueue: Sendable {
 
     /// The most bytes of events in a request: 256 KiB, less the JSON around them.
     private static let requestBytesMaximum = (256 << 10) - 16
-    /// At this count, or at `bytesMaximum`, readers begin nothing new. The queue still takes what
-    /// they have begun, up to four times this count.
+    /// At this count, or at `bytesMaximum`, readers begin nothing new. The queue still takes the
+    /// events that they are already making, up to four times this count.
     private static let itemsMaximum = 2_048
     private static let bytesMaximum = 2 << 20
+    /// An event that has waited longer goes back to its reader.
     private static let ageMaximum: Duration = .seconds(14)
-    private static let lookInterval: Duration = .seconds(1)
+    /// The time between two checks of `ageMaximum`, and before the retry of an event that the queue
+    /// could not take.
+    private static let checkInterval: Duration = .seconds(1)
 
+    /// Decides how much is sent, and when. It tracks failures by *lane*: a chat's entries, all
+    /// abuse reports, or a single notification.
     private(set) var retries: HookRetries
-    /// Never iterated. `turns` has the order.
+    /// Never iterated, because a dictionary's order is random. `turns` has the order.
     private var lines: [LineID: Line] = [:]
     /// The lines that have events, in the order in which they are served.
     private var turns: ArraySlice<LineID> = []
     private var itemsCount = 0
     private var bytes = 0
+    /// The requests in flight.
     private var requestsCount = 0
-    private var looksAt = Instant(nanoseconds: 0)
+    private var checksAt = Instant(nanoseconds: 0)
     /// No waiting event expires earlier.
     private var firstExpiry: WallTime?
-    /// Whether to send a request without events next. After a hook's 410, its answer shows whether
-    /// a push token or the whole hook is gone, even if there is no other traffic.
+    /// Whether to send a request without events next. A hook's status 410 (Gone) can mean that a
+    /// push token is gone, or that the hook itself is. The answer to an empty request shows which,
+    /// even if there is no other traffic.
     package var wantsEmptyRequest = false
     /// The events whose fate is known. The dispatcher takes them and tells their readers.
     package var settled: [Settled] = []
@@ -74,12 +84,13 @@ package struct HookQueue: Sendable {
         isOpen(at: now) && itemsCount < Self.itemsMaximum && bytes < Self.bytesMaximum
     }
 
+    /// Whether the route is neither paused, nor being tested with a single request after a pause.
     private func isOpen(at now: Instant) -> Bool {
         retries.pausedUntil <= now && (retries.pausesCount == 0 || requestsCount == 0)
     }
 
     func nextDeadline(after now: Instant) -> Instant? {
-        retries.pausedUntil > now ? retries.pausedUntil : itemsCount > 0 ? looksAt : nil
+        retries.pausedUntil > now ? retries.pausedUntil : itemsCount > 0 ? checksAt : nil
     }
 
     /// - Parameter items: the items of each chat must be consecutive.
@@ -89,8 +100,9 @@ package struct HookQueue: Sendable {
             let time = retries.retryTime(of: item.event.lane)
             let isFull = itemsCount >= 4 * Self.itemsMaximum || !isOpen(at: now)
             guard time <= now, !isFull, item.line != refusedLine else {
+                // Only notifications have a receiver. Other events must stay in order.
                 if item.event.receiver == nil { refusedLine = item.line }
-                let next = time > now ? time : now + Self.lookInterval
+                let next = time > now ? time : now + Self.checkInterval
                 settled.append(Settled(item: item, fate: .again(next)))
                 continue
             }
@@ -115,15 +127,15 @@ package struct HookQueue: Sendable {
                 firstExpiry = min(time, firstExpiry ?? time)
             }
         }
-        // Wait a moment: the group's log time may be behind, and a read now could bring the same
-        // text.
-        giveBack(at: now.monotonic + Self.lookInterval) { id, _ in expired.contains(id) }
+        // Let the reader wait a moment. The group's log time may be behind, so a read now could
+        // bring the expired text again.
+        giveBack(at: now.monotonic + Self.checkInterval) { id, _ in expired.contains(id) }
     }
 
     /// The events of the next request; nil if none may be sent now.
     package mutating func nextRequest(at now: Instant) -> [Item]? {
-        if looksAt <= now {
-            looksAt = now + Self.lookInterval
+        if checksAt <= now {
+            checksAt = now + Self.checkInterval
             giveBack(at: now) { _, first in now - first.added > Self.ageMaximum }
         }
         guard retries.pausedUntil <= now, requestsCount < retries.requestsMaximum else {
@@ -172,7 +184,7 @@ package struct HookQueue: Sendable {
         return request.items.count > earlier
     }
 
-    /// Ends a request that needs no retry: it was accepted, or its event can never be.
+    /// Ends a request that needs no retry: it was accepted, or its event will never be accepted.
     package mutating func succeeded(_ items: [Item], sent: Instant, at now: Instant) {
         retries.recordSuccess(of: items.map(\.event.lane), sent: sent, at: now)
         end(items) { _ in .done }
@@ -193,7 +205,7 @@ package struct HookQueue: Sendable {
         return isSkipped
     }
 
-    /// Drops the events of readers that have ended.
+    /// Keeps only the events of these readers. The other readers have ended.
     mutating func keep(_ readers: [HookReaderID], at now: Instant) {
         giveBack(at: now) { id, _ in !readers.contains(id.reader) }
         retries.unpark()
@@ -208,11 +220,12 @@ package struct HookQueue: Sendable {
         }
     }
 
-    private mutating func giveBack(at now: Instant, where isMeant: (LineID, _ first: Item) -> Bool)
+    /// Returns all events of the matching lines to their readers, for a retry at `now` or later.
+    private mutating func giveBack(at now: Instant, where matches: (LineID, _ first: Item) -> Bool)
     {
         var rest: ArraySlice<LineID> = []
         for id in turns {
-            guard let line = lines[id], let first = line.items.first, isMeant(id, first) else {
+            guard let line = lines[id], let first = line.items.first, matches(id, first) else {
                 rest.append(id)
                 continue
             }

@@ -3,21 +3,26 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Reads one group for one hook or push service, and makes events of what it finds. A reader works
-/// on many chats at once, so none waits for another.
+/// Reads one replica group, and makes events of what it finds. The events are for one
+/// *destination*: a hook (a webhook at the operator's server) or a push service. A reader works on
+/// many chats at once, so no chat waits for another.
 protocol HookReader: Sendable {
-    /// The reader's position in a message group; nil for readers that keep none there.
+    /// Tracks the reader's position, which says how far it has handled each chat of a message
+    /// group. Nil for readers that store no position in a message group.
     var backlog: HookBacklog? { get }
 
     /// Does what is due.
     ///
-    /// - Parameter hasRoom: whether the destination takes more events now. The reader is called
-    ///   again when that changes.
-    /// - Returns: when more is due; nil if the reader only waits for others.
+    /// - Parameters:
+    ///   - hasRoom: whether the destination takes more events now. The reader is called again when
+    ///     that changes.
+    ///   - present: says which users are using the app, and so need no notification yet.
+    /// - Returns: when to call this again; nil if the reader only waits for input.
     mutating func advance(
         to now: Moment, hasRoom: Bool, present: PresenceProbe, into output: inout HookOutput
     ) -> Instant?
 
+    /// Takes the answer to a request that the reader has made with `HookOutput.ask`.
     mutating func take(
         _ answer: ClusterResponse, to question: HookQuestion, at now: Moment,
         into output: inout HookOutput)
@@ -25,15 +30,16 @@ protocol HookReader: Sendable {
     /// Tells the reader what has become of an event. It is called once for each of its events.
     mutating func settle(_ event: HookEvent, as fate: HookEvent.Fate, at now: Instant)
 
-    /// Notices what the group has applied.
+    /// Tells the reader what the group has applied.
     ///
-    /// - Returns: when the reader wants to go on because of that.
+    /// - Returns: when to call `advance` because of these changes.
     mutating func record(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant?
 
     /// Records which chats of the group were counted in some users' badges.
     mutating func record(_ badges: [BadgeShare])
 
-    /// Takes the news, if this is the reader for its kind.
+    /// Tells the reader of a change in an account, such as a friend request. It ignores the kinds
+    /// of change that are not its task.
     mutating func add(_ news: AccountNews, at now: Instant)
 }
 
@@ -44,11 +50,14 @@ extension HookReader {
 
 /// What a reader's request to the cluster is for.
 enum HookQuestion: Sendable {
+    /// To find what lies after the reader's position.
     case backlog
+    /// To advance the position.
     case move
-    /// The entries or the unread members of these spans.
+    /// To get the entries of these spans, or the members who have not read them.
     case contents([ChatSpan])
-    /// A step of the `NotificationBatch` or of the `AccountNews` with this number.
+    /// For a step of a `NotificationBatch`, or of the work on `AccountNews`. The reader finds that
+    /// work by the number.
     case batch(UInt64)
 }
 
@@ -57,11 +66,12 @@ struct HookOutput: Sendable {
     /// The pause before a retry, after a replica group has failed to answer.
     static let retryDelay: Duration = .milliseconds(500)
 
-    /// See `HookDispatcher.queryDeferral`.
+    /// The longest time for which nodes delay a deferrable query, to send it together with other
+    /// traffic.
     let queryDeferral: Duration
     var requests: [(question: HookQuestion, request: ClusterRequest, isDeferrable: Bool)] = []
     var events: [HookEvent] = []
-    /// The users whose presence the reader will soon need: see `PresenceProbe`.
+    /// The users of whom the reader will soon need to know whether they are using the app.
     var probed: [UserID] = []
     var observations: [HookObservation] = []
 

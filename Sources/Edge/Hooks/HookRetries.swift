@@ -1,17 +1,19 @@
 import Base
 import Settings
 
-/// Decides from the answers on one route (a hook or a part of a push service) how much is sent, and
-/// when.
+/// Decides from the answers on one route how much is sent, and when. A *route* is a hook (a
+/// webhook), FCM, one host of Web Push or one app at APNs. The events of a route are divided into
+/// *lanes*: a chat's entries, all abuse reports, or a single notification.
 ///
 /// One event that the server refuses must not block all others. So after a request has failed, its
-/// lanes (see `HookEvent.Lane`) are sent in requests of half its size, until the event at fault
-/// fails alone. Then only that lane waits, with exponential backoff: it has a **hold**. The whole
-/// route pauses only if nothing gets through, or if the server asks for that.
+/// lanes are sent in requests of half its size, until the event at fault fails alone. Then only
+/// that lane waits, with exponential backoff: it has a **hold**. The whole route pauses only if
+/// nothing gets through, or if the server asks for that.
 ///
 /// A notification is a lane of its own, so its device still gets those of other chats, and newer
-/// ones of the same chat. But all failures of a device count as one **strike** against the route.
-/// Otherwise a client could slow the route down with one bad token and many chats.
+/// ones of the same chat. Each lane that fails alone is a **strike**, and many strikes in a row
+/// slow the route down. But all failures of a device count as one strike. Otherwise a client could
+/// slow the route down with one bad token and many chats.
 package struct HookRetries: Sendable {
     package struct Failure: Sendable {
         package enum Cause: Sendable {
@@ -21,6 +23,7 @@ package struct HookRetries: Sendable {
             case service
             /// No answer came. Too many requests at once may be the reason.
             case unanswered
+            /// The server has answered with an error.
             case refused
             /// A hook's 410, which may mean that the push token is dead. It is no strike.
             case token
@@ -43,7 +46,8 @@ package struct HookRetries: Sendable {
 
     package struct Limits: Sendable {
         package static let hook = Limits(events: 1_000, requests: 8, strikes: 4)
-        /// Clients can register tokens that fail, so `strikes` exceeds the devices of one user.
+        /// The limits for a push service. Clients can register tokens that fail, so `strikes`
+        /// exceeds the number of devices that one user can have.
         package static let service = Limits(events: 1, requests: 256, strikes: 64)
 
         /// The most events in one request.
@@ -54,9 +58,10 @@ package struct HookRetries: Sendable {
         let strikes: Int
     }
 
-    /// The key of a hold. A device's notifications of one topic share a hold. Such holds may fill
-    /// half of the table. Beyond that, a failure holds back its whole device.
+    /// The key of a hold. A device's notifications of one topic, such as one chat, share a hold.
+    /// Such holds may fill half of the table. Beyond that, a failure holds back its whole device.
     private enum Subject: Hashable, Sendable {
+        /// A lane whose events must stay in order: a chat's entries, or the reports.
         case ordered(HookEvent.Lane)
         case topic(DeviceID, HookEvent.Topic)
         case device(DeviceID)
@@ -83,6 +88,7 @@ package struct HookRetries: Sendable {
         /// The lane that waits until `retryAt`. Nil in the hold of a device, all of whose lanes
         /// wait.
         var lane: HookEvent.Lane?
+        /// The most events in a request that has an event of this subject.
         var eventsMaximum = 1
         /// Failures of requests with only this lane's event.
         var failuresCount = 0
@@ -97,7 +103,9 @@ package struct HookRetries: Sendable {
     }
 
     private static let pauseMaximum: Duration = .seconds(300)
+    /// After all requests have failed for this long, the route counts as *parked*: see `isParked`.
     private static let parkingDelay: Duration = .seconds(600)
+    /// An event that has been to blame for this long is given up.
     private static let skippingDelay: Duration = .seconds(3_600)
     /// A hold ends if its lane has had no attempt for this time after it was due.
     private static let holdLifetime: Duration = .seconds(600)
@@ -106,6 +114,7 @@ package struct HookRetries: Sendable {
     private static let quickAnswer: Duration = .milliseconds(2_500)
 
     private let limits: Limits
+    /// The present limit of events in a request.
     private var eventsMaximum: Int
     /// The present limit of requests in flight.
     private(set) var requestsMaximum: Int
@@ -114,10 +123,13 @@ package struct HookRetries: Sendable {
     /// The number of pauses since the last success. While it is above 0, only one request at a time
     /// probes the route.
     private(set) var pausesCount = 0
+    /// The strikes since the last success.
     private var strikesCount = 0
+    /// How many requests the route has accepted.
     private var acceptedCount: UInt64 = 0
-    /// Nothing depends on this dictionary's order.
+    /// A dictionary's order is random, so nothing may depend on it.
     private var holds: [Subject: Hold] = [:]
+    /// When expired holds were last removed.
     private var sweptAt = Instant(nanoseconds: 0)
     /// When the present series of failures began. Nil after a success, and after `unpark`.
     private(set) var failingSince: Instant?
@@ -152,7 +164,7 @@ package struct HookRetries: Sendable {
     /// whose events may have been the cause.
     mutating func unpark() { (failingSince, isParked) = (nil, false) }
 
-    /// Whether the route is failing now. One that nobody has tried for a long time is not.
+    /// Whether the route is failing now. A route that nobody has tried for a long time is not.
     func isFailing(at now: Instant) -> Bool {
         (pausesCount > 0 || isParked) && now < max(pausedUntil, failedAt) + Self.parkingDelay
     }
@@ -199,7 +211,7 @@ package struct HookRetries: Sendable {
         return isSkipped
     }
 
-    /// Holds a lane that has failed alone, and counts the failure for its device.
+    /// Holds back a lane that has failed alone, and counts the failure for its device.
     private mutating func hold(
         _ lane: HookEvent.Lane, after failure: Failure, sent: Instant, at now: Instant
     ) -> (isBlamed: Bool, isSkipped: Bool) {
@@ -217,7 +229,8 @@ package struct HookRetries: Sendable {
         return (isBlamed || isDevice, isSkipped)
     }
 
-    /// Ends the hold of a subject that has been to blame for long, and returns whether it has.
+    /// Ends the subject's hold if the subject has been to blame for `skippingDelay`. Returns
+    /// whether the hold has ended.
     private mutating func skip(_ subject: Subject, at now: Instant) -> Bool {
         guard let blamed = holds[subject]?.blamedSince, now - blamed >= Self.skippingDelay else {
             return false
@@ -226,7 +239,8 @@ package struct HookRetries: Sendable {
         return true
     }
 
-    /// Returns whether the subject is to blame: it has failed again while others got through.
+    /// Records a failure in the subject's hold. Returns whether the subject is to blame: it has
+    /// failed again while others got through.
     ///
     /// - Parameters:
     ///   - lane: nil for a device.
@@ -256,6 +270,9 @@ package struct HookRetries: Sendable {
         return isBlamed
     }
 
+    /// Pauses the whole route, or lowers its limit of requests. If one lane or device `isBlamed`
+    /// for the failure, the route pauses only at the server's request or because it cannot be
+    /// reached.
     private mutating func slowDown(
         after failure: Failure, isBlamed: Bool, sent: Instant, at now: Instant
     ) {

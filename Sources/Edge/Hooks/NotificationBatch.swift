@@ -5,13 +5,16 @@ import MembershipWire
 import MessageWire
 import Settings
 
-/// Makes the notifications for a batch of chat members. It looks up everything that they show just
-/// before they are sent, in four steps:
+/// Makes the push notifications for a batch of chat members. It looks up their contents just before
+/// they are sent, in four steps:
 ///
 ///     devices ──▶ messages ──▶ names ──▶ totals
 ///
-/// The totals are each user's unread count over all chats, for the badge.
+/// The totals are each user's unread count over all chats, for the badge on the app's icon. A
+/// *silent event* is a notification that shows nothing, and only corrects that badge or removes an
+/// earlier notification.
 struct NotificationBatch: Sendable {
+    /// A member who may need a notification of one chat.
     struct Member: Sendable {
         let chat: ChatID
         let user: UserID
@@ -30,7 +33,8 @@ struct NotificationBatch: Sendable {
         var needsTime = false
         /// Whether the silent event is left out if it would have no total.
         var needsTotal = false
-        /// Whether the silent event is left out if the chat is an open chat request to the member.
+        /// Whether the silent event is left out if the chat is a chat request that the member has
+        /// not accepted.
         var skipsRequest = false
         /// The devices to notify; nil for all of the member's devices.
         var devices: Set<DeviceID>?
@@ -60,9 +64,9 @@ struct NotificationBatch: Sendable {
         let addingFriends: [UserID]
         var message: NoticeMessage?
 
-        /// Whether the entry may notify. A join does only if another user has added the member: as
-        /// a chat request, or as a friend. Joins by imports and server keys do not.
-        func mayRing(with found: NoticeMessage) -> Bool {
+        /// Whether the entry may cause a notification. A join may only if another user has added
+        /// the member: as a chat request, or as a friend. Joins by imports and server keys may not.
+        func mayNotify(with found: NoticeMessage) -> Bool {
             found.entry.kind != .join || found.isRequest || addingFriends.contains(found.entry.from)
         }
 
@@ -78,6 +82,7 @@ struct NotificationBatch: Sendable {
     private(set) var lacksTotals = false
     private var beganAt: WallTime?
     private var notices: [Notice] = []
+    /// The profiles of the messages' senders, for their names.
     private var senders: [Profile] = []
 
     init(of members: [Member], in group: ReplicaGroupID, for target: NotificationTarget) {
@@ -131,6 +136,7 @@ struct NotificationBatch: Sendable {
                 chat: member.chat, user: member.user,
                 after: max(member.after, own.cleared.through(in: member.chat)),
                 isMentionsOnly: isMentionsOnly, blocked: own.blocked)
+            // A chat request causes either one notification ("rings once") or none.
             if own.requests.ringing.contains(member.chat) { wanted.request = .ringsOnce }
             if own.requests.silent.contains(member.chat) { wanted.request = .silent }
             guard wanted.request == nil || !member.skipsRequest else { return nil }
@@ -168,7 +174,7 @@ struct NotificationBatch: Sendable {
             guard notice.lacksMessage, let answered = messages.popFirst() else { return notice }
             var complete = notice
             complete.message = answered
-            return answered.map(notice.mayRing) == true ? complete : nil
+            return answered.map(notice.mayNotify) == true ? complete : nil
         }
     }
 

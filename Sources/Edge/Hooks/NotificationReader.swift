@@ -3,16 +3,22 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Turns the messages of one group into notifications for one hook or push service: one for each
-/// device of each member who is not present, with the newest message that may notify the member.
-/// A new member of a group chat without such a message is notified of the join.
+/// Turns the messages of one message group into push notifications, for one webhook or push
+/// service. Each device of each member who is not using the app gets one notification, with the
+/// newest message that may notify the member. A new member of a group chat without such a message
+/// is notified of the join.
+///
+/// The reader also makes *silent events*, which show nothing. They correct the badge and remove
+/// notifications after the user has read on another device. The badge shows the user's *total*: the
+/// unread count over all chats.
 struct NotificationReader: HookReader {
-    private struct Asking: Sendable {
+    private struct RunningBatch: Sendable {
         var batch: NotificationBatch
         /// When the batch stops waiting for the unread totals, and goes on without them.
         var deadline: Instant?
     }
 
+    /// The least time between two searches for chats with new entries.
     private static let interval: Duration = .milliseconds(100)
     /// After totals were late, batches do not ask for any for this time.
     static let totalsPause: Duration = .seconds(2)
@@ -22,11 +28,14 @@ struct NotificationReader: HookReader {
     private static let membersMaximum = 1 << 19
 
     private let target: NotificationTarget
+    /// The chats whose members are being notified.
     private var chats: NotifyingChats
+    /// Finds the members who need a silent event.
     private var reads = ReadElsewhere()
     /// The running batches, by the number of their open query.
-    private var batches = SortedMap<UInt64, Asking>()
+    private var batches = SortedMap<UInt64, RunningBatch>()
     private var lastQuestion: UInt64 = 0
+    /// Until then, batches do not ask for totals: see `totalsPause`.
     private var lacksTotalsUntil = Instant(nanoseconds: 0)
     private var timeout = TotalsTimeout()
     /// The users whose silent event had no total. They get another one, not before `recountsAt`.
@@ -39,7 +48,8 @@ struct NotificationReader: HookReader {
             HookBacklog(name: target.name + "/notifications", in: group, interval: Self.interval))
     }
 
-    var backlog: HookBacklog? { target.rings ? chats.backlog : nil }
+    /// Tracks how far the reader has handled each chat. Nil if it makes only silent events.
+    var backlog: HookBacklog? { target.wantsMessages ? chats.backlog : nil }
 
     mutating func record(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant? {
         let (due, hadReads) = (chats.backlog.recordChange(), reads.nextDue != nil)
@@ -82,7 +92,7 @@ struct NotificationReader: HookReader {
         to now: Moment, hasRoom: Bool, present: PresenceProbe, into output: inout HookOutput
     ) -> Instant? {
         let time = now.monotonic
-        for (number, asking) in batches where asking.deadline.map({ $0 <= time }) == true {
+        for (number, running) in batches where running.deadline.map({ $0 <= time }) == true {
             lacksTotalsUntil = time + Self.totalsPause
             continueBatch(number, with: nil, at: time, into: &output)
         }
@@ -103,7 +113,7 @@ struct NotificationReader: HookReader {
         output.observations += chats.givenUp.map { .gaveUp($0) }
         chats.givenUp = []
         let wantsMore =
-            target.rings && chats.busyCount < Self.chatsMaximum
+            target.wantsMessages && chats.busyCount < Self.chatsMaximum
             && chats.membersCount < Self.membersMaximum
         let searchesAt = chats.backlog.advance(to: time, wantsMore: wantsMore, into: &output)
         let mayBegin = hasRoom && batches.count < Self.batchesMaximum
@@ -153,30 +163,32 @@ struct NotificationReader: HookReader {
 
     // MARK: Batches
 
-    /// Totals that come after their deadline find no batch, and are ignored.
+    /// Passes an answer to its batch; nil means that the totals are late. Totals that come after
+    /// their deadline find no batch, and are ignored.
     private mutating func continueBatch(
         _ number: UInt64, with answer: ClusterResponse?, at now: Instant,
         into output: inout HookOutput
     ) {
         guard var batch = batches.removeValue(forKey: number)?.batch else { return }
         let step = batch.next(answer)
-        // Record this before the message is read from its chat. Then any later read mark causes a
-        // silent event that removes the notification.
+        // Record the coming notification before the batch fetches its message from the chat. Then
+        // any later read mark causes a silent event that removes the notification.
         for member in batch.chosen where target.wantsSilentEvents && !member.isSilent {
-            reads.recordRinging(for: member.user, in: member.chat)
+            reads.recordNotifying(for: member.user, in: member.chat)
         }
         follow(step, of: batch, at: now, into: &output)
     }
 
+    /// Carries out the batch's next step.
     private mutating func follow(
         _ step: NotificationBatch.Step, of batch: NotificationBatch, at now: Instant,
         into output: inout HookOutput
     ) {
         switch step {
-        case .ask(let request): ask(request, for: Asking(batch: batch), into: &output)
+        case .ask(let request): ask(request, for: RunningBatch(batch: batch), into: &output)
         case .askForTotals(let request) where lacksTotalsUntil <= now:
             let deadline = timeout.begin(lastQuestion + 1, deferral: output.queryDeferral, at: now)
-            ask(request, for: Asking(batch: batch, deadline: deadline), into: &output)
+            ask(request, for: RunningBatch(batch: batch, deadline: deadline), into: &output)
         case .askForTotals:
             var rest = batch
             let step = rest.next(nil)
@@ -201,19 +213,20 @@ struct NotificationReader: HookReader {
     }
 
     private mutating func ask(
-        _ request: ClusterRequest, for asking: Asking, into output: inout HookOutput
+        _ request: ClusterRequest, for running: RunningBatch, into output: inout HookOutput
     ) {
         lastQuestion += 1
-        batches[lastQuestion] = asking
-        // Do not defer a full batch's query: more members wait behind it, and only a few batches
-        // run.
-        let isFull = asking.batch.members.count >= PushRecipient.usersMaximum
+        batches[lastQuestion] = running
+        // Nodes may defer a query, to send it together with other traffic. Do not allow that for a
+        // full batch: more members wait behind it, and only a few batches run.
+        let isFull = running.batch.members.count >= PushRecipient.usersMaximum
         // Do not defer look-ups of accounts either. With those waits too, a later silent event
         // could overtake this batch.
         let isLookUp = if case .lookUp = request { true } else { false }
         output.ask(request, for: .batch(lastQuestion), isDeferrable: !isFull && !isLookUp)
     }
 
+    /// Ends a batch. Unless `fate` is `.done`, its members are tried again.
     private mutating func close(
         _ batch: NotificationBatch, as fate: HookEvent.Fate, at now: Instant
     ) {

@@ -5,22 +5,24 @@ import MessageWire
 import PushWire
 public import Settings
 
-/// Which devices a hook or a push service notifies, and of what. It also builds their events: JSON
-/// for a hook, or a `PushNotice` for a service.
+/// Which devices a hook (a webhook at the operator's server) or a push service notifies, and of
+/// what. It also builds their events: JSON for a hook, or a `PushNotice` for a service.
 struct NotificationTarget: Sendable {
-    /// More than any service takes. The service's own limit is applied when the notice is sent.
+    /// The most bytes of a text that are copied into a notice. This is more than any service takes.
+    /// The service's own limit is applied when the notice is sent.
     private static let textBytesMaximum = 8 << 10
 
     let name: String
-    /// Whether it gets notifications of messages.
-    let rings: Bool
+    /// Whether the hook or service gets notifications of messages.
+    let wantsMessages: Bool
     /// Whether it also gets a notification when a user is added to a group chat.
     let wantsJoins: Bool
     let wantsFriendRequests: Bool
-    /// Whether it gets silent events, which correct badges and remove notifications.
+    /// Whether it gets silent events, which show nothing, but correct badges and remove
+    /// notifications.
     let wantsSilentEvents: Bool
-    /// Whether its events have the user's unread total. That costs a query to each message group
-    /// with chats of the user.
+    /// Whether its events have the user's unread count over all chats, the `total` below. That
+    /// costs a query to each message group with chats of the user.
     let hasBadges: Bool
     /// Nil for a hook. A hook serves all push tokens to which the node does not send by itself.
     private let provider: PushProvider?
@@ -28,7 +30,7 @@ struct NotificationTarget: Sendable {
 
     init(_ hook: HookSettings, beside push: PushSettings) {
         (name, provider, self.push) = (hook.name, nil, push)
-        rings = hook.events.contains(HookSettings.notify)
+        wantsMessages = hook.events.contains(HookSettings.notify)
         wantsJoins = hook.events.contains(HookSettings.added)
         wantsFriendRequests = hook.events.contains(HookSettings.friendRequest)
         wantsSilentEvents = hook.events.contains(HookSettings.unread)
@@ -37,11 +39,12 @@ struct NotificationTarget: Sendable {
 
     init(_ provider: PushProvider, under push: PushSettings) {
         (name, self.provider, self.push) = (provider.destinationName, provider, push)
-        (rings, wantsSilentEvents) = (true, provider != .webPush)
+        (wantsMessages, wantsSilentEvents) = (true, provider != .webPush)
         (wantsJoins, wantsFriendRequests) = (true, true)
         hasBadges = !push.providersWithoutBadges.contains(provider)
     }
 
+    /// Whether this hook or service is the one that notifies the device.
     func serves(_ device: PushDevice) -> Bool {
         if let provider, device.target.provider != provider.rawValue { return false }
         return route(of: device)?.provider == provider
@@ -109,6 +112,8 @@ struct NotificationTarget: Sendable {
         return HookEvent(chat: chat, seq: seq, receiver: receiver, payload: payload)
     }
 
+    /// The push service and queue by which the node itself reaches the device. Nil if only a hook
+    /// can notify the device.
     private func route(of device: PushDevice) -> PushRoute? {
         let target = device.target
         return PushRoute(

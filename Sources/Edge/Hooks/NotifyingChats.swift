@@ -2,23 +2,26 @@ import Base
 import MembershipWire
 import MessageWire
 
-/// The chats whose members a reader is notifying. Each has a `Job` for a span of its entries. Chats
-/// are served round-robin, so a large group chat delays no other.
+/// The chats whose members a `NotificationReader` is sending push notifications to. Each has a
+/// `Job` for a span of its entries. Chats are served round-robin, so a large group chat delays no
+/// other.
 ///
-///     waiting ──2 s──▶ ringing ──all done──▶ finished
+///     waiting ──2 s──▶ sending ──all done──▶ finished
 ///        ▲               ▲ └──some failed──▶ held
 ///        │               └──for those, later──┤
 ///        └──────────────────a new entry───────┘
 ///
 /// A job first waits for the **reading time**, in which a member who has the app open can read the
-/// message. Then it is **ringing**: it notifies the members. If some notifications fail, the chat
-/// is **held** until their retry, or until it gets a new entry.
+/// message. Then it sends the notifications, by handing the members to batches
+/// (`NotificationBatch`). Each notification for one device is an *event*. If some notifications
+/// fail, the chat is **held** until their retry, or until it gets a new entry.
 ///
 /// An event whose answer is late counts as failed, so that the chat can go on. Its device gets no
 /// other event of the chat until the answer has come.
 ///
-/// A chat in which only `PostponedMembers` are left is **parked** until they are due, they have
-/// read it, or it gets a new entry.
+/// A member who is **present**, that is, using the app, is not notified yet but postponed
+/// (`PostponedMembers`). A chat in which only such members are left is **parked** until they are
+/// due, they have read it, or it gets a new entry.
 struct NotifyingChats: Sendable {
     typealias Member = NotificationBatch.Member
 
@@ -31,14 +34,16 @@ struct NotifyingChats: Sendable {
         var sent: [DeviceID: UserID] = [:]
         /// When the events in `sent` count as late. Set only once the job waits for nothing else.
         var lateAt: Instant?
+        /// Whether the chat is in `line`.
         var isInLine = false
+        /// The members whose notification must be retried at `retryAt`.
         var failed: Set<UserID> = []
         var retryAt: Instant?
-        var hasRung = false
+        var hasNotified = false
         /// When the first entry after the span came.
-        var newsAt: Instant?
+        var nextEntryAt: Instant?
         /// Set during the reading time: the members who have not read the chat since it began, each
-        /// with the wait that applies if the member is present at its end.
+        /// with the postponement that applies if the member is present when that time ends.
         var unread: PostponedMembers.Waits?
 
         mutating func retry(_ users: some Sequence<UserID>, at time: Instant) {
@@ -48,30 +53,36 @@ struct NotifyingChats: Sendable {
     }
 
     static let readingTime: Duration = .milliseconds(WantedNotice.readingMilliseconds)
-    /// The members' devices have at least this long to answer a ping.
+    /// The members' devices have at least this long to answer the ping that shows whether the app
+    /// is in use.
     private static let pingTime: Duration = .milliseconds(500)
     /// A chat with this many members and events in progress lets other chats go first.
     private static let openMaximum = 256
     /// How long a chat waits for answers.
     private static let answerTimeout: Duration = .milliseconds(500)
 
-    /// Nothing depends on the order of this dictionary or the next three.
+    /// A dictionary's order is random, so nothing may depend on it, here and in the next three.
     private var jobs: [ChatID: Job] = [:]
     /// The newest message of which each device was notified. It may lie after the job's span.
-    private var rung: [ChatID: [DeviceID: SequenceNumber]] = [:]
+    private var notifiedSeqs: [ChatID: [DeviceID: SequenceNumber]] = [:]
+    /// The devices whose event of the chat has counted as failed, and still has no answer.
     private var late: [ChatID: Set<DeviceID>] = [:]
     /// For a chat that got a new entry during a job that notified nobody, when that entry came. Its
     /// reading time counts from then. This happens when a message is answered at once.
-    private var earlyNews: [ChatID: Instant] = [:]
-    /// Ascending by time.
+    private var earlyEntries: [ChatID: Instant] = [:]
+    /// The chats in their reading time, ascending by its end.
     private var waiting: ArraySlice<(chat: ChatID, due: Instant)> = []
+    /// The chats that wait only for answers, each with its job's `lateAt`.
     private var awaitingAnswers: ArraySlice<(chat: ChatID, due: Instant)> = []
+    /// The chats with members for the next batches, in the order in which they are served.
     private var line: ArraySlice<ChatID> = []
     private var held = HeldChats()
     private var postponed = PostponedMembers()
     private var parked = HeldChats()
     /// The number of members in all jobs who are not in a batch yet.
     private(set) var membersCount = 0
+    /// Finds the chats with new entries. It also moves the reader's *position*, which the message
+    /// group stores, past the entries that are done. A chat that is released there is found again.
     var backlog: HookBacklog
     /// Chats whose failed notifications are not retried. The reader takes them, and logs them.
     var givenUp: [ChatID] = []
@@ -134,7 +145,7 @@ struct NotifyingChats: Sendable {
             }
             jobs[span.chat] = Job(span: span, members: members[...], unread: waits)
             membersCount += members.count
-            let start = earlyNews.removeValue(forKey: span.chat) ?? now
+            let start = earlyEntries.removeValue(forKey: span.chat) ?? now
             let due = max(start + Self.readingTime, now + Self.pingTime)
             let place = waiting.indices.lowerBound { waiting[$0].due <= due }
             waiting.insert((span.chat, due), at: place)
@@ -165,7 +176,7 @@ struct NotifyingChats: Sendable {
         postponed.recordEntry(seq, in: chat)
         if parked.remove(chat) { backlog.release(chat) }
         guard let index = jobs.index(forKey: chat) else { return }
-        if jobs.values[index].newsAt == nil { jobs.values[index].newsAt = now }
+        if jobs.values[index].nextEntryAt == nil { jobs.values[index].nextEntryAt = now }
         // A new entry ends the pause before a retry: other members must not wait for a failing
         // device.
         if held.remove(chat) { backlog.release(chat) }
@@ -235,7 +246,7 @@ struct NotifyingChats: Sendable {
         let device = receiver.device.device
         // Do not notify a device twice. A chat request notifies only once, but while another device
         // fails, the position stays and each new message would count as the first.
-        if let seq = rung[event.chat]?[device], seq >= event.seq || receiver.isRequest {
+        if let seq = notifiedSeqs[event.chat]?[device], seq >= event.seq || receiver.isRequest {
             return false
         }
         guard late[event.chat]?.contains(device) != true else {
@@ -243,7 +254,7 @@ struct NotifyingChats: Sendable {
             return false
         }
         jobs[event.chat]?.sent[device] = receiver.user
-        jobs[event.chat]?.hasRung = true
+        jobs[event.chat]?.hasNotified = true
         return true
     }
 
@@ -254,12 +265,13 @@ struct NotifyingChats: Sendable {
         review(member.chat, at: now)
     }
 
+    /// Records the outcome of an event: it is done, or must be retried.
     mutating func settle(
         _ event: HookEvent, for receiver: HookEvent.Receiver, as fate: HookEvent.Fate,
         at now: Instant
     ) {
         let (chat, device) = (event.chat, receiver.device.device)
-        if fate == .done, jobs[chat] != nil { rung[chat, default: [:]][device] = event.seq }
+        if fate == .done, jobs[chat] != nil { notifiedSeqs[chat, default: [:]][device] = event.seq }
         guard late[chat]?.remove(device) == nil else {
             if late[chat]?.isEmpty == true { late[chat] = nil }
             return
@@ -289,8 +301,8 @@ struct NotifyingChats: Sendable {
         if !job.failed.isEmpty, held.count < HeldChats.countMaximum { return backlog.release(chat) }
         if !job.failed.isEmpty { givenUp.append(chat) }
         jobs[chat] = nil
-        if !job.hasRung { earlyNews[chat] = job.newsAt }
-        if rung[chat] != nil, let rest = postponed.postponement(after: job.span) {
+        if !job.hasNotified { earlyEntries[chat] = job.nextEntryAt }
+        if notifiedSeqs[chat] != nil, let rest = postponed.postponement(after: job.span) {
             backlog.store(rest)
         }
         finish(job.span, mayPark: false)
@@ -298,11 +310,11 @@ struct NotifyingChats: Sendable {
 
     /// Moves the chat's position as far as its postponed members allow.
     ///
-    /// - Parameter mayPark: whether the span is known to end at the chat's head.
+    /// - Parameter mayPark: whether the span is known to end at the chat's newest entry.
     private mutating func finish(_ span: ChatSpan, mayPark: Bool) {
         let (chat, done) = (span.chat, postponed.finish(span))
-        let later = rung[chat]?.filter { $0.value > done.through }
-        rung[chat] = later?.isEmpty == false ? later : nil
+        let later = notifiedSeqs[chat]?.filter { $0.value > done.through }
+        notifiedSeqs[chat] = later?.isEmpty == false ? later : nil
         guard done.after == done.through, let due = postponed.nextDue(in: chat) else {
             return backlog.finish(done)
         }

@@ -2,20 +2,22 @@ import Base
 import MessageWire
 import Settings
 
-/// The members who were using the app when a message should have notified them.
+/// The members who were using the app when a message should have sent them a push notification.
 ///
 /// Such a member may still miss the message, so the notification is postponed and not dropped. The
 /// member is checked about once a minute, and is notified once absent, or after ten minutes.
 /// Reading the chat ends the wait.
 ///
-/// The reader's replicated position in the chat stays before these messages, so that a new leader
-/// finds them too. This type remembers how far the other members are done, so that they are not
-/// notified again.
+/// The message group stores a *position* for each chat, up to which `NotificationReader` has
+/// handled the entries. The position stays before these messages, so that a new leader finds them
+/// too. This type remembers how far the other members are done, so that they are not notified
+/// again.
 struct PostponedMembers: Sendable {
+    /// The postponement of one member's notification.
     struct Wait: Sendable {
         /// The messages up to here were handled for the member.
         let after: SequenceNumber
-        /// From then on, a check notifies the member even if they are present.
+        /// From then on, a check notifies the member even if they are using the app.
         let endsAt: Instant
 
         init(after: SequenceNumber, at now: Instant) {
@@ -27,7 +29,7 @@ struct PostponedMembers: Sendable {
         }
     }
 
-    /// Nothing depends on its order.
+    /// A dictionary's order is random, so nothing may depend on it.
     typealias Waits = [UserID: Wait]
 
     private struct Chat: Sendable {
@@ -40,13 +42,16 @@ struct PostponedMembers: Sendable {
         var position: SequenceNumber
         /// The newest entry since the first wait began.
         var newest = SequenceNumber.zero
+        /// Whether the span that `work` has last returned includes the check of the waiting
+        /// members.
         var isDue = false
 
         /// The entries up to here are done for all members.
         var handledForAll: SequenceNumber { waits.values.reduce(handled) { min($0, $1.after) } }
     }
 
-    /// The time until the next check. A user is present for this long after using the app.
+    /// The time until the next check. A user counts as using the app for this long after their last
+    /// activity.
     static let delay: Duration = .seconds(60)
     /// The longest postponement. Without it, an app that stays in the foreground would hold back
     /// the chat's position for ever.
@@ -108,7 +113,7 @@ struct PostponedMembers: Sendable {
     /// The entries to handle now, which may be none. If the check of the waiting members is due
     /// (`isDue`), the span also has their earlier entries.
     ///
-    /// - Parameter behind: from the replicated position to the chat's head.
+    /// - Parameter behind: the entries after the stored position, up to the chat's newest entry.
     mutating func work(in behind: ChatSpan, at now: Instant) -> (span: ChatSpan, isDue: Bool) {
         guard var chat = chats[behind.chat] else { return (behind, false) }
         chat.position = behind.after

@@ -2,23 +2,26 @@ import Base
 import ClusterRequests
 import MembershipWire
 
-/// Finds out who is present, which means using the app, and so needs no notification. All readers
-/// of a node share it.
+/// Finds out who is present, which means using the app, and so needs no push notification. All
+/// `HookReader`s of a node share the probe.
 ///
 /// The gateway pings the devices that were used recently. That is only useful for users with a push
 /// token, so the probe first looks up who has one.
 struct PresenceProbe: Sendable {
-    /// A user is not asked again within this time.
+    /// A user is not pinged again within this time.
     private static let interval: Duration = .seconds(1)
-    /// How long an answer counts: the interval, a reader's wait, and a second to spare.
+    /// How long the answer to a ping counts: `interval`, the time for which a notification waits,
+    /// and a second to spare.
     private static let validity = interval + NotifyingChats.readingTime + .seconds(1)
     private static let lookupsMaximum = 8
-    /// Further users are not pinged. They count as absent, and are notified.
+    /// The most users in `waiting`. Further users are not pinged. They count as absent, and are
+    /// notified.
     private static let waitingMaximum = 1 << 16
 
+    /// The users who wait for the look-up of their push tokens.
     private var waiting: ArraySlice<UserID> = []
     private var lookupsCount = 0
-    /// Nothing depends on the order of these two dictionaries.
+    /// When each user was last queued for a ping.
     private var askedAt: [UserID: Instant] = [:]
     private var answeredAt: [UserID: Instant] = [:]
     private var sweptAt = Instant(nanoseconds: 0)
@@ -29,7 +32,7 @@ struct PresenceProbe: Sendable {
 
     mutating func recordPresence(_ user: UserID, at now: Instant) { answeredAt[user] = now }
 
-    /// - Parameter users: those who have a session.
+    /// Queues these users, who must have a session, for the look-up and then the ping.
     mutating func ask(_ users: [UserID], at now: Instant) {
         if now - sweptAt > Self.validity {
             sweptAt = now

@@ -1,14 +1,14 @@
 package import Base
 import MessageWire
 
-/// Finds the members whose devices need a silent event. If Anna reads a chat on her laptop, her
-/// phone must remove the chat's notification and lower its badge. The same holds if she leaves the
-/// chat, or an unread message is deleted.
+/// Finds the members whose devices need a silent event: a push notification that shows nothing. If
+/// Anna reads a chat on her laptop, her phone must remove the chat's notification and lower its
+/// badge. The same holds if she leaves the chat, or an unread message is deleted.
 ///
 /// All this is kept only in memory, so a new leader knows nothing. For read marks, the type
-/// remembers who needs no event. A new leader therefore sends one too many, and never one too few.
-/// Other users can cause leaves and deletions at will, so for those it remembers who does need an
-/// event, and a new leader sends one too few.
+/// remembers who needs no event. So a new leader may send a needless event, but omits none. For
+/// leaves and deletions it remembers who does need an event, because other users can cause these at
+/// will. There a new leader may omit an event.
 package struct ReadElsewhere: Sendable {
     private struct Key: Hashable, Sendable {
         let chat: ChatID
@@ -28,15 +28,21 @@ package struct ReadElsewhere: Sendable {
     private var counted = RecentValues<Key, Void>()
     /// The chats and the blocked authors that each user's last badge has left out, if any.
     private var exceptions = RecentValues<UserID, (chats: [ChatID], authors: [UserID])>()
+    /// How many deletions and removals each member has had: see `requestRetractionsMaximum`.
     private var retractionCounts = RecentValues<Key, Int>()
+    /// The result: the members who will get a silent event.
     var updates = SilentUpdates(mergesChats: false)
 
     package init() {}
 
     package var nextDue: Instant? { updates.nextDue }
 
-    /// - Parameter isThread: whether the user has read a thread. `mark` then only has the user's
-    ///   unchanged position in the chat.
+    /// Records that a user has read.
+    ///
+    /// - Parameters:
+    ///   - left: what is still unread in the chat.
+    ///   - isThread: whether the user has read a thread. `mark` then only has the user's unchanged
+    ///     position in the chat.
     mutating func record(_ mark: Mark, left: UnreadCounts, isThread: Bool = false, at now: Instant)
     {
         guard let read = mark.read else { return }
@@ -48,8 +54,8 @@ package struct ReadElsewhere: Sendable {
         updates.add(read, of: mark.user, in: mark.chat, needsTime: isThread, at: now)
     }
 
-    /// Records that a badge on the user's devices counts these chats, whichever chat it was sent
-    /// for.
+    /// Records that a badge on the user's devices counts these chats, whichever chat its
+    /// notification was about.
     mutating func record(_ badge: BadgeShare) {
         for chat in badge.chats {
             let key = Key(chat: chat, user: badge.user)
@@ -83,10 +89,12 @@ package struct ReadElsewhere: Sendable {
         updates.add(member, at: now)
     }
 
-    mutating func recordRinging(for user: UserID, in chat: ChatID) {
+    /// Records that a notification for the member is being prepared.
+    mutating func recordNotifying(for user: UserID, in chat: ChatID) {
         quiet.remove(Key(chat: chat, user: user))
     }
 
+    /// Records that a notification for the member was sent.
     package mutating func recordNotified(_ user: UserID, in chat: ChatID) {
         notified.insert(Key(chat: chat, user: user))
     }

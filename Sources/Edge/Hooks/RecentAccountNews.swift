@@ -1,11 +1,13 @@
 import Base
 
-/// The `AccountNews` that this node has recently applied as a follower.
+/// The changes in accounts that may need a push notification (`AccountNews`), such as friend
+/// requests, which this node has recently applied as a follower.
 ///
-/// No group stores which news was sent. So a new leader sends the latest again, in case the
+/// No group stores which news was sent. So a new leader sends the recent news again, in case the
 /// previous leader died before it could.
 struct RecentAccountNews: Sendable {
-    /// How long news is kept: enough for `NotifyingChats.readingTime` and an election.
+    /// How long news is kept: enough for the 2 s for which a notification waits, and for an
+    /// election.
     private static let lifetimeMilliseconds: Int64 = 10_000
     /// Older news counts as a replay of the log. This exceeds the lifetime, so that news from a
     /// leader whose clock is a little behind still notifies.

@@ -2,10 +2,11 @@
 struct RecentValues<Key: Hashable & Sendable, Value: Sendable>: Sendable {
     private typealias Half = [Key: (value: Value, weight: Int)]
 
-    /// The total weight of each half.
+    /// The most weight in each half. A value weighs 1, unless the caller gives it more because it
+    /// is large.
     private static var weightMaximum: Int { 1 << 15 }
 
-    /// Neither half is iterated.
+    /// Neither half is iterated, because a dictionary's order is random.
     private var newer = Half()
     private var older = Half()
     private var newerWeight = 0

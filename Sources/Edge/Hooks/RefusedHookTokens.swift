@@ -2,13 +2,15 @@ import Base
 import MembershipWire
 import Settings
 
-/// Decides whether a push token is dead after a hook has answered 410 (Gone) for it.
+/// Decides whether a push token is dead after a hook (a webhook at the operator's server) has
+/// answered 410 (Gone) for it.
 ///
 /// A hook that was taken down may answer 410 to everything, and that must not remove all tokens. So
 /// a token is dead only if the hook refuses it, then accepts some request, and then refuses the
 /// token again. Each of these requests must be sent after the answer to the one before.
 package struct RefusedHookTokens: Sendable {
     private struct Refusal: Sendable {
+        /// The refused token. The device may register another one later.
         let target: PushTarget
         let time: Instant
         /// When the hook accepted a request that was sent after `time`.
@@ -27,7 +29,7 @@ package struct RefusedHookTokens: Sendable {
 
     package init() {}
 
-    /// Returns whether the token is dead.
+    /// Records a 410 for a request that was sent at `sent`. Returns whether the token is dead.
     package mutating func recordRefusal(of device: PushDevice, sent: Instant, at now: Instant)
         -> Bool
     {
@@ -66,6 +68,7 @@ package struct RefusedHookTokens: Sendable {
         }
     }
 
-    /// The hook answers 410 without a token in the request, so its refusals say nothing.
+    /// Call it when the hook has answered 410 to a request without a token. Its refusals then say
+    /// nothing about the tokens.
     package mutating func forgetAll() { refusals = SortedMap() }
 }

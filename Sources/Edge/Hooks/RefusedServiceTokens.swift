@@ -1,16 +1,18 @@
 import Base
 import MembershipWire
 
-/// Decides whether a push token is dead after a push service has refused it on one route.
+/// Decides whether a push token is dead after a push service has refused it. There is one of these
+/// for each route: FCM, one host of Web Push, or one app at APNs.
 ///
-/// A wrong setting causes the same refusal for nearly all tokens, and must not remove them. It may
-/// still let a developer's phone through, so one success proves little. Each delivery on the route
-/// therefore allows the removal of only one token.
+/// A wrong setting causes the same refusal for nearly all tokens, and must not remove them. Such a
+/// setting may still let a developer's phone through, so one success proves little. Each delivery
+/// on the route therefore allows the removal of only one token.
 package struct RefusedServiceTokens: Sendable {
     /// How many removals the deliveries so far still allow.
     private var deliveriesCount = 0
     /// The last refusal that no delivery has confirmed, so that a wrong setting may be its cause.
-    package private(set) var doubted: (receiver: HookEvent.Receiver, reason: String, time: Instant)?
+    package private(set) var unconfirmed:
+        (receiver: HookEvent.Receiver, reason: String, time: Instant)?
 
     package init() {}
 
@@ -19,7 +21,7 @@ package struct RefusedServiceTokens: Sendable {
         of receiver: HookEvent.Receiver, reason: String, at now: Instant
     ) -> Bool {
         guard deliveriesCount > 0 else {
-            doubted = (receiver, reason, now)
+            unconfirmed = (receiver, reason, now)
             return false
         }
         deliveriesCount -= 1
@@ -28,8 +30,8 @@ package struct RefusedServiceTokens: Sendable {
 
     /// Returns the receiver whose token this delivery proves to be dead.
     package mutating func recordDelivery(to device: PushDevice) -> HookEvent.Receiver? {
-        let refused = doubted?.receiver
-        doubted = nil
+        let refused = unconfirmed?.receiver
+        unconfirmed = nil
         if let refused, refused.device != device { return refused }
         deliveriesCount += 1
         return nil

@@ -3,6 +3,7 @@ import Base
 public import MembershipWire
 
 extension ReportStatus {
+    /// Converts a stored abuse report to the form that is sent as JSON.
     public init(_ report: Report) {
         self.init(
             report: report.id, time: report.time, from: report.from, user: report.user,
@@ -12,12 +13,13 @@ extension ReportStatus {
         do throws(JSONFailure) {
             entry = try JSONValue.parse(message.entry)
         } catch {
-            entry = Self.place(of: message)
+            entry = Self.placeholder(of: message)
         }
     }
 
-    /// Replaces a copy of a message that cannot be parsed: only its chat and `seq`, with no text.
-    private static func place(of message: ReportedMessage) -> JSONValue {
+    /// Stands in for the report's copy of a message if that copy cannot be parsed. It has only the
+    /// chat and `seq`. `more` says that the text is incomplete.
+    private static func placeholder(of message: ReportedMessage) -> JSONValue {
         [
             "chat": .text(message.chat.digits),
             "seq": .integer(Int64(clamping: message.seq.rawValue)), "text": "",

@@ -1,8 +1,9 @@
 import Base
 import MembershipWire
 
-/// The members who will soon get a silent event, which shows nothing and corrects the badge and the
-/// notifications on a device. Several causes within a second become one event.
+/// The members who will soon get a silent event: a push notification that shows nothing, and
+/// corrects the badge and the notifications on a device. Several causes within a second become one
+/// event.
 struct SilentUpdates: Sendable {
     typealias Member = NotificationBatch.Member
 
@@ -14,11 +15,11 @@ struct SilentUpdates: Sendable {
     /// A user who scrolls through a chat causes one event in this time. It also lets a notification
     /// that is under way arrive first.
     private static let delay: Duration = .seconds(1)
-    /// Further members get no event.
+    /// The most members who wait. Further members get no event.
     private static let countMaximum = 1 << 15
 
     private let mergesChats: Bool
-    /// Never iterated. `line` has the order.
+    /// The waiting members. `line` has their order.
     private var members: [Key: Member] = [:]
     private var line: ArraySlice<(key: Key, due: Instant)> = []
 
@@ -28,6 +29,10 @@ struct SilentUpdates: Sendable {
 
     var nextDue: Instant? { line.first?.due }
 
+    /// Plans an event for a user who has read the chat up to `read`.
+    ///
+    /// - Parameter needsTime: whether the event's id must include the time, because an earlier
+    ///   event may have had the same `read`.
     mutating func add(
         _ read: SequenceNumber, of user: UserID, in chat: ChatID, needsTime: Bool, at now: Instant
     ) {

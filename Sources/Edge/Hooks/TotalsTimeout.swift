@@ -2,7 +2,8 @@ import Base
 import ClusterRequests
 import MessageWire
 
-/// How long a reader waits for users' unread totals, which need answers from many message groups.
+/// How long push notifications wait for their users' unread totals, which the badge on the app's
+/// icon shows. A total needs answers from many message groups.
 ///
 /// A group without a quorum must not delay the notifications of other groups, and an old total must
 /// not replace a newer one. So the wait is short. But on slow links every total would miss a fixed
@@ -15,16 +16,18 @@ struct TotalsTimeout: Sendable {
     /// When each open query was sent, by its number.
     private var askedAt: [UInt64: Instant] = [:]
 
-    /// Returns the question's deadline.
+    /// Records that the query with the number `question` is sent now, and returns its deadline.
     ///
-    /// - Parameter deferral: how long the nodes may put the question off.
+    /// - Parameter deferral: how long the nodes may delay the query, to send it together with other
+    ///   traffic.
     mutating func begin(_ question: UInt64, deferral: Duration = .zero, at now: Instant) -> Instant
     {
         askedAt[question] = now
         return now + max(limit, Self.minimum + deferral)
     }
 
-    /// Call it also for an answer that has missed its deadline.
+    /// Adjusts the limit to the time that the answer took. Call it also for an answer that has
+    /// missed its deadline.
     mutating func end(_ question: UInt64, with answer: ClusterResponse, at now: Instant) {
         guard let start = askedAt.removeValue(forKey: question), case .page(.totals) = answer
         else { return }

@@ -44,7 +44,7 @@ struct RefusedTokensTests {
             tokens.recordRefusal(of: receiver, reason: "why", at: time($0))
         }
         #expect(first == nil && removals == [true, false])
-        #expect(tokens.doubted?.reason == "why")
+        #expect(tokens.unconfirmed?.reason == "why")
     }
 
     @Test(arguments: [false, true])
@@ -53,7 +53,7 @@ struct RefusedTokensTests {
         let isDead = tokens.recordRefusal(of: receiver, reason: "why", at: time(1))
         let dead = tokens.recordDelivery(to: isOwn ? bad : good)?.device
         #expect(!isDead && dead == (isOwn ? nil : bad))
-        #expect(tokens.doubted?.reason == nil)
+        #expect(tokens.unconfirmed?.reason == nil)
     }
 
     @Test func `a hook must accept a request between two refusals`() {
@@ -69,9 +69,9 @@ struct RefusedTokensTests {
     }
 
     @Test func `a refusal is forgotten when the token gets through, changes or rests`() {
-        let doubted = Requests().refusing(bad, 1...2).accepting([], 3...4)
-        #expect(doubted.accepting([bad], 5...6).refusing(bad, 7...8).dead.isEmpty)
-        #expect(doubted.refusing(device(1, "new"), 5...6).dead.isEmpty)
-        #expect(doubted.refusing(bad, 700...701).dead.isEmpty)
+        let refused = Requests().refusing(bad, 1...2).accepting([], 3...4)
+        #expect(refused.accepting([bad], 5...6).refusing(bad, 7...8).dead.isEmpty)
+        #expect(refused.refusing(device(1, "new"), 5...6).dead.isEmpty)
+        #expect(refused.refusing(bad, 700...701).dead.isEmpty)
     }
 }
