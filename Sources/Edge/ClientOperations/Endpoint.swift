@@ -3,18 +3,19 @@ import ChatTypes
 public import ChatWire
 public import MembershipWire
 
-/// The method and the path of an operation, and who may use it.
+/// The method and the path of one call of the HTTP API, and who may make it.
 public struct Endpoint: Sendable {
     public enum Access: Sendable { case anyone, user }
 
     /// Whether a server key may make the call on behalf of a user.
     enum KeyAccess: Sendable {
         case never
-        /// The right also decides whether a key may make the call for a disabled user.
+        /// The key needs this right. The right also decides whether the key may make the call for a
+        /// disabled user: with `write` or `members` it may not.
         case needs(KeyRight)
     }
 
-    /// Whose calls the audit log records by their route.
+    /// Whose calls the audit log records. An entry of that log names the call's route.
     enum Audit: Sendable {
         /// For reads, messages and log-ins. An operation that removes what others have written
         /// ends with a `Step.audit` of its own.
@@ -67,7 +68,9 @@ public struct Endpoint: Sendable {
         return idPositions.map { path[$0] }
     }
 
-    /// Refuses a key that may not make this call on behalf of this user.
+    /// Refuses a key that may not make this call on behalf of a user.
+    ///
+    /// - Parameter subject: the state of the user whom the header `On-Behalf-Of` names.
     public func checkRights(of key: ServerKey, for subject: KeySubject) throws(ErrorReport) {
         guard case .needs(let right) = onBehalf else {
             throw ErrorReport(.notAllowed, "no key may make this call on behalf of a user")

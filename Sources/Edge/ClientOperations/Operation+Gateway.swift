@@ -10,6 +10,8 @@ extension Operation {
     public static var postsMessage: Bool { self == PostMessage.self }
     /// Whether this call downloads an attachment, and so obeys conditional headers.
     public static var downloads: Bool { self == GetAttachment.self }
+    /// Whether this call is a log-in or a refresh, for which the gateway must fill in
+    /// `OperationRequest.logInTerms`.
     public static var needsLogInTerms: Bool {
         self == OpenSession.self || self == RefreshSession.self
     }
@@ -19,7 +21,8 @@ extension Operation {
         self == PutMarks.self ? try PutMarks(request).mark : nil
     }
 
-    /// The fields of the body that will have no effect. The request keeps its parsed body.
+    /// The fields of the body that will have no effect. This parses the body, and stores the result
+    /// in `request` for later readers.
     public static func ignoredFields(in request: inout OperationRequest) -> [String] {
         guard !request.body.isEmpty, namesIgnoredFields, let body = request.body.parse() else {
             return []

@@ -23,7 +23,8 @@ public protocol Operation: RunningOperation {
     /// contract does not list, the answer names that field as ignored.
     static var contract: Contract { get }
     /// Whether the call ends log-ins. The retry of such a call can be refused because the first
-    /// attempt has taken effect, so the gateway delays its refusals: see
+    /// attempt has taken effect, perhaps while some nodes still accept the revoked tokens. So the
+    /// gateway delays a refusal until all nodes know of the revocation: see
     /// `GatewayInstance.holdBack`.
     static var revokesTokens: Bool { get }
     /// Reads the path, the query and the body. The user is already authenticated.
@@ -58,6 +59,7 @@ public protocol RunningOperation: Sendable {
     mutating func next(_ answer: ClusterResponse) -> Step?
     mutating func next(_ result: OperationWorkResult) -> Step?
     mutating func next(_ token: RefreshToken) -> Step?
+    /// Takes the 128 random bits that `Step.makeSecret` has asked for.
     mutating func next(_ secret: InviteSecret) -> Step?
 }
 

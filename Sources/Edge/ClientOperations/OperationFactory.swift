@@ -6,12 +6,15 @@ import MembershipWire
 public import MessageWire
 public import Settings
 
-/// Makes the operation for a request, with the wrappers that explain, guard and audit it. It holds
-/// the parts of a node's configuration that only operations need.
+/// Makes the operation for an HTTP call. It adds the wrappers that explain refusals, check a server
+/// key's rights, and write the audit log. It holds the parts of a node's configuration that only
+/// operations need.
 public struct OperationFactory: Sendable {
     private let push: PushOffer
-    /// Verifies the tokens that apps sign for their users with a shared secret.
+    /// Verifies the assertions that apps sign with a shared secret. An *assertion* is a JSON Web
+    /// Token with which a user logs in.
     public var assertions = AssertionVerifier()
+    /// The identity providers, which sign assertions with private keys.
     public var issuers: [IssuerSettings] = []
     /// What mails and authenticator apps call the service.
     public private(set) var serviceName = "Rookery"
@@ -35,7 +38,8 @@ public struct OperationFactory: Sendable {
         request.isRegistrationOpen = settings.isRegistrationOpen
     }
 
-    /// The operation that replaces a request's `ext:ID`s and restarts the call. Nil if it has none.
+    /// A server key may name users and chats by the app's own ids, as `ext:ID`. This operation
+    /// replaces those with numbers, and restarts the call. Nil if the request has none.
     public static func resolving(
         _ type: any Operation.Type, for request: OperationRequest
     ) throws(ErrorReport) -> (any RunningOperation)? {
@@ -62,6 +66,8 @@ public struct OperationFactory: Sendable {
         return AuditedOperation(operation, of: type, request) ?? operation
     }
 
+    /// The operation that takes the place of `type` for a request with an assertion or an external
+    /// id; nil for other requests.
     private func appOperation(
         _ type: any Operation.Type, for request: OperationRequest
     ) throws(ErrorReport) -> (any RunningOperation)? {
@@ -80,8 +86,8 @@ public struct OperationFactory: Sendable {
         return try CreateAppUser(request)
     }
 
-    /// The operation that verifies the request's assertion, or that of its code, and then uses it.
-    /// Nil if the request has neither.
+    /// The operation that verifies the request's assertion, or the assertion that its authorization
+    /// code is exchanged for, and then uses it. Nil if the request has neither.
     private func verifyingAssertion(
         in request: OperationRequest, for use: any AssertionUse
     ) throws(ErrorReport) -> (any RunningOperation)? {

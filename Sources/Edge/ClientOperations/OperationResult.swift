@@ -4,6 +4,7 @@ public import HTTPWire
 
 /// The result of a request, before it becomes an HTTP response or a frame.
 public enum OperationResult: Hashable, Sendable {
+    /// The acknowledgement of a message.
     case sent(SendReceipt)
     /// An encoded `EntryPage` or `ConversationPage`.
     case page(Bytes)
@@ -22,7 +23,8 @@ public enum OperationResult: Hashable, Sendable {
     ]
     public static let noContent = OperationResult.body(status: 204, Bytes())
 
-    /// This result, also naming these fields as ignored. A refusal names none.
+    /// Adds these fields of the request to the result's list `ignored`. A refusal has no such list,
+    /// and stays as it is.
     public func ignoring(_ fields: [String]) -> OperationResult {
         if case .refused = self { return self }
         guard !fields.isEmpty else { return self }
@@ -41,8 +43,8 @@ public enum OperationResult: Hashable, Sendable {
         }
     }
 
-    /// The status and the body of an answer. Frames have no headers, so `ignored` is in this body
-    /// even with 204.
+    /// The status and the body of an answer. The list `ignored` is in this body even with status
+    /// 204, because an answer in a frame has no header that could carry it.
     public var document: (status: Int, body: Bytes) {
         switch self {
         case .sent(let receipt): (receipt.isDuplicate ? 200 : 201, receipt.encoded())

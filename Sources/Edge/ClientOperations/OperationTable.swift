@@ -19,9 +19,11 @@ public enum OperationTable {
         sessionOperations + passwordOperations + addressOperations + factorOperations
         + identityOperations
 
-    /// Such as `PUT /v1/chats/{id}/members/{id}`. The first one that matches a request counts.
+    /// The routes, such as `PUT /v1/chats/{id}/members/{id}`. The first route that matches a
+    /// request is used.
     public static var endpoints: [String] { all.map { $0.endpoint.description } }
 
+    /// The descriptions from which the OpenAPI document is made.
     public static var calls: [DescribedCall] {
         zip(rows, all).map { row, type in
             let right: KeyRight? = if case .needs(let right) = row.onBehalf { right } else { nil }
@@ -35,12 +37,13 @@ public enum OperationTable {
     /// The endpoints of `all`, cached because asking a type for its endpoint copies it.
     private static let rows: [Endpoint] = all.map { $0.endpoint }
 
-    /// Longer targets match no operation.
+    /// The longest path with its query. A longer one matches no operation.
     private static let targetBytesMaximum = 8 << 10
 
     public struct Match: Sendable {
         public let type: any Operation.Type
         public let route: Route
+        /// The variable parts of the path, in order.
         public let ids: [Bytes]
         public let query: Query
     }

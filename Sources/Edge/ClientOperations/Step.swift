@@ -5,14 +5,16 @@ public import Credentials
 public import MembershipWire
 public import MessageWire
 
-/// What the gateway does next for an operation.
+/// What the gateway does next for an operation, which is a running call of the HTTP API.
 public enum Step: Sendable {
+    /// Send a request to a replica group. The operation gets the answer.
     case ask(ClusterRequest)
     /// Send a request whose answer nobody waits for, and go on with the step.
     indirect case tell(ClusterRequest, then: Step)
     /// Like `ask`, for an attachment part. The gateway may delay it so that messages are not
     /// slowed.
     indirect case store(ClusterRequest, bytes: Int)
+    /// Run slow work on a worker thread. The operation gets the result.
     case work(OperationWork)
     /// Do something about a mailed code, and go on with `then` unless that is refused.
     indirect case code(CodeStep, then: Step)
@@ -22,10 +24,11 @@ public enum Step: Sendable {
     case findAccount(name: String)
     /// Check the signature of a refresh token.
     case readRefreshToken(Bytes)
-    /// Keep an attachment from being deleted while the operation runs. The operation gets the
-    /// answer to that command.
+    /// Take a hold, which keeps an attachment from being deleted while the operation runs. The
+    /// operation gets the answer to that command.
     case hold(AttachmentClaim)
-    /// Turn the holds into claims, or withdraw them if the result is a refusal. Then take the step.
+    /// Turn the holds into permanent references (claims), or withdraw them if the result is a
+    /// refusal. Then take the step.
     indirect case settle([AttachmentHold], after: OperationResult, then: Step)
     /// Another operation goes on in the place of this one.
     case continueWith(any RunningOperation)
@@ -39,11 +42,12 @@ public enum Step: Sendable {
 
     /// Add a user's message to its chat, and answer with the acknowledgement.
     case post(Post)
-    /// Like `post`, for a server key. The app's check before publishing does not see its messages.
+    /// Like `post`, for a server key. Its messages skip the app's check.
     case postByKey(Post)
     /// Add a message whose look-ups are done, and then settle the holds on its attachments.
     indirect case postHeld(Post, [AttachmentHold])
-    /// Pass a signal on. Without `recipients`, the sender must be a member who may write.
+    /// Send a signal, such as a typing indicator. Without `recipients`, the sender must be a member
+    /// who may write.
     indirect case signal(SignalCall, recipients: [UserID]?)
     /// Answer with the bytes of an attachment.
     case download(Download)
@@ -58,18 +62,19 @@ public enum Step: Sendable {
     case showHomeNode(UserID)
     /// Answer with the ways to log in.
     case showLogIns
-    /// Answer with this list, and with the presence of the friends in it. Those who hide it appear
-    /// offline.
+    /// Answer with this list, and with the presence of the friends in it. The friends in `hiding`
+    /// appear offline.
     case showFriends(FriendsAnswer, hiding: Set<UserID> = [])
     /// Begin a session that long polling carries.
     case beginPolling(Hello, AccessToken)
+    /// Pass a request to its long-polling session.
     case poll(PollRequest)
 }
 
 /// What an operation wants done about a code that resets a password or confirms an e-mail address.
-/// Such codes reach the user by mail or through a hook.
+/// Such codes reach the user by mail or through the operator's webhook.
 public enum CodeStep: Sendable {
-    /// Refuses a network that has asked for too many codes.
+    /// Counts the request, and refuses it if the client's network has asked for too many codes.
     case countRequest
     case sendReset(Account)
     case sendConfirmation(Account)
@@ -81,6 +86,8 @@ public enum CodeStep: Sendable {
     /// needs only those of one account's group, but a refusal at that later step would reveal that
     /// the account exists.
     case requireAllLists
+    /// Refuses a code that is not valid for this account and purpose.
     case check(AccountCode, as: AccountCode.Purpose, Account)
+    /// Ends the log-in delays that wrong passwords have caused for this account name or address.
     case forgiveGuesses(at: String)
 }

@@ -6,8 +6,8 @@ import MessageWire
 
 /// Runs one reading call of the client API for an operator, as a user would get it.
 ///
-/// It needs no token and no device, so it changes nothing and works for a disabled user. It takes
-/// the calls that a server key with `read` may make on behalf of the user.
+/// It needs no token and no device, so it changes nothing and works for a disabled user. It allows
+/// the calls that a server key with the right `read` may make on behalf of the user.
 public struct UserView: Sendable {
     public enum Progress: Sendable {
         /// Send this request, and pass its response to `next`.

@@ -6,6 +6,7 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
+/// The HTTP calls that create, show, change and delete an account.
 extension OperationTable {
     static let accountOperations: [any Operation.Type] = [
         CreateUser.self, ShowGateway.self, ShowOwnUser.self, EditProfile.self,
@@ -58,6 +59,7 @@ struct CreateUser: Operation {
     private var needsConfirmation: Bool { !isFromApp && !email.isEmpty }
 }
 
+/// Tells the client its user's home node, to which it should connect.
 struct ShowGateway: Operation {
     static let endpoint = Endpoint("GET /v1/gateway", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract("showGateway", answers: [200: .homeNodeAnswer])
@@ -88,17 +90,22 @@ struct EditProfile: Operation, ProvenOperation {
     static let contract = Contract(
         "editProfile", body: .profileRequest, answers: [204: .nothing], errors: [.wrongCredentials])
 
+    /// Verifies the password that a sensitive call may carry. `begin` runs after that, and `resume`
+    /// gets the later answers.
     var check: ProofCheck
     private let user: UserID
-    /// The new `data`; nil once it is stored. It is stored first, because only the membership group
-    /// knows whether it fits. Only server keys can set it, and they need no `ProofCheck`.
+    /// The new `data`, a JSON object that the app's server keeps on the account; nil once it is
+    /// stored. It is stored first, because only the membership group knows whether it fits. Only
+    /// server keys can set it, and they need no `ProofCheck`.
     private var data: AppData?
     /// The new e-mail address; nil once it is stored. Changing it may need the password, so it is
     /// stored before `commands`: a call without the password then changes nothing.
     private var email: String?
+    /// Whether to mail a code that confirms the new address, once the call has succeeded.
     private var offersConfirmation = false
     /// The commands that remain to be sent, in order.
     private var commands: [MembershipCommand]
+    /// If the avatar is an upload, checks that the user owns it, and keeps it from being deleted.
     private var claims: AttachmentClaims
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -150,7 +157,7 @@ struct EditProfile: Operation, ProvenOperation {
 
     mutating func resume(_ answer: ClusterResponse) -> Step? {
         guard claims.isDone else { return claims.next(answer) ?? begin() }
-        guard let end = answer.recorded else { return nil }
+        guard let end = answer.endIfApplied else { return nil }
         guard data.take() == nil else { return begin() }
         if email != nil { (email, offersConfirmation) = (nil, check.caller != .trusted) }
         guard commands.isEmpty else { return begin() }
@@ -158,8 +165,9 @@ struct EditProfile: Operation, ProvenOperation {
     }
 }
 
-/// Deletes the caller's account. The command is sent until it is finished: each one takes the user
-/// out of some group chats, and the last one empties the account.
+/// Deletes the caller's account. The command is sent again and again until the deletion is
+/// finished: each command takes the user out of some group chats, and the last one empties the
+/// account.
 struct DeleteUser: Operation, ProvenOperation {
     static let endpoint = Endpoint(
         "DELETE /v1/users/me", .user, onBehalf: .needs(.users), audit: .forKeys)
@@ -187,7 +195,7 @@ struct DeleteUser: Operation, ProvenOperation {
             // The first command has already accepted the password and used up the one-time code.
             return .ask(.decide(.access(.change(user, .account(.delete), by: .trusted))))
         }
-        guard answer.recorded != nil else { return nil }
+        guard answer.endIfApplied != nil else { return nil }
         settlement = Settlement(of: user)
         return settlement?.start()
     }
@@ -219,7 +227,7 @@ extension OwnUserAnswer {
 extension ClusterResponse {
     /// The last step (status 204) if this response says that the command was applied; otherwise
     /// nil.
-    var recorded: Step? {
+    var endIfApplied: Step? {
         switch self {
         case .membership(.recorded), .membership(.revoked), .membership(.settled):
             .end(.noContent)

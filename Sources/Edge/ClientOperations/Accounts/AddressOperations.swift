@@ -6,22 +6,23 @@ import ClusterRequests
 import Credentials
 import MembershipWire
 
+/// The HTTP calls that confirm a user's e-mail address.
 extension OperationTable {
     static let addressOperations: [any Operation.Type] = [
         RequestConfirmation.self, ConfirmEmail.self,
     ]
 }
 
-/// Sends another code that confirms the e-mail address. It needs no password, because the user has
-/// already given proof when entering the address.
+/// Sends another code that confirms the e-mail address. It needs no password, because entering the
+/// address was the sensitive call, and that has been checked.
 struct RequestConfirmation: Operation {
     static let endpoint = Endpoint(
         "POST /v1/users/me/email", .user, onBehalf: .needs(.users), audit: .forKeys)
     static let contract = Contract("requestConfirmation", answers: [204: .nothing])
 
     private let user: UserID
-    /// An app's server asks for all its users from one IP address, so it is exempt from the rate
-    /// limit of a network.
+    /// Whether a server key makes the call. An app's server asks for all its users from one IP
+    /// address, so it is exempt from the limit on the codes that one network may request.
     private let isFromApp: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -68,6 +69,7 @@ struct ConfirmEmail: Operation {
         switch answer {
         case .found(.account(let account)):
             let access = account.access
+            // `codesEnded` is a counter of the account. Raising it invalidates all mailed codes.
             let change = AccessChange.confirmEmail(
                 access.recovery.unconfirmed?.text ?? "", codesEnded: access.codesEnded)
             return .code(
@@ -76,7 +78,7 @@ struct ConfirmEmail: Operation {
         case .membership(.refused(.nameTaken)):
             let reason = "another account has confirmed this address"
             return .end(.refused(ErrorReport(.nameTaken, in: "email", reason)))
-        default: return answer.recorded
+        default: return answer.endIfApplied
         }
     }
 }

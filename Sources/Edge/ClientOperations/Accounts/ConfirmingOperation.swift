@@ -40,7 +40,9 @@ struct ConfirmingOperation: RunningOperation {
         let (recovery, address) = (account.access.recovery, email ?? account.email)
         if recovery.isConfirmed(address) { return .end(result) }
         // Status 200 means that the account existed, so nothing may change. An address that the
-        // user has entered is confirmed only if the key names it, since it may just have changed.
+        // user has entered is confirmed only if the call names it, since it may just have changed.
+        // An address that is `vouched` was not entered by the user, but by a server key, for
+        // example.
         guard result.document.status != 200, email != nil || recovery.standing == .vouched,
             recovery.unconfirmed?.text == address
         else { return unconfirmed }
@@ -48,6 +50,8 @@ struct ConfirmingOperation: RunningOperation {
         return .ask(.decide(.access(.change(account.user, change, by: .trusted))))
     }
 
+    /// Passes on a step of `operation`. If that step is a successful end, it looks up the account
+    /// instead: the one that was created, or else the caller's.
     private mutating func following(_ step: Step) -> Step {
         guard case .end(let ended) = step, ended.document.status < 300 else { return step }
         result = ended

@@ -6,6 +6,8 @@ import ClusterRequests
 import Credentials
 import MembershipWire
 
+/// The HTTP calls that set up and remove the second factor of a log-in: time-based one-time
+/// passwords (TOTP).
 extension OperationTable {
     static let factorOperations: [any Operation.Type] = [
         BeginFactor.self, EnableFactor.self, RemoveFactor.self,
@@ -22,8 +24,11 @@ struct BeginFactor: Operation, ProvenOperation {
         answers: [201: .object("FactorSecret", ["secret": .text, "uri": .text])],
         errors: [.wrongCredentials])
 
+    /// Verifies the password that a sensitive call may carry. `begin` runs after that, and `resume`
+    /// gets the later answers.
     var check: ProofCheck
     private let user: UserID
+    /// What the authenticator app will call this cluster.
     private let service: String
     private var name = ""
     private var secret = Bytes()
@@ -44,6 +49,8 @@ struct BeginFactor: Operation, ProvenOperation {
         return .end(.body(status: 201, shown.encoded()))
     }
 
+    /// Takes the 128 random bits that `.makeSecret` has asked for. Their type is named after
+    /// invites, which use them too.
     mutating func next(_ random: InviteSecret) -> Step? {
         secret = SHA256.hash(random.encoded()).slice(0..<TOTP.secretBytes)
         return check.decide(.beginFactor(secret: secret))
@@ -104,7 +111,7 @@ struct RemoveFactor: Operation, ProvenOperation {
 }
 
 extension FactorSecret {
-    /// - Parameter account: what the authenticator app shows beside its codes, with `service`.
+    /// The authenticator app shows `service` and `account` beside its codes.
     public init(_ secret: Bytes, account: String, service: String) {
         let (account, service) = (Query.escaped(Bytes(account)), Query.escaped(Bytes(service)))
         let text = Base32.encode(secret)

@@ -6,6 +6,9 @@ import ClusterRequests
 import Credentials
 import MembershipWire
 
+/// The HTTP calls about *outside identities*. An outside identity is a user's id at an app or at an
+/// identity provider (an issuer). The user can log in with an *assertion* for it: a JSON Web Token
+/// that the app or the provider has signed.
 extension OperationTable {
     static let identityOperations: [any Operation.Type] = [
         ListIdentities.self, LinkIdentity.self, UnlinkIdentity.self,
@@ -44,8 +47,7 @@ struct ListIdentities: Operation {
     }
 }
 
-/// Links an outside identity (the user's id at an app or an identity provider) to the caller's
-/// account, so that the user can log in with it.
+/// Links an outside identity to the caller's account, so that the user can log in with it.
 ///
 /// Accounts are never merged or linked by e-mail address. Otherwise anybody who has that address at
 /// any provider would get the account.
@@ -56,6 +58,7 @@ struct LinkIdentity: Operation {
         "linkIdentity", body: .linkRequest, answers: [201: .linkedIdentity],
         errors: [.wrongCredentials, .nameTaken])
 
+    /// Makes the `LinkIdentity` once the request's assertion is verified.
     struct Use: AssertionUse {
         let user: UserID
         let caller: Caller
@@ -67,6 +70,7 @@ struct LinkIdentity: Operation {
 
     private let use: Use
     private var identity: OutsideIdentity
+    /// The field of the request that an error names.
     private var field = "external"
 
     /// For a server key. A request with an assertion goes through `ProvenLink`.
@@ -101,6 +105,7 @@ struct LinkIdentity: Operation {
 /// Links an identity for a user, and checks the password before it verifies the assertion. A
 /// provider's authorization code works only once, so a mistyped password must not use it up.
 struct ProvenLink: ProvenOperation {
+    /// Verifies the password. `begin` runs after that, and `resume` gets the later answers.
     var check: ProofCheck
     /// Verifies the assertion, and goes on as a `LinkIdentity`.
     var linking: any RunningOperation
@@ -115,6 +120,7 @@ struct ProvenLink: ProvenOperation {
         linking.next(result).map(addingProof)
     }
 
+    /// Adds the result of the password's check to the command that links the identity.
     private func addingProof(to step: Step) -> Step {
         guard case .ask(.decide(.access(.change(_, let change, _)))) = step else { return step }
         return check.decide(change)
@@ -138,7 +144,7 @@ struct UnlinkIdentity: Operation, ProvenOperation {
     func begin() -> Step { check.decide(.unlink(id: id)) }
 
     func resume(_ answer: ClusterResponse) -> Step? {
-        guard answer == .membership(.refused(.notFound)) else { return answer.recorded }
+        guard answer == .membership(.refused(.notFound)) else { return answer.endIfApplied }
         return .end(.refused(ErrorReport(.notFound, "identity not found")))
     }
 }

@@ -6,22 +6,23 @@ import ClusterRequests
 import Credentials
 import MembershipWire
 
+/// The HTTP calls that reset, change and remove a password.
 extension OperationTable {
     static let passwordOperations: [any Operation.Type] = [
         RequestResetCode.self, ResetPassword.self, ChangePassword.self, RemovePassword.self,
     ]
 }
 
-/// Sends a code for a forgotten password. The answer does not wait for hooks or mail, and is the
-/// same for every name.
+/// Sends a code for a forgotten password. The answer does not wait until the code is mailed or
+/// given to a webhook, and is the same for every name.
 struct RequestResetCode: Operation {
     static let endpoint = Endpoint("POST /v1/passwords", .anyone, onBehalf: .never, audit: .never)
     static let contract = Contract(
         "requestResetCode", body: .object("ResetCodeRequest", ["name": .accountName]),
         answers: [200: .emptyAnswer])
     private let name: String
-    /// An app's server asks for all its users from one IP address, so it is exempt from the rate
-    /// limit of a network.
+    /// Whether a server key makes the call. An app's server asks for all its users from one IP
+    /// address, so it is exempt from the limit on the codes that one network may request.
     private let isFromApp: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -48,7 +49,8 @@ struct RequestResetCode: Operation {
     }
 }
 
-/// Checks the code, hashes the new password, and removes all devices.
+/// Sets a new password with a mailed code. It checks the code, hashes the password, and removes all
+/// of the user's devices.
 struct ResetPassword: Operation {
     static let endpoint = Endpoint("PUT /v1/passwords", .anyone, onBehalf: .never, audit: .never)
     static let revokesTokens = true
@@ -70,6 +72,8 @@ struct ResetPassword: Operation {
         password = try NewPassword(body.password, in: "password", of: request)
     }
 
+    /// First makes sure that this node has read the revocations of all membership groups. A refusal
+    /// for that reason after the look-up would reveal that the account exists.
     func start() -> Step { .code(.requireAllLists, then: .ask(.lookUp(.account(name: name)))) }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
@@ -92,6 +96,8 @@ struct ResetPassword: Operation {
 
     func next(_ result: OperationWorkResult) -> Step? {
         guard let account, case .hashed(let hash) = result else { return nil }
+        // The command names the old password's hash and the account's counter of mailed codes, so
+        // that it is refused if either has changed since the code was checked.
         let change = AccessChange.resetPassword(
             hash: hash, replacing: PasswordMark(account.hash), codesEnded: account.access.codesEnded
         )
@@ -110,6 +116,7 @@ struct ChangePassword: Operation, ProvenOperation {
             "PasswordRequest", ["old": .text, "new": .newPassword, "otp?": .oneTimeCode]),
         answers: [204: .nothing], errors: [.wrongCredentials])
 
+    /// Verifies the present password. `begin` runs after that, and `resume` gets the later answers.
     var check: ProofCheck
     private let new: NewPassword
 
@@ -147,11 +154,11 @@ struct RemovePassword: Operation, ProvenOperation {
 
     func resume(_ answer: ClusterResponse) -> Step? {
         switch answer {
-        // There was no password, so this may be a retry. Wait until all nodes know of the tokens
-        // that the first attempt revoked, as `GatewayInstance.holdBack` does.
+        // There was no password, so this may be a retry. Before answering, wait until all nodes
+        // know of the tokens that the first attempt revoked.
         case .membership(.recorded): .ask(.lookUp(.awaitRevocations(RevocationScope(user))))
         case .found: .end(.noContent)
-        default: answer.recorded
+        default: answer.endIfApplied
         }
     }
 }

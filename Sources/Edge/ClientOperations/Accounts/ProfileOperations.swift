@@ -5,6 +5,7 @@ import ChatWire
 import ClusterRequests
 import MembershipWire
 
+/// The HTTP calls that find users and show their profiles.
 extension OperationTable {
     static let profileOperations: [any Operation.Type] = [
         FindUser.self, ListUsers.self, SearchDirectory.self, ShowUser.self,
@@ -17,7 +18,9 @@ struct FindUser: Operation {
     static let contract = Contract(
         "findUsers", query: ["name?": .text], answers: [200: .usersAnswer])
     private let name: String
+    /// The caller. Which profiles can be found depends on who asks.
     private let viewer: Viewer
+    /// Whether the profiles include the app's own ids of the users, which only server keys may see.
     private let showsExternal: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {

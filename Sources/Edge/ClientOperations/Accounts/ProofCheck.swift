@@ -13,7 +13,8 @@ import MembershipWire
 struct ProofCheck: Sendable {
     private let user: UserID
     private let code: OneTimeCode?
-    /// The forms of the typed password that remain to be checked against the hash, in order.
+    /// The forms of the password that remain to be checked against the hash: first normalized, then
+    /// as typed.
     private var candidates: [Bytes]
     /// Whether the check has passed. It is true from the start if the call has no password.
     private(set) var isDone: Bool
@@ -45,7 +46,8 @@ struct ProofCheck: Sendable {
         return isFirst ? .findAccount(name: found.name) : verifyNext()
     }
 
-    /// Nil if the password is right, or the worker has failed.
+    /// Takes a worker thread's verdict on one form of the password. Returns nil if the password is
+    /// right, or the result is not a verdict.
     mutating func next(_ result: OperationWorkResult) -> Step? {
         guard case .verified(let isRight) = result, let account else { return nil }
         guard isRight else { return verifyNext() }
@@ -62,6 +64,7 @@ struct ProofCheck: Sendable {
         return .work(.verify(password: candidates.removeFirst(), hash: account?.passwordHash))
     }
 
+    /// The step that sends this change to the membership group, with the caller's proof.
     func decide(_ change: AccessChange) -> Step {
         .ask(.decide(.access(.change(user, change, by: caller))))
     }
@@ -73,12 +76,13 @@ protocol ProvenOperation: RunningOperation {
 
     /// The first step after the check.
     mutating func begin() -> Step
+    /// Like `next`, for the steps after the check.
     mutating func resume(_ answer: ClusterResponse) -> Step?
     mutating func resume(_ result: OperationWorkResult) -> Step?
 }
 
 extension ProvenOperation {
-    mutating func resume(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    mutating func resume(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
     mutating func resume(_ result: OperationWorkResult) -> Step? { nil }
 
     mutating func start() -> Step { check.start() ?? begin() }

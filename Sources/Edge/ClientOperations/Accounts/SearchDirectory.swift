@@ -12,6 +12,8 @@ import MembershipWire
 /// start. So a cursor cannot lead beyond `directoryResultsMaximum` users, and does not reveal where
 /// an account is stored. No page costs more than a search that finds nobody.
 struct SearchDirectory: Operation {
+    /// What is being looked up: the caller's contacts, those of them who match, the other matching
+    /// accounts, and last the profiles that the page still lacks.
     private enum Stage { case contacts, matchingContacts, accounts, profiles }
 
     static let endpoint = Endpoint(
@@ -24,14 +26,16 @@ struct SearchDirectory: Operation {
     private static let usersMaximum = MembershipBounds.directoryResultsMaximum
 
     private let text: String
+    /// The caller. Which users can be found depends on who asks.
     private let viewer: Viewer
+    /// Whether the profiles include the app's own ids of the users, which only server keys may see.
     private let showsExternal: Bool
     /// The indices in `found` of the requested page.
     private let page: Range<Int>
     private var stage: Stage = .contacts
     /// The matching users so far, in the order of the answer.
     private var found: [UserID] = []
-    /// The profiles that the queries have returned so far. Never iterated.
+    /// The profiles that the queries have returned so far.
     private var profiles: [UserID: Profile] = [:]
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -81,7 +85,8 @@ struct SearchDirectory: Operation {
         return Int(number)..<Int(number) + pageUsersCount
     }
 
-    /// One user beyond the page shows that another page follows.
+    /// How many matches to find: one more than the page needs, which shows that another page
+    /// follows.
     private var neededCount: Int { min(page.upperBound + 1, Self.usersMaximum) }
 
     private var pageUsers: [UserID] { Array(found.dropFirst(page.lowerBound).prefix(page.count)) }

@@ -6,10 +6,10 @@ import MessageWire
 
 /// Finds out whether a user may see an attachment: as its owner, in a message, or as a picture.
 ///
-/// An attachment has a claim for each **place** that uses it: a chat's messages, a group's picture
-/// or a user's picture. A claim gives no right, because the message may have been deleted or the
-/// user may have left the chat. So this type asks the places whether they show the attachment to
-/// the user now. It asks each message group once at most.
+/// An attachment has a reference, called a **claim**, for each **place** that uses it: a chat's
+/// messages, a group chat's picture or a user's picture. A claim alone gives no access, because the
+/// message may have been deleted or the user may have left the chat. So this type asks the places
+/// whether they show the attachment to the user now. It asks each message group once at most.
 struct AttachmentAccess: Sendable {
     enum Progress {
         case ask(ClusterRequest)
@@ -20,13 +20,16 @@ struct AttachmentAccess: Sendable {
         case failed
     }
 
+    /// What was asked last.
     private enum Question {
+        /// The attachment's owner, its places, and whether its upload is complete.
         case description
         /// In which partitions the user has chats.
         case partitions
         /// Whether one of `places` shows the attachment. The message group of the first place
         /// answers for all the places that it stores.
         case places
+        /// Whether the attachment is its owner's picture.
         case profile
         /// Whether the attachment has expired in all its places. Until then its owner may see it.
         case expiry
@@ -50,6 +53,7 @@ struct AttachmentAccess: Sendable {
         self.reader = reader
     }
 
+    /// `id.route` is no real chat. It only leads the request to the attachment's message group.
     var firstQuestion: ClusterRequest { .query(.attachment(.describe(id)), chat: id.route) }
 
     mutating func next(_ answer: ClusterResponse) -> Progress {
@@ -84,6 +88,7 @@ struct AttachmentAccess: Sendable {
             return askPlaces(of: found)
         }
         asked = .partitions
+        // The largest `since` asks for no changes of the list. Only its partitions are needed.
         return .ask(.lookUp(.chatList(user: user, since: LogIndex(.max))))
     }
 

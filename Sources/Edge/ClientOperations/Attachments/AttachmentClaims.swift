@@ -7,15 +7,18 @@ import MessageWire
 /// The first steps of an operation that puts attachments into a message or a picture.
 ///
 /// For each attachment it checks that the user may use it, and takes a hold, which keeps the file
-/// from being deleted while the call runs. `HoldingOperation` ends the holds afterwards. An id that
-/// is not in Rookery's format names a file that the app stores itself, and is not checked.
+/// from being deleted while the call runs. If the call succeeds, `HoldingOperation` turns the holds
+/// into permanent references, called claims. An id that is not in Rookery's format names a file
+/// that the app stores itself, and is not checked.
 struct AttachmentClaims: Sendable {
     private let user: UserID
+    /// What will use the attachments: a chat's messages, or a picture.
     private let place: AttachmentPlace
+    /// The access checks of the attachments that are not held yet.
     private var left: [AttachmentAccess]
     /// Whether the attachments must be the user's own uploads. Pictures must always be.
     fileprivate var needsOwner = false
-    /// The attachment for which `next` has refused the call.
+    /// The attachment that the user may not use, and for which `next` has refused the call.
     private(set) var unseen: AttachmentID?
 
     init(_ ids: [String], for place: AttachmentPlace, by reader: ChatReader) {
@@ -39,6 +42,7 @@ struct AttachmentClaims: Sendable {
     /// The next step; nil when all attachments are held.
     mutating func next(_ answer: ClusterResponse) -> Step? {
         switch answer {
+        // The hold is taken.
         case .message(.marked):
             left.removeFirst()
             return start()
@@ -81,6 +85,7 @@ struct PostWithAttachments: RunningOperation {
         claims.needsOwner = post.isHandshake
     }
 
+    /// `.postHeld` sends the message. `HoldingOperation` fills in its list of holds.
     func start() -> Step { claims.start() ?? .postHeld(post, []) }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {

@@ -7,6 +7,8 @@ import MembershipWire
 import MessageWire
 import Settings
 
+/// The HTTP calls that upload and download attachments. A request about an attachment is sent to
+/// `id.route`, which is no real chat, but leads to the attachment's message group.
 extension OperationTable {
     static let attachmentOperations: [any Operation.Type] = [
         CreateAttachment.self, PutChunk.self, GetAttachment.self, ListUploads.self,
@@ -47,6 +49,7 @@ struct CreateAttachment: Operation {
 
     func start() -> Step { .makeSecret }
 
+    /// Makes the attachment's id from the random bits that `.makeSecret` has asked for.
     mutating func next(_ secret: InviteSecret) -> Step? {
         id = AttachmentID(from: secret.low, for: upload.owner)
         let command = AttachmentCommand.create(id, upload, quotaBytes: quotaBytes)
@@ -54,6 +57,7 @@ struct CreateAttachment: Operation {
     }
 
     func next(_ answer: ClusterResponse) -> Step? {
+        // `.marked` is a message group's plain answer of success.
         guard case .message(.marked) = answer else { return nil }
         return .end(.body(status: 201, UploadAnswer(attachment: id.text).encoded()))
     }
@@ -97,6 +101,8 @@ struct PutChunk: Operation {
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         guard case .message(.stored(let count)) = answer else { return nil }
+        // Go on only if the group has stored exactly what was sent. Otherwise the answer tells the
+        // client where to continue.
         guard count != offset || rest.isEmpty else { return start() }
         return .end(.body(status: 200, ChunkAnswer(offset: count).encoded()))
     }

@@ -4,7 +4,8 @@ public import ClusterRequests
 public import HTTPWire
 import MessageWire
 
-/// The state of a download: the head and the bytes of the attachment that remain to be sent.
+/// The state of a download: the response's head and the bytes of the attachment that remain to be
+/// sent.
 public struct Download: Sendable {
     /// Media types that browsers may show inline, because they cannot contain a script. Browsers
     /// are told to save files of all other types.
@@ -21,7 +22,8 @@ public struct Download: Sendable {
     /// A client is slow if its socket stays full for longer than this. The node then does not read
     /// ahead for it, since that would gain nothing.
     private static let slowWait: Duration = .milliseconds(250)
-    /// How long a client counts as slow. Even a slow client does not wait before every part.
+    /// How long a client counts as slow. The verdict must last a while, because even a slow
+    /// client's socket is not full before every part.
     private static let slowDuration: Duration = .seconds(1)
 
     let id: AttachmentID
@@ -29,6 +31,7 @@ public struct Download: Sendable {
     /// The status and headers; nil once they are sent. They are sent with the first bytes, so that
     /// a failure to read those can still become an error status.
     public var head: HTTPResponse?
+    /// The positions in the file that remain to be sent.
     public var rest: Range<Int>
     /// When the last attachment part was given to the socket.
     public var sentAt: Instant?
@@ -54,6 +57,8 @@ public struct Download: Sendable {
         }
     }
 
+    /// Applies the request's conditional headers.
+    ///
     /// Source: RFC 9110 §13.2.2 — `If-None-Match` counts first, and both before `Range`.
     public mutating func apply(_ conditions: HTTPConditions) {
         let tag = Self.entityTag(of: id)
@@ -65,7 +70,7 @@ public struct Download: Sendable {
         }
     }
 
-    /// The bytes of a complete attachment never change.
+    /// The id can serve as the `ETag`, because the bytes of a complete attachment never change.
     private static func entityTag(of id: AttachmentID) -> String { "\"\(id.text)\"" }
 
     private static func headers(of id: AttachmentID, _ upload: Upload) -> HTTPHeaders {
@@ -85,14 +90,14 @@ public struct Download: Sendable {
         ]
     }
 
-    /// The socket has room for the next part.
+    /// Call it when the socket has room for the next part. It finds out whether the client is slow.
     public mutating func resume(at now: Instant) {
         if let sentAt, now - sentAt > Self.slowWait { slowUntil = now + Self.slowDuration }
         if let end = slowUntil, end <= now { slowUntil = nil }
     }
 
     /// The query for the next bytes. Its answer has one attachment part at most. Asking for more
-    /// lets the node fetch the following parts from the bucket ahead of time.
+    /// lets the node fetch the following parts from the S3 bucket ahead of time.
     public var nextQuestion: ClusterRequest {
         let count = slowUntil == nil ? rest.count : min(rest.count, AttachmentPart.bytesMaximum)
         let query = AttachmentQuery.bytes(

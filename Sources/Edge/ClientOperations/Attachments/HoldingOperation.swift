@@ -7,12 +7,13 @@ public import MessageWire
 
 /// Wraps an operation that has taken holds on attachments. A hold keeps a file from being deleted
 /// while the call is undecided. When the operation ends, this wrapper tells the gateway to settle
-/// the holds: to make them permanent claims, or to withdraw them if the call was refused.
+/// the holds: to turn them into permanent references (claims), or to withdraw them if the call was
+/// refused.
 struct HoldingOperation: RunningOperation {
     private var operation: any RunningOperation
     private var holds: [AttachmentHold]
 
-    /// - Parameter operation: it may have other holds already.
+    /// If `operation` is already a `HoldingOperation`, the new wrapper takes over its holds.
     init(_ operation: any RunningOperation, adding hold: AttachmentHold) {
         let earlier = operation as? HoldingOperation
         self.operation = earlier?.operation ?? operation
@@ -31,6 +32,7 @@ struct HoldingOperation: RunningOperation {
     mutating func next(_ secret: InviteSecret) -> Step? { operation.next(secret).map(recording) }
     mutating func next(_ token: RefreshToken) -> Step? { operation.next(token).map(recording) }
 
+    /// Adds the holds to a step that ends the operation. Other steps stay as they are.
     private func recording(_ step: Step) -> Step {
         if case .postHeld(let post, _) = step { return .postHeld(post, holds) }
         if case .end(let result) = step { return .settle(holds, after: result, then: step) }

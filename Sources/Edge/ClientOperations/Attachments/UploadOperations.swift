@@ -21,6 +21,7 @@ struct ListUploads: Operation {
                 ])
         ])
     private let user: UserID
+    /// Where the previous page ended; nil for the first page.
     private let place: UploadPlace?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -30,6 +31,7 @@ struct ListUploads: Operation {
     }
 
     func start() -> Step {
+        // `uploadsRoute` is no real chat. It only leads the request to that message group.
         .ask(.query(.attachment(.uploads(of: user, before: place)), chat: user.uploadsRoute))
     }
 
@@ -58,8 +60,8 @@ struct DeleteUpload: Operation {
         (user, id) = (request.user, try request.attachment())
         (owner, isModerator) = (user, request.moderatesAsKey)
         guard !isModerator else { return }
-        // All uploads of a user are in one partition, so this one is somebody else's. Refuse it
-        // without a look-up, which would reveal whether it exists.
+        // All uploads of a user are in one partition, so an upload in another partition is somebody
+        // else's. Refuse that without a look-up, which would reveal whether it exists.
         guard PartitionID.of(chat: id.route) == PartitionID.of(chat: user.uploadsRoute) else {
             throw ErrorReport(MessageRefusal.attachmentMissing)
         }

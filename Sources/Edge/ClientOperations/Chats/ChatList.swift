@@ -31,7 +31,7 @@ struct ChatList: Sendable {
     /// An estimate of the largest size of one profile in `people`.
     private static let profileBytes = 700
 
-    /// - Parameter text: the client's cursor. One that does not decode leads to a full sync.
+    /// - Parameter text: the client's cursor. A cursor that does not decode leads to a full sync.
     init(cursor text: Bytes?, limit: Int) {
         self.init(cursor: text.flatMap(SyncCursor.init(decoding:)) ?? SyncCursor(), limit: limit)
     }
@@ -58,7 +58,9 @@ struct ChatList: Sendable {
         var rows = JSONWriter(reserving: 512 * found.heads.count)
         var (count, bytes) = (0, 0)
         for row in found.heads {
+            // The fixed fields of a row, or of an entry, are estimated at 256 bytes.
             bytes += 256 + row.title.utf8.count
+            // A last entry with only a short text is written straight from its stored bytes.
             var plain = row.encodedLast?.plain(in: row.chat)
             if plain?.text.count ?? 0 >= EntryFrame.previewScalarsCount { plain = nil }
             let last = plain == nil ? row.last : nil
@@ -80,7 +82,8 @@ struct ChatList: Sendable {
         let next = cursor(after: count, of: found)
         var page = ConversationPage(
             chats: [], cursor: next.encoded(), isDone: next.unfinished == nil)
-        // Only the first page has the changes, since the whole list is based on its moment.
+        // Only the first page has the user's other changes, such as new friends, since the whole
+        // list is based on the moment of that page.
         if !isContinued { page.changes = found.updates.compactMap(UserChange.init) }
         (page.unreadTotal, page.unreadChats) = (found.totals?.messages, found.totals?.chats)
         if found.accountVersion > 0 { page.accountVersion = found.accountVersion }
@@ -96,6 +99,7 @@ struct ChatList: Sendable {
         for user in row.users { people[user] = true }
         guard let last = row.last else { return }
         people[last.from] = true
+        // An entry can name many users. Only the first few get a profile, to limit the page's size.
         for user in last.users.prefix(4) { people[user] = true }
     }
 
@@ -105,16 +109,16 @@ struct ChatList: Sendable {
         return min(entry.body?.text.count ?? 0, EntryFrame.wholeBytesMaximum)
     }
 
-    /// The bytes that a chat's `data` counts for: four times its size. It can have a JSON value in
-    /// every two bytes, and the Swift library parses only `JSONValue.valuesMaximum` values in a
-    /// page.
+    /// The bytes that a chat's `data`, a JSON object from the app's server, counts for: four times
+    /// its size. The object can have a JSON value in every two bytes, and the Swift library parses
+    /// only `JSONValue.valuesMaximum` values in a page.
     private static func weight(of settings: GroupSettings?) -> Int {
         4 * (settings?.data?.json.count ?? 0)
     }
 
     /// The cursor for the next page, or for the next list if there is none.
     ///
-    /// - Parameter count: how many of the chats that were found are used.
+    /// - Parameter count: how many of the found chats are in this page.
     func cursor(after count: Int, of found: ListedChats) -> SyncCursor {
         var groups = cursor.unfinished?.groups ?? cursor.raised(by: found)
         if !found.missing.isEmpty {
@@ -131,6 +135,7 @@ struct ChatList: Sendable {
                 }
             }
         }
+        // `stream` counts the changes of the user's chat list in the membership group.
         let stream = cursor.unfinished?.stream ?? found.stream
         let isDone = found.isDone && count == found.heads.count
         guard !isDone, count > 0 else { return SyncCursor(groups: groups, stream: stream) }
@@ -143,13 +148,15 @@ struct ChatList: Sendable {
 }
 
 extension SyncCursor {
+    /// The cursor's log index for each message group, in the form that a query takes.
     public var headsPositions: [HeadsPosition] {
         groups.map { HeadsPosition(group: $0.group, index: $0.index, timeline: $0.timeline) }
     }
 
     /// Merges the cursor's positions with those of the answer, keeping the higher one for each
     /// message group. A position from before a recovery or restore (another timeline) is kept, so
-    /// that the client gets a `reset`. Groups in `found.ended` are dropped.
+    /// that the client gets a `reset`, which tells it to load everything anew. Groups that were
+    /// split, or in which the user has no chat left (`found.ended`), are dropped.
     public func raised(by found: ListedChats) -> [GroupPosition] {
         var merged: SortedMap<ReplicaGroupID, HeadsPosition> = SortedMap()
         for next in headsPositions + found.positions where !found.ended.contains(next.group) {

@@ -6,6 +6,7 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
+/// The HTTP calls about a chat's members, and about how far they have read.
 extension OperationTable {
     static let chatOperations: [any Operation.Type] = [
         CreateChat.self, ListMembers.self, PutMember.self, RemoveMember.self, PutMarks.self,
@@ -24,6 +25,7 @@ struct ListMembers: Operation {
     private let reader: ChatReader
     private let chat: ChatID
     private let now: WallTime
+    /// Whether the answer includes the app's own ids of the users, which only server keys may see.
     private let showsExternal: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -40,6 +42,7 @@ struct ListMembers: Operation {
         switch answer {
         case .page(.members(let version, let members)):
             list = MembersAnswer(members: members, membersVersion: version)
+        // A silenced member may not write until a certain time.
         case .page(.silencedMembers(let found)):
             list = MembersAnswer(members: found.members, membersVersion: found.version)
             list.silences = found.silences
@@ -62,6 +65,7 @@ struct PutMember: Operation {
     init(_ request: OperationRequest) throws(ErrorReport) {
         let (chat, user): (ChatID, UserID) = (try request.id(0), try request.id(1))
         let body = try request.body(MemberRequest.self)
+        // An import can backdate the change.
         let time = try request.importTime()
         if let end = body.silencedUntil {
             let change = GroupCommand.Change.silence(user, until: end, role: body.role)
@@ -70,6 +74,8 @@ struct PutMember: Operation {
             let change = GroupCommand.Change.setMember(user, role: body.role)
             command = .group(request.groupCommand(change, in: chat, at: time))
         } else if request.asksForConsent {
+            // The user may have to accept the chat first. A caller who may reach only the people in
+            // their own chats (`isConfined`, by the setting `accounts.reach`) cannot add anybody.
             command = .privacy(
                 .setMember(
                     actor: request.user, chat: chat, user: user, role: body.role,
@@ -93,7 +99,10 @@ struct RemoveMember: Operation {
     /// If the owner leaves or a key removes the owner, another member becomes owner. This delays
     /// the answer until that has happened.
     private var settlement: Settlement?
+    /// The final answer, while `settlement` delays it.
     private var end: Step?
+    /// Whether the caller is leaving the chat. That is no moderation, and stays out of the audit
+    /// log.
     let isOwnAffair: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -131,6 +140,7 @@ extension ClusterResponse {
         }
     }
 
+    /// The last step if the change of members has taken effect; otherwise nil.
     fileprivate var changedMembers: Step? {
         guard case .membership(.settled(_, let version, let seq, _)) = self else { return nil }
         return .end(
@@ -188,6 +198,7 @@ struct ListReceipts: Operation {
     mutating func next(_ answer: ClusterResponse) -> Step? {
         if case .page(.positions(let found)) = answer {
             positions = found
+            // Ask whose receipts the caller may not see, because of blocks or privacy settings.
             let signs = found.map { SignOfLife(.receipt, of: $0.user, in: chat, to: [user]) }
             return .ask(.lookUp(.privacy(.withheld(signs))))
         }

@@ -4,9 +4,13 @@ public import ClusterRequests
 public import MembershipWire
 public import MessageWire
 
+/// A user can archive a chat until its next message. The chat then *returns* to the user's list.
+/// The user's account stores the archiving, and only the chat's row in the chat list shows later
+/// activity, so the gateway compares the two.
 extension ChatSettings {
     /// If activity in the chat has brought it back from the user's archive, returns the point of
-    /// that activity: the row's `active` time and the `seq` of its preview. Otherwise returns nil.
+    /// that activity: the row's time of last activity (`active`), and the `seq` of the message that
+    /// the row shows as its preview. Otherwise returns nil.
     func returnPoint(in row: ChatHead, at now: WallTime) -> ActivityPoint? {
         guard let archived = returnsAfter(at: now), let news = row.details?.news else { return nil }
         let newest = row.encodedLast?.kind == .message ? row.head : row.details?.lastMessage?.seq

@@ -5,7 +5,8 @@ import MembershipWire
 import MessageWire
 
 extension ConversationHead {
-    /// Converts a message group's row of a chat into the row that clients get.
+    /// Converts a message group's row for a chat in a user's chat list (`ChatHead`) into the row
+    /// that clients get (`ConversationHead`).
     ///
     /// - Parameter last: the chat's last entry; nil if the caller encodes that itself.
     init(_ head: ChatHead, last: ChatEntry?) {
@@ -27,6 +28,7 @@ extension ConversationHead {
         membersCount = UInt64(details.membersCount)
     }
 
+    /// Adds the time of the last activity, the counts of unread replies, and the preview.
     private mutating func show(_ news: RowNews) {
         (active, recount, hasMoreUnread) = (news.active, news.recount, news.hasMore)
         (repliesUnread, repliesMentions) = (UInt64(news.replies), UInt64(news.repliesMentions))
@@ -40,6 +42,7 @@ extension ConversationHead {
         if row.hasLostAcceptance(own) { settings.requestedBy = nil }
         pins.removeAll { $0 <= own.hiddenThrough }
         if let seq = lastMessage?.seq, seq <= own.hiddenThrough { lastMessage = nil }
+        // If the last entry edits a cleared message, remove its text too.
         guard last?.kind == .edit, let edit = row.last, edit.body != nil,
             edit.message <= own.hiddenThrough
         else { return }

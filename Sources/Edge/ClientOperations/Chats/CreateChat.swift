@@ -7,17 +7,18 @@ import MembershipWire
 import MessageWire
 
 /// Creates a chat, or returns the one that exists. Once there is a chat the call succeeds: a later
-/// step that fails only adds to the answer's `ignored`.
+/// step that fails only adds to the answer's `ignored`, the list of requested fields that have not
+/// taken effect.
 struct CreateChat: Operation {
     private enum Stage: Sendable {
         case creating
-        /// Reads the newest position of a chat that existed.
+        /// Reads the newest `seq` of a chat that already existed.
         case findingHead
         /// Reads the chat to compare its fields with the request's. An earlier request with other
         /// values may have created it.
         case comparing
-        /// A hold on an upload names a chat, so the upload can become the group's picture only
-        /// after the chat is created.
+        /// Takes a hold on the uploaded picture, which keeps it from being deleted. A hold names a
+        /// chat, so it can be taken only after the chat is created.
         case holdingPicture(AttachmentClaims)
         case settingPicture
     }
@@ -41,15 +42,17 @@ struct CreateChat: Operation {
     init(_ request: OperationRequest) throws(ErrorReport) {
         let user = request.user
         reader = ChatReader(user: user, isKey: request.managesChats(with: .members))
-        let asks = request.asksForConsent
+        // With `.privacy`, the new chat can be a chat request, which the others have to accept.
+        let needsConsent = request.asksForConsent
         let given = try request.body(ConversationRequest.self)
         switch given {
         case .direct(let other):
             guard other != user else { throw .invalidField("user", "must be another user") }
             command =
-                asks
+                needsConsent
                 ? .privacy(.createDirect(actor: user, other: other))
                 : .createDirect(actor: user, other: other)
+            // Under the setting `accounts.reach`, a user may be limited to the existing chats.
             if request.isConfined { command = .privacy(.findDirect(actor: user, other: other)) }
         case .group(let group):
             try request.refuseIfConfined()
@@ -63,7 +66,7 @@ struct CreateChat: Operation {
                 upload = settings.avatar.take()
             }
             if settings != GroupSettings() { creation.settings = settings }
-            command = asks ? .privacy(.createGroup(creation)) : .createGroup(creation)
+            command = needsConsent ? .privacy(.createGroup(creation)) : .createGroup(creation)
         }
         command = try request.addingAppFields(to: command)
         wanted = try WantedChat(given, in: request)
@@ -78,6 +81,7 @@ struct CreateChat: Operation {
             if case .page(.page(_, let head)) = answer { body.seq = max(body.seq, head) }
             return wanted.fields(missingIn: nil).isEmpty ? end : compare()
         case .comparing:
+            // A chat's image has its members and settings.
             let image: ChatImage? =
                 if case .found(.image(let image)) = answer { image } else { nil }
             if let image, !mayCompare(with: image) {
@@ -109,8 +113,8 @@ struct CreateChat: Operation {
         }
         // A retry with the same `Idempotency-Key` is also answered as new, even if it asks for
         // other settings. So the stored settings must be compared with the requested ones.
-        let mayBeRepeat = command.creation?.key.isEmpty == false
-        return mayBeRepeat && wanted.settings != GroupSettings()
+        let mayBeRetry = command.creation?.key.isEmpty == false
+        return mayBeRetry && wanted.settings != GroupSettings()
             ? compare() : complete(sentSettings)
     }
 
@@ -121,11 +125,13 @@ struct CreateChat: Operation {
 
     /// Whether the caller may learn which requested fields match the chat. By trying values and
     /// reading `ignored`, a former member could find out the present title or members. A server key
-    /// may compare if it manages all chats, or names the chat by its external id.
+    /// may compare if it manages all chats, or names the chat by its external id, the app's own id
+    /// of the chat.
     private func mayCompare(with chat: ChatImage) -> Bool {
         reader.isKey || wanted.hasExternalID || chat.members.contains { $0.user == reader.user }
     }
 
+    /// The settings that the chat has if this call's command has created it.
     private var sentSettings: GroupSettings {
         var settings = command.creation?.settings ?? GroupSettings()
         settings.data = wanted.settings.data.flatMap(AppData.empty.merging)

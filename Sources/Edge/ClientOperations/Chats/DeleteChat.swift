@@ -30,6 +30,7 @@ struct DeleteChat: Operation {
     mutating func next(_ answer: ClusterResponse) -> Step? {
         let chat = command.chat
         switch answer {
+        // `isNew` is false if the chat had been deleted before.
         case .membership(.settled(_, _, _, isNew: true)), .message(.changed):
             return .end(.noContent)
         case .membership(.settled), .page(.refused(.notFound)):
@@ -46,9 +47,12 @@ struct DeleteChat: Operation {
 }
 
 /// The last step of `ShowChat` if the caller owns the group chat. An owner may not delete a group
-/// that has an external id, and cannot see that id. So the answer says whether it is deletable.
+/// chat that has an external id (the app's own id of the chat), and cannot see that id. So the
+/// answer says whether it is deletable.
 struct ShowOwnGroup: RunningOperation {
+    /// The chat's row, which is the answer.
     var head: ConversationHead
+    /// Whether the caller is a server key that may see the external id.
     let showsExternal: Bool
 
     func start() -> Step { .ask(head.externalIDsLookup) }

@@ -10,6 +10,7 @@ import MembershipWire
 /// chats. So this type waits for the user's chats one by one, from the highest id down.
 struct Settlement: Sendable {
     private let user: UserID
+    /// The chats that remain are those with ids above `after`, up to and including `through`.
     private let after: ChatID
     private var through: ChatID
 

@@ -9,11 +9,13 @@ struct WantedChat: Sendable {
     /// that id can find an existing chat of another kind or with other members.
     private var members: Set<UserID>?
     private var title: String?
+    /// Whether new members may read earlier messages; nil unless the request says so.
     private var history: HistoryAccess?
     private(set) var settings = GroupSettings()
     /// The names of requested settings with invalid values. `PATCH` would refuse them, but a
     /// creation only lists them as ignored.
     private(set) var invalidSettings: [String] = []
+    /// The earlier time at which an import wants the chat to be created.
     let importTime: WallTime?
 
     init(_ chat: ConversationRequest, in request: OperationRequest) throws(ErrorReport) {

@@ -5,6 +5,7 @@ import ChatWire
 import ClusterRequests
 import MembershipWire
 
+/// The HTTP calls that accept and decline chat requests.
 extension OperationTable {
     static let consentOperations: [any Operation.Type] = [
         AcceptChat.self, DeclineChat.self, DeclineSender.self,
@@ -22,7 +23,7 @@ struct AcceptChat: Operation {
     }
 
     func start() -> Step { .ask(.decide(.privacy(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }
 
 struct DeclineChat: Operation {
@@ -36,7 +37,7 @@ struct DeclineChat: Operation {
     }
 
     func start() -> Step { .ask(.decide(.privacy(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }
 
 /// Declines all chat requests from one sender.
@@ -46,6 +47,7 @@ struct DeclineSender: Operation {
     static let contract = Contract("declineSender", answers: [204: .nothing])
     private let user: UserID
     private let sender: UserID
+    /// Delays the answer until the message groups have applied the changes to all these chats.
     private var settlement: Settlement?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -56,7 +58,7 @@ struct DeclineSender: Operation {
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
         guard settlement == nil else { return settlement?.next(answer) ?? .end(.noContent) }
-        guard answer.recorded != nil else { return nil }
+        guard answer.endIfApplied != nil else { return nil }
         settlement = Settlement(of: user)
         return settlement?.start()
     }

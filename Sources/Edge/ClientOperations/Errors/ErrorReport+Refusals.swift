@@ -7,7 +7,8 @@ public import MessageWire
 
 // Errors of the client protocol for refusals of the state machines and for failures.
 extension ErrorReport {
-    /// - Parameter limits: those in force. Only refusals of a text need them.
+    /// - Parameter limits: the cluster's present limits. Only the refusal of a long text needs
+    ///   them.
     public init(_ refusal: MessageRefusal, under limits: MachineLimits = MachineLimits()) {
         switch refusal {
         case .notFound: self.init(.notFound, "chat not found")
@@ -52,6 +53,7 @@ extension ErrorReport {
             let limit = ReachedLimit(of: .chat, Replies.countMaximum, "replies in one thread")
             self.init(.limitReached, "thread: \(limit)")
             field = "thread"
+        // This case and the next are about the MLS epochs and commits of sealed chats.
         case .wrongEpoch(let count):
             self.init(.versionConflict, "epoch: the chat has \(count) commits; read them first")
             (field, version) = ("epoch", count)
@@ -67,7 +69,8 @@ extension ErrorReport {
         // `ExplainedOperation` replaces this with an error that names the quota.
         case .quotaExceeded: self.init(.limitReached, "size: the caller's quota is used up")
         case .tooManyClaims:
-            // One of the attachment's claims belongs to the upload itself, so one fewer is left.
+            // An attachment has a limited number of references (claims). One belongs to the upload
+            // itself, so one fewer is left for chats and pictures.
             let limit = ReachedLimit(
                 of: .attachment, AttachmentClaim.countMaximum - 1, "chats and pictures that use it")
             self.init(.limitReached, "\(limit); upload it again")
@@ -78,6 +81,7 @@ extension ErrorReport {
         }
     }
 
+    /// The rule that an invalid field has broken, as words to put after the field's name.
     private static func messageRule(of field: String) -> String {
         switch field {
         case "client_id": "must be a UUID of version 7"

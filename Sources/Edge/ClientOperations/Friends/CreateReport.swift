@@ -27,6 +27,7 @@ struct CreateReport: Operation {
     func start() -> Step {
         switch body.subject {
         case .user(let other): report(other, nil)
+        // The user's settings for the chat say whether it is a chat request.
         case .message(let chat, _): .ask(.lookUp(.settings(of: user, chat)))
         }
     }
@@ -60,7 +61,9 @@ struct CreateReport: Operation {
 }
 
 extension ReportedEntry {
-    /// The entry as it is pushed, with the fields that only reports have.
+    /// The entry as clients get it, with the fields that only reports have. `recovered` says that
+    /// the content was deleted or has expired, and `earlier_texts` has the texts that edits
+    /// replaced.
     fileprivate func document(in chat: ChatID) -> Bytes {
         let pushed = FoundEntry(chat: chat, entry: entry).shortDocument
         guard isRecovered || !earlierTexts.isEmpty else { return pushed }
@@ -72,6 +75,7 @@ extension ReportedEntry {
             json.value(.array(earlierTexts.map { .text($0.text ?? "") }))
         }
         json.endObject()
+        // Join the two JSON objects into one.
         return Bytes(pushed.array.dropLast() + [UInt8(ascii: ",")] + json.take().array.dropFirst())
     }
 }

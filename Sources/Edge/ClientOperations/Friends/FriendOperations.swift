@@ -5,6 +5,7 @@ import ChatWire
 import ClusterRequests
 import MembershipWire
 
+/// The HTTP calls about friends and blocked users.
 extension OperationTable {
     static let friendOperations: [any Operation.Type] = [
         ListFriends.self, RequestFriend.self, AcceptFriend.self, DeclineFriend.self,
@@ -66,6 +67,7 @@ struct RequestFriend: Operation {
     private let command: AccountCommand
 
     init(_ request: OperationRequest) throws(ErrorReport) {
+        // The setting `accounts.reach` can forbid users to contact people outside their chats.
         try request.refuseIfConfined()
         let other = try request.body(FriendRequest.self).user
         guard other != request.user else { throw .invalidField("user", "must be another user") }
@@ -73,7 +75,7 @@ struct RequestFriend: Operation {
     }
 
     func start() -> Step { .ask(.decide(.account(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }
 
 struct AcceptFriend: Operation {
@@ -87,7 +89,7 @@ struct AcceptFriend: Operation {
     }
 
     func start() -> Step { .ask(.decide(.account(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }
 
 struct DeclineFriend: Operation {
@@ -101,7 +103,7 @@ struct DeclineFriend: Operation {
     }
 
     func start() -> Step { .ask(.decide(.account(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }
 
 struct RemoveFriend: Operation {
@@ -115,7 +117,7 @@ struct RemoveFriend: Operation {
     }
 
     func start() -> Step { .ask(.decide(.account(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }
 
 struct ListBlocks: Operation {
@@ -144,7 +146,7 @@ struct Block: Operation {
     }
 
     func start() -> Step { .ask(.decide(.account(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }
 
 struct Unblock: Operation {
@@ -158,5 +160,5 @@ struct Unblock: Operation {
     }
 
     func start() -> Step { .ask(.decide(.account(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }

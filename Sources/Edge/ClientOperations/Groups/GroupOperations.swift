@@ -7,6 +7,7 @@ import MembershipWire
 import MessageWire
 import Settings
 
+/// The HTTP calls about a group chat's settings, invites and bans.
 extension OperationTable {
     static let groupOperations: [any Operation.Type] = [
         EditGroup.self, CreateInvite.self, ListInvites.self, ShowInvite.self, JoinGroup.self,
@@ -22,10 +23,13 @@ struct EditGroup: Operation {
         answers: [200: .object("GroupEditAnswer", ["seq": .number, "expire_s?": .expireSeconds])])
     private let command: GroupCommand
     private let expireSeconds: UInt32?
+    /// If the new picture is an upload, checks that the user owns it, and keeps it from being
+    /// deleted.
     private var claims: AttachmentClaims
     /// Whether the chat's kind must still be looked up, because a user changes only its expiry. In
     /// a direct chat that is no moderation, and stays out of the audit log.
     private var mayBeDirect: Bool
+    /// Whether the call stays out of the audit log: see `mayBeDirect`.
     private(set) var isOwnAffair = false
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -71,10 +75,13 @@ struct CreateInvite: Operation {
     private let user: UserID
     private let chat: ChatID
     private let terms: InviteTerms
+    /// The header `Idempotency-Key`.
     private let key: Bytes
+    /// Whether a server key makes the call, and need not be a member.
     private let isByKey: Bool
 
     init(_ request: OperationRequest) throws(ErrorReport) {
+        // The setting `accounts.reach` can forbid users to contact people outside their chats.
         try request.refuseIfConfined()
         user = request.user
         chat = try request.id()
@@ -212,6 +219,7 @@ struct ListBans: Operation {
                     "people": .list(.userProfile),
                 ])
         ])
+    /// The most profiles in the answer.
     private static let peopleMaximum = 1_000
     private let query: PrivacyQuery
     private let viewer: Viewer
@@ -252,7 +260,7 @@ struct LiftBan: Operation {
     }
 
     func start() -> Step { .ask(.decide(.group(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }
 
 extension ClusterResponse {

@@ -7,14 +7,17 @@ import MembershipWire
 /// Logs in the user whom a verified assertion names, and creates the account if it is new. An
 /// assertion is a JSON Web Token from the app's server or from an identity provider (an issuer).
 ///
-/// The account of an issuer's user is found by an external id that is derived from the claim `sub`.
-/// If the operator later sets the issuer's `subjectClaim`, the same user gets another id. So if no
-/// account has the new id, the operation looks for the earlier one, and links the new id to that
-/// account.
+/// An account is found by its external id, the user's id outside Rookery. For an issuer's user,
+/// that id is derived from the claim `sub`. If the operator later sets the issuer's `subjectClaim`,
+/// the same user gets another id. So if no account has the new id, the operation looks for the
+/// earlier one, and links the new id to that account.
 struct AssertedLogIn: RunningOperation {
+    /// What the log-in needs from its request. It makes the operation once the assertion is
+    /// verified.
     struct Use: AssertionUse {
         fileprivate let body: AssertionRequest
         fileprivate var terms: LogInTerms
+        /// The setting `accounts.strict`, under which an issuer's token opens only one log-in.
         fileprivate let isStrict: Bool
         fileprivate let time: WallTime
 
@@ -28,6 +31,7 @@ struct AssertedLogIn: RunningOperation {
         }
     }
 
+    /// The payloads are the user's earlier external id.
     private enum Stage: Sendable {
         case findingPresent(earlier: Bytes)
         case findingEarlier(Bytes)
@@ -67,6 +71,7 @@ struct AssertedLogIn: RunningOperation {
             let link = AccessChange.link(
                 external: asserted.user.external, issuer: asserted.issuer, sameAs: earlier)
             return .ask(.decide(.access(.change(account.user, link, by: .trusted))))
+        // The account has no room for another id, so go on using the earlier one.
         case (.linking(let earlier), .membership(.refused(.limitReached))):
             return logIn(as: earlier)
         case (.findingPresent, .found), (.findingEarlier, .found), (.linking, .membership):
@@ -84,6 +89,8 @@ struct AssertedLogIn: RunningOperation {
 
     private func end(_ opened: OpenedLogIn) -> Step {
         let age = use.time.milliseconds - (use.terms.authenticated ?? use.time).milliseconds
+        // If the user has authenticated recently, the log-in counts as proof: it may make sensitive
+        // changes without a password.
         return .openSession(
             name: "", opened, asCookie: use.body.wantsCookie,
             isProof: age < AccessBounds.freshMilliseconds)

@@ -5,6 +5,7 @@ import ChatWire
 import ClusterRequests
 import MembershipWire
 
+/// The HTTP calls that list and remove a user's devices.
 extension OperationTable {
     static let deviceOperations: [any Operation.Type] = [ListDevices.self, RemoveDevice.self]
 }
@@ -38,6 +39,7 @@ struct RemoveDevice: Operation, ProvenOperation {
         "removeDevice", body: .proof, isBodyOptional: true, answers: [204: .nothing],
         errors: [.wrongCredentials])
 
+    /// Verifies the password that the call may carry. `begin` runs after that.
     var check: ProofCheck
     private let command: AccountCommand
 
@@ -51,8 +53,9 @@ struct RemoveDevice: Operation, ProvenOperation {
         request.isStrict ? [] : ["password", "otp"]
     }
 
-    /// A server key sends a plain account command. As an `AccessChange`, its call would also
-    /// invalidate the user's earlier assertions, as `clusterctl user revoke` does.
+    /// A server key (`.trusted`) sends a plain account command. As an `AccessChange`, its call
+    /// would also invalidate the user's earlier assertions (the signed tokens with which users log
+    /// in), as `clusterctl user revoke` does.
     func begin() -> Step {
         check.caller == .trusted
             ? .ask(.decide(.account(command))) : check.decide(.account(command.change))

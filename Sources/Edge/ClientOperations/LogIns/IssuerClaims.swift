@@ -3,8 +3,9 @@ import Credentials
 import MembershipWire
 import Settings
 
-/// Checks the claims in a token of an identity provider (an issuer), and derives the user's
-/// external id from them. Use it only after the token's signature is verified.
+/// Checks the claims in a token of an identity provider (an issuer), and derives from them the
+/// user's external id, by which the account is found. Use it only after the token's signature is
+/// verified.
 struct IssuerClaims: Sendable {
     let issuer: IssuerSettings
     let token: SignedClaims
@@ -30,15 +31,16 @@ struct IssuerClaims: Sendable {
         var verified = try VerifiedAssertion(
             assertion, idFrom: issuer.sharesUsers ? .signer : .hash)
         (verified.issuer, verified.fingerprint) = (issuer.name, SHA256.hash(token.signed))
-        // With `sharesUsers`, this user's `sub` could be the app's id of somebody else, so it must
-        // not be used to find an earlier account.
+        // With the setting `sharesUsers`, the issuer's ids are the app's own ids, and are not
+        // hashed. This user's `sub` could then be the app's id of somebody else, so it must not be
+        // used to find an earlier account.
         if issuer.subjectClaim != nil, !issuer.sharesUsers {
             verified.earlierSubject = hashedID(of: sub.array)
         }
         return verified
     }
 
-    // Source: OpenID Connect Core §3.1.3.7. Beside a single audience, `azp` may name another
+    // Source: OpenID Connect Core §3.1.3.7. If there is only one audience, `azp` may name another
     // client: Google names the Android app there, and the app's server in `aud`.
     private func checkAudience() throws(AssertionFailure) {
         let ours = issuer.audiences.map(JSONValue.text)
@@ -51,6 +53,7 @@ struct IssuerClaims: Sendable {
         throw .refused("has several audiences, and azp names another app")
     }
 
+    /// Refuses a token that was issued for another purpose than a log-in.
     private func checkPurpose() throws(AssertionFailure) {
         // Source: RFC 7515 §4.1.9 — a media type, whose case and "application/" do not count.
         let type = token.header["typ"]?.string?.lowercased().split(separator: "/").last

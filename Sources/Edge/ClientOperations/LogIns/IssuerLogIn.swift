@@ -5,10 +5,11 @@ import Credentials
 import Settings
 
 /// Verifies an ID token of an identity provider (an issuer), and then runs the operation that uses
-/// it. If the client sends an authorization code, the token is first fetched from the provider.
+/// it, such as a log-in. The code also calls such a token an *assertion*. If the client sends an
+/// authorization code, the token is first fetched from the provider.
 ///
-/// Only the claim `iss` is checked before a worker has verified the signature. So the errors for
-/// forged tokens do not reveal what the other claims must be.
+/// Only the claim `iss` is checked before a worker thread has verified the signature. So the errors
+/// for forged tokens do not reveal what the other claims must be.
 struct IssuerLogIn: RunningOperation {
     private enum State {
         case exchanging(AuthorizationCode, IssuerSettings)
@@ -23,11 +24,13 @@ struct IssuerLogIn: RunningOperation {
     private var state: State
     private let use: any AssertionUse
     private let now: WallTime
+    /// The setting `accounts.strict`.
     private let isStrict: Bool
     /// Whether the client sent a code, and so has never seen the assertion.
     private let beganWithCode: Bool
 
-    /// Returns nil for an HS256 token whose `iss` names no issuer. That is an app's own assertion.
+    /// Returns nil for an HS256 token whose `iss` names no issuer. The app's own server has signed
+    /// that token, with a shared secret.
     init?(
         _ token: SignedClaims, for use: any AssertionUse, among issuers: [IssuerSettings],
         _ request: OperationRequest

@@ -1,4 +1,5 @@
-/// Work for the threads of one identity provider. It does not wait behind password hashing.
+/// Work for a log-in at an identity provider (an issuer). Each provider has worker threads of its
+/// own, so this work does not wait behind password hashing.
 public enum IssuerTask: Hashable, Sendable {
     case signature(SignatureCheck)
     case code(CodeExchange)
@@ -30,6 +31,7 @@ public struct CodeExchange: Hashable, Sendable {
 
     public let issuer: String
     public let code: String
+    /// The code verifier of PKCE (RFC 7636).
     public let verifier: String
     public let redirectURI: String
 

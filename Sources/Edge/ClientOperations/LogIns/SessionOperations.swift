@@ -6,6 +6,7 @@ import ClusterRequests
 import Credentials
 import MembershipWire
 
+/// The HTTP calls that begin, refresh, list and end log-ins. The routes call a log-in a session.
 extension OperationTable {
     /// The route of `EndLogIn` matches any word after `sessions/`, so it must come after
     /// `DELETE /v1/sessions/current` and `DELETE /v1/sessions/others`.
@@ -15,15 +16,17 @@ extension OperationTable {
     ]
 }
 
-/// Finds the account, checks the password, opens a device and returns its tokens.
+/// Finds the account, checks the password, begins a log-in on a device, and returns its tokens.
 struct OpenSession: Operation {
     // No server key may call this on behalf of a user: it would get that user's tokens.
     static let endpoint = Endpoint("POST /v1/sessions", .anyone, onBehalf: .never, audit: .never)
     static let contract = Contract(
         "logIn", body: .logIn, answers: [201: .sessionAnswer], errors: [.wrongCredentials])
     private let request: SessionRequest
+    /// What this node adds to the command, such as the client's IP address.
     private let terms: LogInTerms
-    /// The forms of the typed password that remain to be checked against the hash, in order.
+    /// The forms of the password that remain to be checked against the hash: first normalized, then
+    /// as typed.
     private var candidates: [Bytes]
     private var account: Account?
 
@@ -155,7 +158,7 @@ struct LogOut: Operation {
     }
 
     func start() -> Step { .ask(.decide(.account(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }
 
 struct EndOtherLogIns: Operation, ProvenOperation {
@@ -166,6 +169,8 @@ struct EndOtherLogIns: Operation, ProvenOperation {
         "endOtherLogIns", body: .proof, isBodyOptional: true, answers: [204: .nothing],
         errors: [.wrongCredentials])
 
+    /// Verifies the password that a sensitive call may carry. `begin` runs after that, and `resume`
+    /// gets the later answers.
     var check: ProofCheck
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -196,6 +201,7 @@ struct EndLogIn: Operation, ProvenOperation {
     func begin() -> Step { check.decide(.endLogIn(id)) }
 
     func resume(_ answer: ClusterResponse) -> Step? {
-        answer == .membership(.refused(.notFound)) ? .end(.refused(Self.unknown)) : answer.recorded
+        answer == .membership(.refused(.notFound))
+            ? .end(.refused(Self.unknown)) : answer.endIfApplied
     }
 }

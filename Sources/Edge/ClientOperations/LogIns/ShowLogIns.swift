@@ -3,7 +3,7 @@ import ChatSchema
 import ChatWire
 import Settings
 
-/// What a log-in screen can offer.
+/// Tells a client what its log-in screen can offer, such as registration or identity providers.
 struct ShowLogIns: Operation {
     static let endpoint = Endpoint("GET /v1/logins", .anyone, onBehalf: .never, audit: .never)
     static let contract = Contract(

@@ -1,6 +1,7 @@
 public import Base
 
-/// Asks the worker that has an issuer's public keys whether one of them has made a signature.
+/// Asks whether a JSON Web Token was signed with a key of an identity provider (an issuer). The
+/// worker thread that has the issuer's public keys answers.
 public struct SignatureCheck: Hashable, Sendable {
     public enum Verdict: Hashable, Sendable {
         case valid
@@ -16,6 +17,7 @@ public struct SignatureCheck: Hashable, Sendable {
     public let issuer: String
     public let algorithm: String
     public let keyID: Bytes?
+    /// The bytes that the signature covers: the token's header and claims.
     public let signed: Bytes
     public let signature: Bytes
 

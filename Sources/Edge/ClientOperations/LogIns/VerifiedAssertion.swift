@@ -2,18 +2,20 @@ import Base
 import Credentials
 import MembershipWire
 
-/// A JSON Web Token that names a user, after its signature and claims were checked.
+/// A JSON Web Token that names a user, after its signature and claims were checked. It comes from
+/// the app's server, or from an identity provider (an issuer).
 struct VerifiedAssertion: Sendable {
     enum IDSource {
-        /// An app or an issuer with `sharesUsers` has chosen the id.
+        /// The id is used as the signer has written it. That holds for the app's server, and for an
+        /// issuer with the setting `sharesUsers`.
         case signer
         /// The node has derived the id from the issuer and its user.
         case hash
     }
 
-    /// Its `subject` is the account's external id.
+    /// Its `subject` is the external id by which the user's account is found.
     let claims: Assertion
-    /// The name in the configuration. Empty for an app with a shared secret.
+    /// The issuer's name in the configuration. Empty for an app with a shared secret.
     var issuer = ""
     /// The external id that was derived from `sub`, if the issuer now names its users by another
     /// claim. Accounts that were created before `subjectClaim` was set have this id.

@@ -9,7 +9,8 @@ import MessageWire
 /// Imports a batch of a chat's history from another system, with one command.
 ///
 /// Before the command, it checks that the former members exist and that no author is the bot of
-/// another server key. It also takes a hold on each attachment, on behalf of the entry's author.
+/// another server key. It also takes a hold on each attachment, on behalf of the entry's author. A
+/// hold keeps the file from being deleted while the call runs.
 struct ImportEntries: Operation {
     static let endpoint = Endpoint(
         "POST /v1/chats/{id}/import", .user, onBehalf: .needs(.import), audit: .forKeys)
@@ -22,12 +23,13 @@ struct ImportEntries: Operation {
     private let items: [ImportRequest.Item]
     private var batch: EntryImport
     private let limits: MachineLimits
+    /// Whether the former members remain to be looked up.
     private var needsFormerMembers: Bool
     /// The authors that are not looked up yet. The key's own bot needs no look-up.
     private var uncheckedAuthors: [UserID]
     private var otherBots: Set<UserID> = []
-    /// Element `n` holds the attachments of entry `n`. They are processed from the last entry to
-    /// the first, and removed when they are done.
+    /// Element `n` takes the holds for the attachments of entry `n`. The elements are processed
+    /// from the last entry to the first, and removed when they are done.
     private var claims: [AttachmentClaims] = []
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -102,6 +104,8 @@ struct ImportEntries: Operation {
         }
         guard let last = claims.indices.last else { return end(with: answer) }
         if let step = claims[last].next(answer), claims[last].unseen == nil { return step }
+        // If the author may not use an attachment, record that in the entry. The chat then refuses
+        // the entry, unless it is already stored.
         batch.entries[last].extras.unseenAttachment = claims.removeLast().unseen
         dropHeldClaims()
         return start()

@@ -6,6 +6,7 @@ import ClusterRequests
 import MembershipWire
 public import MessageWire
 
+/// The HTTP calls that send something to a chat, and the look-ups that some messages need first.
 extension OperationTable {
     static let postOperations: [any Operation.Type] = [
         PostMessage.self, RemoveMessages.self, PostSignal.self,
@@ -30,6 +31,8 @@ struct PostMessage: Operation {
         ])
     private var post: Post
     private let isKey: Bool
+    /// Set if the request has no `client_id`. It makes one, from random bits or from the
+    /// `Idempotency-Key`.
     private var withoutID: PostWithoutID?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -85,13 +88,15 @@ struct PostWithMentions: RunningOperation {
 
 extension Post {
     /// The operation that must run before this post is proposed; nil if it needs none. Its first
-    /// step is always a query, and its last one is `postHeld` or a refusal.
+    /// step is always a query, and its last one is a refusal or `postHeld`, which sends the post.
     @inlinable @inline(__always)
     public func preparation() -> (any RunningOperation)? {
         body.hasMentions || !body.attachments.isEmpty || extras != nil ? lookUps() : nil
     }
 
     @usableFromInline func lookUps() -> (any RunningOperation)? {
+        // The only other post that needs a look-up is a reaction that is blank or has several
+        // words.
         guard body.hasMentions || !body.attachments.isEmpty else { return PostWordedReaction(self) }
         if body.hasMentions { return PostWithMentions(self) }
         let prepared = PostWithAttachments(self)

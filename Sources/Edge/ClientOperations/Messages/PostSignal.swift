@@ -5,11 +5,12 @@ public import ChatWire
 import ClusterRequests
 import MessageWire
 
-/// Sends a signal like the frame `signal` does, for callers without a socket.
+/// Sends a signal, such as a typing indicator, to the connected members of a chat. A signal is not
+/// stored. This call does the same as the frame `signal`, for callers without a socket.
 ///
-/// A server key that manages chats may signal wherever it may post without being a member: in group
-/// chats that are not end-to-end encrypted. In that case this operation finds the recipients. The
-/// gateway does all the rest.
+/// A server key with the right to manage all chats may signal wherever it may post without being a
+/// member: in group chats that are not end-to-end encrypted. In that case this operation finds the
+/// recipients. The gateway does all the rest.
 struct PostSignal: Operation {
     static let endpoint = Endpoint(
         "POST /v1/chats/{id}/signals", .user, onBehalf: .needs(.write), audit: .never)
@@ -50,6 +51,7 @@ struct PostSignal: Operation {
     private func recipients(among members: [ChatMember]) -> [UserID] {
         let all = members.map(\.user)
         guard let users = call.users else {
+            // In a very large chat, a signal without named recipients goes to nobody.
             return all.count <= ReceiptLimits.audienceMaximum ? all : []
         }
         let named = Set(users)
@@ -60,7 +62,7 @@ struct PostSignal: Operation {
 /// A signal that has come as a call and not as a frame.
 public struct SignalCall: Sendable {
     public let signal: Signal
-    /// The field `to`.
+    /// The recipients that the field `to` names; nil for all members.
     public let users: [UserID]?
     public let sender: Identity
     public let isKey: Bool

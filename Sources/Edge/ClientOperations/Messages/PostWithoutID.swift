@@ -26,6 +26,7 @@ struct PostWithoutID: RunningOperation {
 
     func start() -> Step { post.hasDerivedID ? send(as: post.clientID) : .makeSecret }
 
+    /// Takes the 128 random bits that `.makeSecret` has asked for.
     func next(_ secret: InviteSecret) -> Step? {
         send(as: ClientMessageID(time: now, random: (secret.high, secret.low)))
     }

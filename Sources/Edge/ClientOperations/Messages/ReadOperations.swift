@@ -6,6 +6,8 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
+/// The HTTP calls that read chats and their messages. A *row* describes one chat in a user's chat
+/// list, with its title, its last entry and its unread counts.
 extension OperationTable {
     static let readOperations: [any Operation.Type] = [
         ListChats.self, ShowChat.self, ReadPage.self, SearchMessages.self, ListWelcomes.self,
@@ -20,6 +22,7 @@ struct ShowChat: Operation {
     private let reader: ChatReader
     private var user: UserID { reader.user }
     private let chat: ChatID
+    /// Whether the answer includes the app's own id of the chat, which only server keys may see.
     private let showsExternal: Bool
     private let time: WallTime
     private var query: MessageQuery
@@ -48,6 +51,8 @@ struct ShowChat: Operation {
         case .found(.chatList(let account)):
             let own = account.settings(of: chat)
             settings = own
+            // If the user has cleared the chat or blocked somebody, read the row again without
+            // these messages.
             guard own.hiddenThrough > .zero || !account.blocked.isEmpty else { break }
             query = .shownRow(
                 chat: chat, user: user, cleared: own.hiddenThrough, blocked: account.blocked)
@@ -62,6 +67,7 @@ struct ShowChat: Operation {
     private func result(_ row: ChatHead) -> Step {
         var head = ConversationHead(row, last: row.last)
         guard var settings else { return .show(head, withExternalIDs: showsExternal) }
+        // If a new message has brought the chat back from the archive, store that in the account.
         let returned = settings.recordReturn(in: row, of: user, at: time)
         head.apply(settings, to: row)
         let accepted = row.hasLostAcceptance(settings) ? [row] : []
@@ -80,6 +86,8 @@ struct ListChats: Operation {
         answers: [200: .conversationPage])
     private let user: UserID
     private var list: ChatList
+    /// Whether the client's cursor was too old, so that the list starts over and tells the client
+    /// to load everything anew.
     private var isReset = false
     /// The page so far, while the profiles of its users are looked up.
     private var page: ChatList.Page?
@@ -134,12 +142,14 @@ struct ReadPage: Operation {
     private var reader: ChatReader
     private var user: UserID { reader.user }
     private var query: MessageQuery
-    private var knowsHidden = false
+    /// Whether the user's blocks and cleared chats have been looked up: see `uncorrected`.
+    private var hasAskedForHidden = false
     /// A page with unread replies, while the user's blocks and cleared chats are looked up. If
     /// these change the unread counts, the page is read again.
     private var uncorrected: MessageAnswer?
     /// A page that begins with the user's own join, while the message group is asked whether the
-    /// user's history starts there. If it does, the answer gets the digest of the entries before.
+    /// user's history starts there. If it does, the answer gets the digest (hash) of the earlier
+    /// entries, which the user cannot read.
     private var page: (entries: [EncodedEntry], head: SequenceNumber)?
 
     init(_ request: OperationRequest) throws(ErrorReport) {
@@ -189,8 +199,8 @@ struct ReadPage: Operation {
             answer = .page(found)
         }
         guard case .page(.page(let entries, let head)) = answer else { return nil }
-        if !knowsHidden, !entries.arePlain, entries.contains(where: \.hasUnreadReplies) {
-            (knowsHidden, uncorrected) = (true, .page(entries: entries, head: head))
+        if !hasAskedForHidden, !entries.arePlain, entries.contains(where: \.hasUnreadReplies) {
+            (hasAskedForHidden, uncorrected) = (true, .page(entries: entries, head: head))
             return .ask(.lookUp(.chatList(of: user)))
         }
         guard let first = entries.first, first.kind == .join, first.seq.rawValue > 1,
@@ -274,7 +284,8 @@ struct ListGroupInfos: Operation {
 
 extension Step {
     /// This step, preceded by a command that records that the user has accepted these chat
-    /// requests. That repairs updates which were lost when a leader crashed.
+    /// requests. A user accepts a request by acting in its chat, but a leader's crash can keep the
+    /// membership group from learning of that.
     fileprivate func accepting(_ rows: [ChatHead], for user: UserID) -> Step {
         guard !rows.isEmpty else { return self }
         let chats = rows.map {

@@ -7,6 +7,8 @@ import MembershipWire
 import MessageWire
 import Settings
 
+/// Searches the texts of the user's chats, or of one chat. It leaves out the hits in history that
+/// the user has cleared.
 struct SearchMessages: Operation {
     static let endpoint = Endpoint("GET /v1/search", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(
@@ -106,6 +108,7 @@ struct SearchMessages: Operation {
     }
 }
 
+/// An `EntryPlace` orders the entries of all chats by time, and so serves as the cursor of a list.
 extension EntryPlace {
     var cursor: String { Base64URL.encode(encoded()) }
 

@@ -64,6 +64,7 @@ struct ListThreads: Operation {
         let page = ThreadPage(threads: shown.map(ThreadRow.init), cursor: reached?.cursor)
         guard !shown.isEmpty else { return .end(.body(status: 200, page.encoded())) }
         self.page = page
+        // The page has the profiles of each thread's author, and of a few users who have replied.
         let people = shown.compactMap(\.first?.from) + shown.flatMap { $0.replies.users.prefix(4) }
         return .ask(.lookUp(.people(Set(people).sorted(), for: user)))
     }

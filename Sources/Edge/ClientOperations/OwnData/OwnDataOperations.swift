@@ -6,13 +6,18 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
+/// The HTTP calls about what a user stores only for themselves: their settings for a chat, and JSON
+/// values under keys of their choice.
 extension OperationTable {
     static let ownDataOperations: [any Operation.Type] = [
         PutSettings.self, ListValues.self, ShowValue.self, PutValue.self, RemoveValue.self,
     ]
 }
 
-/// Changes how the user sees a chat.
+/// Changes how the user sees a chat: muted, pinned, archived or cleared.
+///
+/// A chat can be archived until its next message, which makes it *return* to the list. For that the
+/// account stores the chat's last activity, which is read from the chat's row in the chat list.
 struct PutSettings: Operation {
     static let endpoint = Endpoint(
         "PUT /v1/chats/{id}/settings", .user, onBehalf: .needs(.write), audit: .never)
@@ -22,7 +27,8 @@ struct PutSettings: Operation {
     private let time: WallTime
     private var change = ChatSettingsChange()
     /// Whether the user's account must be read first. A muted chat does not return from the
-    /// archive, so a return under the old muting must be stored before the muting changes.
+    /// archive, so a return that has happened before this call must be stored before the muting
+    /// changes.
     private let needsAccount: Bool
     /// The earlier settings, which decide whether the chat has already returned from the archive.
     private var before: ChatSettings?
@@ -61,7 +67,7 @@ struct PutSettings: Operation {
             if let row = answer.row { record(row) }
             return store()
         }
-        guard case .found(.chatList(let account)) = answer else { return answer.recorded }
+        guard case .found(.chatList(let account)) = answer else { return answer.endIfApplied }
         var own = account.settings(of: chat)
         own.mutedUntil = min(own.mutedUntil, change.mutedUntil ?? own.mutedUntil)
         before = own
@@ -75,8 +81,9 @@ struct PutSettings: Operation {
 
     private mutating func record(_ row: ChatHead) {
         change.returnedAt = before?.returnPoint(in: row, at: time)
-        // Use the time of the chat's last entry. It is later compared with `active`, which also
-        // comes from the chat's log, and that log's clock may differ from this node's.
+        // Use the time of the chat's last entry. It is later compared with the chat's time of last
+        // activity, which also comes from the chat's log, and that log's clock may differ from this
+        // node's.
         if change.archivedAt != nil, let last = row.last {
             change.archivedAt = ActivityPoint(time: last.time, seq: row.head)
         }
@@ -166,5 +173,5 @@ struct RemoveValue: Operation {
     }
 
     func start() -> Step { .ask(.decide(.account(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }

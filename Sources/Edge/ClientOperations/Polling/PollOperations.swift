@@ -2,6 +2,8 @@ import ChatSchema
 import ChatWire
 import Credentials
 
+/// The HTTP calls of long polling, which carries a session's frames for a client that cannot use a
+/// WebSocket.
 extension OperationTable {
     static let pollOperations: [any Operation.Type] = [
         BeginPolling.self, ReceiveFrames.self, PostFrames.self, EndPolling.self,

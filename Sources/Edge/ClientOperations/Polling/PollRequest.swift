@@ -4,12 +4,14 @@ public import Base
 /// the token, and may pass the request on to the node that has the session.
 public struct PollRequest: Hashable, Sendable {
     public enum Action: Hashable, Sendable {
+        /// Wait for frames. `ack` confirms the frames that the client has received so far.
         case receive(ack: UInt64, waitMilliseconds: UInt16)
+        /// The client's frames.
         case post([Bytes])
         case end
     }
 
-    /// Proxies often end a request after 30 seconds.
+    /// The longest wait for frames. Proxies often end a request after 30 seconds.
     static let waitMillisecondsMaximum: UInt16 = 25_000
 
     public let action: Action

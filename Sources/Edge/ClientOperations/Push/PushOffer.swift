@@ -13,7 +13,8 @@ public struct PushOffer: Sendable {
     /// Empty unless the node sends to APNs.
     private let appleApps: [AppleApp]
 
-    /// An offer without push services. Devices' tokens then serve only hooks.
+    /// An offer without push services. Devices' push tokens then go only to the operator's
+    /// webhooks.
     public init() {
         answer = PushProviders(providers: [], webPushKey: nil)
         hostsAllowed = nil

@@ -5,6 +5,7 @@ import ChatWire
 import ClusterRequests
 import MembershipWire
 
+/// The HTTP calls that list the push services, and register or remove a device's push token.
 extension OperationTable {
     static let pushOperations: [any Operation.Type] = [
         ShowPush.self, SetPush.self, RemovePush.self,
@@ -63,7 +64,7 @@ struct SetPush: Operation {
     }
 
     func start() -> Step { .ask(.decide(.account(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }
 
 struct RemovePush: Operation {
@@ -77,5 +78,5 @@ struct RemovePush: Operation {
     }
 
     func start() -> Step { .ask(.decide(.account(command))) }
-    func next(_ answer: ClusterResponse) -> Step? { answer.recorded }
+    func next(_ answer: ClusterResponse) -> Step? { answer.endIfApplied }
 }

@@ -8,7 +8,8 @@ public struct Identity: Hashable, Sendable {
     public let device: DeviceID
     /// Distinguishes the successive log-ins of one device.
     public var generation: UInt32
-    /// The token epoch under which the token was signed; nil for a server key.
+    /// The token epoch under which the token was signed. A new epoch invalidates all tokens. It is
+    /// nil for a server key.
     public var epoch: TokenEpoch?
 
     public init(user: UserID, device: DeviceID, generation: UInt32 = 0, epoch: TokenEpoch? = nil) {
@@ -17,7 +18,7 @@ public struct Identity: Hashable, Sendable {
 
     public var logIn: LogInID { LogInID(device: device, generation: generation) }
 
-    /// For operations that are open to anyone.
+    /// The caller of an operation that needs no token.
     public static let nobody = Identity(user: UserID(0), device: DeviceID(0))
 }
 

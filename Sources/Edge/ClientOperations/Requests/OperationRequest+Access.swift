@@ -6,16 +6,19 @@ import MembershipWire
 
 // Who calls, and what `accounts.strict` allows.
 
+// Who makes an HTTP call, and the checks of e-mail addresses and passwords. The setting
+// `accounts.strict` (`isStrict`) makes these checks stricter.
 extension OperationRequest {
     /// The caller as the membership group sees it. A server key is trusted without a password,
     /// because the endpoint or `KeyGuardedOperation` has already checked its right.
     var caller: Caller {
+        // Only a user's token has an epoch.
         identity.epoch == nil ? .trusted : .logIn(identity.logIn, nil, isStrict: isStrict)
     }
 
     /// Checks a new `email`. Without `accounts.strict` it need not be an address, since released
     /// apps may store any text there. Control characters are always refused: a line break could add
-    /// a header to a mail that a hook writes.
+    /// a header to a mail that the operator's webhook writes.
     func check(email: String?) throws(ErrorReport) {
         guard let email, !email.isEmpty else { return }
         guard !EmailAddress.hasControlCharacter(email) else {

@@ -3,6 +3,9 @@ import ChatTypes
 import ChatWire
 import MembershipWire
 
+/// What the caller may do if it is a server key. A key has rights such as `read`, `write`,
+/// `members` and `users`. The right `chats` extends the others to chats of which the key is no
+/// member.
 extension OperationRequest {
     /// Whether a server key makes the call: over HTTP, or in its session.
     var isFromKey: Bool { serverKey != nil || identity.ownKey != nil }
@@ -22,7 +25,7 @@ extension OperationRequest {
     }
 
     /// Whether the caller is a key that may remove what anybody has written, uploaded or set as a
-    /// reaction. It needs no `chats` for that.
+    /// reaction. It does not need the right `chats` for that.
     var moderatesAsKey: Bool { serverKey?.bot == user && isKey(with: .write) }
 
     var chatReader: ChatReader { ChatReader(user: user, isKey: managesChats(with: .read)) }

@@ -3,14 +3,16 @@ import ChatWire
 import MembershipWire
 import Settings
 
-// What `accounts.reach` allows the caller.
+// Which other users the caller may find and contact. The setting `accounts.reach` decides that.
 extension OperationRequest {
     /// Whether the caller can reach only the users with whom they already share a chat.
     var isConfined: Bool { reach == .sharedChat && serverKey == nil }
 
+    /// The caller, for a query whose answer depends on whom the caller may find.
     var viewer: Viewer { Viewer(user, needsSharedChat: isConfined) }
 
-    /// For calls with which users would contact each other without the app, such as invites.
+    /// Refuses the call if `isConfined`. Use it for calls with which users would contact each other
+    /// without the app, such as invites.
     func refuseIfConfined() throws(ErrorReport) {
         guard isConfined else { return }
         throw ErrorReport(.notAllowed, "only the app brings users together (accounts.reach)")

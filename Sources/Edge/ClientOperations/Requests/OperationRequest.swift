@@ -20,7 +20,9 @@ public struct OperationRequest: Sendable {
     var attachments = AttachmentSettings()
     /// The limits in force, which the texts of refusals name.
     public var limits = MachineLimits()
+    /// The setting `accounts.reach`: which other users a user may find and contact.
     var reach = AccountReach.everybody
+    /// Whether users may search for other users.
     var hasDirectory = false
     var isRegistrationOpen = false
     /// How many message groups the cluster has. An unknown number counts as many.
@@ -29,16 +31,17 @@ public struct OperationRequest: Sendable {
     var isStrict = false
     /// What authenticator apps call the cluster.
     var serviceName = ""
-    /// Only for a log-in and a refresh.
+    /// What the node adds to the command of a log-in or a refresh, such as the client's IP address.
     public var logInTerms = LogInTerms()
+    /// The push services to which this node sends.
     var push = PushOffer()
     public var identity: Identity
     /// The token of an HTTP request; nil in a `call` frame.
     public var token: AccessToken?
-    /// The refresh token from the cookie, if the request comes from a page of this cluster.
+    /// The refresh token from the cookie, if the request comes from a web page of this cluster.
     public var refreshCookie: Bytes?
-    /// The server key of an HTTP request. `identity` is then the key's bot, or the user that
-    /// `On-Behalf-Of` names.
+    /// The server key of an HTTP request. `identity` is then the key's bot, or the user that the
+    /// header `On-Behalf-Of` names.
     @OnHeap public var serverKey: ServerKey?
 
     public init(

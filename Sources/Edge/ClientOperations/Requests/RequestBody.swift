@@ -3,6 +3,7 @@ public import ChatWire
 
 /// The body of an HTTP request or of a `call` frame.
 public enum RequestBody: Sendable {
+    /// The bytes as they came, not parsed yet.
     case document(Bytes)
     case value(JSONValue?)
 

@@ -3,7 +3,7 @@ import ChatTypes
 import ChatWire
 import ClusterRequests
 
-/// An answer in which a server key also sees the app's ids.
+/// An answer in which a server key also sees external ids: the app's own ids of users and chats.
 protocol AnswerWithExternalIDs: Body {
     var externalIDsLookup: ClusterRequest { get }
     mutating func add(_ ids: ExternalIDs)

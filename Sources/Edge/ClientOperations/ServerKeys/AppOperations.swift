@@ -6,14 +6,15 @@ import ClusterRequests
 import Credentials
 import MembershipWire
 
+/// The HTTP calls with which an app's server ties its own data to Rookery's. `external` is the
+/// app's own id of a user or a chat, and `data` is a JSON object that the app keeps there.
 extension OperationTable {
     static let appOperations: [any Operation.Type] = [
         FindExternalUser.self, CreateReport.self, ImportEntries.self,
     ]
 }
 
-/// Creates an account with an external id (the app's own id of the user), or returns the account
-/// that already has this id.
+/// Creates an account with an external id, or returns the account that already has this id.
 struct CreateAppUser: RunningOperation {
     private let user: AppUser
     private let name: String
@@ -119,7 +120,7 @@ struct FindExternalUser: Operation {
 }
 
 extension OperationRequest {
-    /// The creation of a chat, with the app's id and `data` if the body has them.
+    /// Adds `external` and `data` to the command that creates a chat, if the body has them.
     func addingAppFields(to command: MembershipCommand) throws(ErrorReport) -> MembershipCommand {
         let app = try body(ExternalRequest.self)
         guard app.external != nil || app.data != nil else { return command }
@@ -131,8 +132,8 @@ extension OperationRequest {
         case .createGroup(let group):
             chat = AppChat(.group(group), external: app.external, time: app.time)
             // If the external id belongs to a group chat without members, a new group chat normally
-            // takes the id over. An import keeps the old chat, and so does a key that manages
-            // chats, since it can add members there.
+            // takes the id over. An import, which has a `time`, keeps the old chat, and so does a
+            // key that manages chats, since it can add members there.
             chat.replacesEmptyGroup = app.external != nil && app.time == nil && !group.isByKey
         case .createDirect(let actor, let other):
             chat = AppChat(

@@ -2,7 +2,8 @@ public import Base
 
 /// What a call has done, for the audit log. The gateway adds who the caller is.
 public struct AuditedAct: Sendable {
-    /// The moderator, or the user as whom a key has acted.
+    /// The moderator who made the call. For a server key, its bot or the user on whose behalf it
+    /// acted.
     public let user: UserID
     public let action: String
     public let result: String

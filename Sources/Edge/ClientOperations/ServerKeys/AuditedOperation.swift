@@ -6,8 +6,8 @@ import ClusterRequests
 import Credentials
 import MembershipWire
 
-/// Wraps an operation, and adds its outcome to the audit log unless the call was refused, or was to
-/// create a user or a chat that already existed.
+/// Wraps an operation, and adds its outcome to the audit log. There is no entry if the call was
+/// refused, or if the user or chat that it should create existed already.
 struct AuditedOperation: RunningOperation {
     private var operation: any RunningOperation
     private let action: String
@@ -24,6 +24,7 @@ struct AuditedOperation: RunningOperation {
         case .forKeys: guard request.isFromKey else { return nil }
         case .always: break
         }
+        // A path of one segment, such as `POST /v1/chats`, creates something.
         let isCreation = endpoint.segments.count == 1
         let details = isCreation ? [] : Self.details(of: type, request)
         action = ([Self.path(of: endpoint, request)] + details).joined(separator: " ")
@@ -42,6 +43,8 @@ struct AuditedOperation: RunningOperation {
     mutating func next(_ secret: InviteSecret) -> Step? { operation.next(secret).map(recording) }
     mutating func next(_ token: RefreshToken) -> Step? { operation.next(token).map(recording) }
 
+    /// Turns the operation's last step into one that also writes the audit log. A user's call that
+    /// only affects the user (`isOwnAffair`), such as leaving a chat, is not recorded.
     private func recording(_ step: Step) -> Step {
         guard case .end(let result) = step, isFromKey || !operation.isOwnAffair,
             let outcome = outcome(of: result)
@@ -110,13 +113,14 @@ extension AuditedOperation {
         }
     }
 
+    /// Whether the text is up to 16 lower-case letters, and so is safe to log.
     private static func isWord(_ bytes: Bytes) -> Bool {
         bytes.count <= 16 && bytes.array.allSatisfy { (0x61...0x7A).contains($0) }
     }
 }
 
 extension RequestBody {
-    /// Nil if it is not JSON, or too large to be parsed a second time.
+    /// The parsed body. Nil if it is not JSON, or too large to be parsed a second time.
     fileprivate var smallValue: JSONValue? {
         switch self {
         case .value(let value): return value

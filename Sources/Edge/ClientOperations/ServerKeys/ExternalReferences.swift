@@ -3,7 +3,8 @@ public import ChatWire
 public import ClusterRequests
 import MembershipWire
 
-/// An `ext:ID` in the place of a number: a server key names a user or a chat by the app's id.
+/// An `ext:ID` in a request. With it a server key names a user or a chat by the app's own id (the
+/// external id), and not by Rookery's number.
 public struct ExternalReference: Hashable, Sendable {
     public enum Kind: String, Sendable { case user, chat }
 
@@ -151,7 +152,7 @@ struct ExternalReferences: Sendable {
 
 /// The answer to the `lookup` of `ExternalReferences`.
 struct ExternalOwners: Sendable {
-    /// From external id to number. Neither dictionary is iterated.
+    /// From external id to number. Neither dictionary is iterated, because its order is random.
     private var users: [Bytes: UInt64] = [:]
     private var chats: [Bytes: UInt64] = [:]
 

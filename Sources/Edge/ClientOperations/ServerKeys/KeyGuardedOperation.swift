@@ -52,9 +52,10 @@ struct KeyGuardedOperation: RunningOperation {
 }
 
 extension Identity {
-    /// The id of the server key, if the caller is a key that acts as its own bot. A key that acts
-    /// on behalf of a user has no device.
+    /// The id of the server key, if the caller is a key that acts as its own bot. The key's id is
+    /// stored in `device`. A key that acts on behalf of a user has no device.
     public var ownKey: DeviceID? {
+        // Only a user's token has an epoch.
         epoch == nil && device != Self.nobody.device ? device : nil
     }
 }

@@ -1,8 +1,9 @@
 import ChatWire
 import ClusterRequests
 
-/// The first step of a server key's call that has `ExternalReferences`. It looks them up, and then
-/// lets the call's own operation start with numbers in their places.
+/// The first step of a server key's call that names users or chats by the app's own ids, as
+/// `ext:ID`. It looks these ids up, and then lets the call's own operation start with Rookery's
+/// numbers in their places.
 struct ResolvingOperation: RunningOperation {
     private let type: any Operation.Type
     private let request: OperationRequest
