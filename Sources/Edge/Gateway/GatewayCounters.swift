@@ -2,7 +2,7 @@
 public struct GatewayCounters: Hashable, Sendable {
     /// Open connections.
     public var connections = 0
-    /// Sessions from `welcome` on.
+    /// Open sessions, each counted from its `welcome` frame.
     public var sessions = 0
     /// HTTP requests received.
     public var requests: UInt64 = 0
@@ -12,7 +12,7 @@ public struct GatewayCounters: Hashable, Sendable {
     public var sent: UInt64 = 0
     /// Entries pushed to sessions.
     public var delivered: UInt64 = 0
-    /// Entries that were replaced by a `gap`.
+    /// Entries that were not pushed, but replaced by a `gap`.
     public var collapsed: UInt64 = 0
     /// Requests and connections refused because of a limit.
     public var limited: UInt64 = 0

@@ -12,11 +12,13 @@ public enum GatewayDirective: Hashable, Sendable {
     case tell(NodeID, ConnectedUsersMessage)
     /// Like `tell`, but the message may wait briefly to share a write with others to that node.
     case tellSoon(NodeID, ConnectedUsersMessage)
-    /// Answer with one call of `answered`. Commands for one chat must reach its log in array order.
+    /// Send this request to a replica group, and answer with one call of
+    /// `GatewayInstance.answered`. Commands for one chat must reach its log in array order.
     case ask(RequestID, ClusterRequest)
     /// Do this on another thread, and answer with one call of `workDone`.
     case work(RequestID, GatewayWork)
-    /// The user is at a device: it was used recently, and has answered the ping of a `probe`.
+    /// The user needs no push notification now: one of their devices was used recently, and has
+    /// answered the ping of `GatewayInstance.probe`.
     case recordPresence(UserID)
     /// Add an entry to the audit log.
     case audit(AuditEntry)

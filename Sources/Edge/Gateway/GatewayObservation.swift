@@ -9,10 +9,12 @@ public enum GatewayObservation: Hashable, Sendable {
     case logInRejected(account: String?, from: String)
     /// The web client cannot move to this node, whose URL has an IPv6 address.
     case nodeNeedsName(NodeID, url: String)
+    /// A code that resets a password could not be given to the mail server or to a webhook.
     case resetCodeUndelivered(UserID, reason: String)
-    /// A code that confirms an address, or a notice.
+    /// Like `resetCodeUndelivered`, for a code that confirms an address, or for a notice that tells
+    /// a user of a log-in or of a change to the account.
     case noticeUndelivered(UserID, kind: String, reason: String)
-    /// The app's check has decided nothing about a message.
+    /// The app's check has given no valid answer for a message.
     case checkFailed(reason: String)
     /// The check has asked for a change that the message cannot have.
     case changeImpossible(reason: String)

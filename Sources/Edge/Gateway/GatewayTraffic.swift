@@ -5,7 +5,8 @@ import ClientOperations
 /// The metrics of the client port that `GatewayCounters` does not have. Counting a message
 /// allocates nothing.
 public struct GatewayTraffic: Sendable {
-    /// Pages, probes, unknown paths, and requests that are refused before their path is read.
+    /// The route that is counted for web pages, health checks, unknown paths, and requests that are
+    /// refused before their path is read.
     static let otherRoute = OperationTable.Route.max
 
     /// The time from proposing a message to its acknowledgement. Duplicates are not counted.
@@ -18,7 +19,9 @@ public struct GatewayTraffic: Sendable {
     /// Messages and other requests that were refused because the leader of their group had no room.
     var messagesShedByRouter: UInt64 = 0
     var requestsShedByRouter: UInt64 = 0
+    /// The `gap` frames that were sent.
     public internal(set) var gaps: UInt64 = 0
+    /// The `hello` frames of clients that had been connected before.
     public internal(set) var reconnects: UInt64 = 0
     /// Open sessions whose home node is another one.
     public internal(set) var sessionsAway = 0
@@ -27,6 +30,7 @@ public struct GatewayTraffic: Sendable {
     private var responseCounts = SortedMap<Int, UInt64>()
     /// Never iterated, because a dictionary's order is random.
     private var refusalCounts: [ErrorCode: UInt64] = [:]
+    /// The open sessions of each user.
     private var sessionCounts = HashTable<UserID, UInt32>()
 
     /// Users with an open session.
@@ -39,6 +43,7 @@ public struct GatewayTraffic: Sendable {
         }
     }
 
+    /// What was refused or dropped because of overload, by kind.
     public var shed: [(String, UInt64)] {
         let messages: UInt64 = messagesShed + messagesShedByRouter
         return [("typing", typingShed), ("message", messages), ("request", requestsShedByRouter)]

@@ -2,17 +2,20 @@ public import Base
 public import ClientOperations
 public import Settings
 
-/// Work for another thread. A password takes about 30 ms of processor time.
+/// The gateway's slow work, which runs on a worker thread. A password takes about 30 ms of
+/// processor time.
 public enum GatewayWork: Hashable, Sendable {
     case hash(password: Bytes)
     /// Whether `password` matches the crypt(3) string `hash`. Nil means an unknown user, which must
     /// take the same time.
     case verify(password: Bytes, hash: Bytes?)
+    /// Verify the token of an identity provider, or fetch it from the provider.
     indirect case check(IssuerTask)
-    /// - Parameter event: a JSON object.
+    /// Send this JSON object to a hook, which is a webhook at the operator's server.
     indirect case post(event: Bytes, to: HookSettings)
     indirect case mail(Mail)
-    /// Like `post`, but the answer's body counts, and the hook's own timeout applies.
+    /// The app's check of a message. Like `post`, but the answer's body is returned, and the hook's
+    /// own timeout applies.
     indirect case checkMessage(event: Bytes, by: HookSettings)
 }
 

@@ -4,21 +4,23 @@ import ClientOperations
 import Credentials
 import MessageWire
 
-/// What continues when the answer to a request arrives.
+/// What the gateway continues with when a replica group or a worker thread answers a request.
 enum PendingOperation: Sendable {
     // Most cases are indirect, so that those of the hot path stay small and quick to copy.
     indirect case operation(any RunningOperation, RequestContext)
     /// A look-up for the check of a server key: of the key, or of the user for whom it acts.
     indirect case key(KeyCheck)
-    /// An operation that waits for an issuer's worker.
+    /// A call that waits for the worker thread of an identity provider.
     indirect case signature(any RunningOperation, RequestContext)
-    /// A code or a notice that waits for the answer of a hook or of the mail server.
+    /// A code or a security notice for a user, which waits for the answer of a webhook or of the
+    /// mail server.
     indirect case notice(NoticeQueue.Notice)
     /// A message on the hot path. It needs no operation, only the context for the answer.
     case post(RequestContext, since: Instant)
     /// Like `post`, for a deletion or the removal of a reaction, which the audit log may need.
     indirect case deletion(Post, RequestContext, since: Instant)
-    /// Like `post`, for a message or an edit with holds on attachments.
+    /// Like `post`, for a message or an edit with holds, which keep its attachments from being
+    /// deleted.
     indirect case heldPost([AttachmentHold], RequestContext, Instant)
     /// A post on its way through the app's check.
     case check(MessageChecks.Ticket)
@@ -35,7 +37,7 @@ enum PendingOperation: Sendable {
     case unanswered
 
     // Sessions.
-    /// The query for whether the cursor of a `hello` is behind.
+    /// The query for whether anything has changed since the cursor in a client's `hello`.
     case join(ConnectionID)
     /// The query for what a user may have missed of a replica group's stream.
     case updates(UserID, ReplicaGroupID)

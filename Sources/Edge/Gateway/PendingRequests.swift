@@ -1,6 +1,7 @@
 import Base
 
-/// The requests to groups and workers that have no answer yet.
+/// The gateway's requests to replica groups and worker threads that have no answer yet, each with
+/// what to do when the answer comes.
 struct PendingRequests: Sendable {
     private var operations = HashTable<RequestID, PendingOperation>()
     /// How many were ever added. It is also the id of the last one.

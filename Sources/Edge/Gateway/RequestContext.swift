@@ -2,7 +2,7 @@ import Base
 import ChatWire
 import MembershipWire
 
-/// Which request a result answers, and in which form.
+/// Which request of a client a result answers, and in which form.
 struct RequestContext: Hashable, Sendable {
     enum Form: Hashable, Sendable {
         /// The connection's HTTP request with this number.
@@ -15,7 +15,8 @@ struct RequestContext: Hashable, Sendable {
 
     let connection: ConnectionID
     let form: Form
-    /// Set for a call that revokes tokens: see `holdBack`.
+    /// Set for a call that revokes tokens. If the call is refused, `holdBack` delays the answer
+    /// until all nodes know of the earlier revocations in this scope.
     var revokes: RevocationScope?
     /// The fields of the body that the call does not read; nil if there are none.
     var ignored: [String]?

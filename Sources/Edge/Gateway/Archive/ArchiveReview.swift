@@ -8,7 +8,8 @@ import MessageWire
 /// Finds out which of the given chats have returned from a user's archive, and stores that in the
 /// account. A chat that is archived until the next message returns when it has new activity.
 ///
-/// The review reads the account, and then the row of each chat that a message can bring back.
+/// The review reads the account, and then each chat's row in the user's chat list, which has the
+/// time of its last activity. It skips the chats that no message can bring back.
 struct ArchiveReview: Sendable {
     let user: UserID
     /// The chats that are not done yet. The last one is in progress.
@@ -25,7 +26,7 @@ struct ArchiveReview: Sendable {
 
     var firstRequest: ClusterRequest { .lookUp(.chatList(of: user)) }
 
-    /// Returns the next request; nil at the end.
+    /// Takes the answer to the last request, and returns the next request; nil at the end.
     mutating func next(_ answer: ClusterResponse, at now: WallTime) -> ClusterRequest? {
         if case .found(.chatList(let found)) = answer {
             let archived = found.archived(at: now)
@@ -36,6 +37,7 @@ struct ArchiveReview: Sendable {
         {
             return command
         } else {
+            // The present chat is done. If the account could not be read, all chats are.
             let done = account == nil ? chats.count : 1
             if case .failed = answer { skipped += chats.suffix(done) }
             chats.removeLast(done)

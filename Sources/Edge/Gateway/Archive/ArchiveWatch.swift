@@ -14,8 +14,8 @@ import MessageWire
 /// one may have brought a chat back. A needless review changes nothing.
 struct ArchiveWatch: Sendable {
     private struct Watched: Sendable {
-        /// For each chat that is archived until a message, the end of its muting. Nil until a list
-        /// or a review has read the account.
+        /// For each chat that is archived until a message, the end of its muting. Nil until a chat
+        /// list or a review has read the account.
         var archived: SortedMap<ChatID, WallTime>?
         /// The chats for the next review.
         var changed = SortedMap<ChatID, Bool>()
@@ -34,6 +34,7 @@ struct ArchiveWatch: Sendable {
     private var users = HashTable<UserID, Watched>()
     /// The users whose review is under way.
     private var running = HashTable<UserID, Bool>()
+    /// When each user's next review is due.
     private var reviews = DeadlineQueue<UserID>()
     /// For each user, when the next muting of an archived chat ends. The chat may come back then.
     private var muteEnds = DeadlineQueue<UserID>()
@@ -60,8 +61,8 @@ struct ArchiveWatch: Sendable {
     /// Finds the chats of a chat list that new activity has brought back from the archive, and
     /// unarchives them in the list. Returns the commands that store this in the user's account.
     mutating func recordReturns(in list: inout ListedChats, at now: Moment) -> [ClusterRequest] {
-        // Do not learn from the list while a review runs: a slow list can predate the archiving
-        // that caused the review.
+        // Do not take the archived chats from this list while a review runs. The list may have been
+        // read before the archiving that caused the review.
         if lacksSettings(of: list.user), running[list.user] == nil {
             record(list.settings.sorted { $0.key < $1.key }, of: list.user, at: now)
         }
@@ -170,6 +171,7 @@ struct ArchiveWatch: Sendable {
         for chat in done.skipped { review(chat, of: done.user, at: now + Self.retryDelay) }
     }
 
+    /// Adds the chat to the user's next review, and schedules that review unless it is scheduled.
     private mutating func review(_ chat: ChatID, of user: UserID, at time: Instant) {
         guard users.update(user, { $0.changed[chat] = true }) != nil else { return }
         if !reviews.contains(user) { reviews.set(user, atNanoseconds: time.nanoseconds) }

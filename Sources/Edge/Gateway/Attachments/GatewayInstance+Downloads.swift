@@ -5,10 +5,9 @@ import ClusterRequests
 import HTTPWire
 import MessageWire
 
-// Downloads. An attachment is read one part at a time, and only as fast as the client takes it.
-//
-//     asked ──▶ sent ──▶ asked ...
-//                └──▶ waiting for the socket ──┘
+// Downloads. An attachment is read one part at a time, and only as fast as the client takes it: the
+// next part is asked for only when the socket has room. `exchanges` has the HTTP state of each
+// connection, and an *exchange* is one request with its response.
 extension GatewayInstance {
     mutating func begin(_ download: Download, for context: RequestContext) {
         var download = download
@@ -68,7 +67,8 @@ extension GatewayInstance {
     }
 
     /// Asks for the next attachment part if the socket has room. Otherwise the download waits, and
-    /// this is called again when the shell reports a change of the socket's backlog.
+    /// this is called again when the shell reports a change of the socket's backlog, the bytes that
+    /// it has not sent yet.
     mutating func continueDownload(on connection: ConnectionID) {
         guard connections[connection]?.backlog.reported ?? 0 < AttachmentPart.bytesMaximum,
             case (var download, let context)? = waitingDownloads.removeValue(forKey: connection)

@@ -3,8 +3,11 @@ import ClientOperations
 import ClusterRequests
 import MessageWire
 
-// A hold keeps an attachment from being deleted while the call that names it is undecided.
+// A *hold* keeps an attachment from being deleted while the call that names it is undecided. A
+// *claim* is the permanent reference of a chat or a picture that uses the attachment.
 extension GatewayInstance {
+    /// Takes a hold for the claim that the operation wants to make. The random ticket tells the
+    /// holds of different calls apart.
     mutating func hold(
         _ claim: AttachmentClaim, for operation: any RunningOperation, _ context: RequestContext
     ) {

@@ -9,7 +9,8 @@ struct PendingPart: Sendable {
     let operation: PendingOperation
 }
 
-// Sends the parts of uploads when `UploadPace` allows it.
+// Sends the attachment parts of uploads to their message groups. `UploadPace` spaces large parts
+// out, so that they do not slow down messages.
 extension GatewayInstance {
     mutating func store(_ part: PendingPart) {
         guard part.bytes >= UploadPace<PendingPart>.bytesMinimum else {

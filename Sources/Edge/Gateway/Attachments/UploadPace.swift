@@ -13,7 +13,7 @@ package struct UploadPace<Part: Sendable>: Sendable {
     /// The pause between two parts, as a multiple of a part's cost. It leaves room for the parts
     /// that other nodes send to the same replicas.
     private static var costsPerPart: Int { 16 }
-    /// Bounds the pause, so that a node's uploads get at least 4 MB/s however slow a part was.
+    /// Limits the pause, so that a node's uploads get at least 4 MB/s however slow a part was.
     private static var nanosecondsPerByteMaximum: Int { 250 }
     /// No part waits longer, so each upload makes progress even if there are very many.
     private static var waitMaximum: Duration { .seconds(1) }
@@ -22,9 +22,13 @@ package struct UploadPace<Part: Sendable>: Sendable {
 
     /// The parts that wait, oldest first. Each request has at most one here.
     private var waiting: [(part: Part, bytes: Int, since: Instant)] = []
+    /// The latency of the fastest recent message, and when it was measured.
     private var fastest: (nanoseconds: Int64, at: Instant)?
+    /// Parts are spaced out until this time, one second after the last message.
     private var pacedUntil = Instant(nanoseconds: 0)
+    /// When the next part may be sent.
     private var freeAt = Instant(nanoseconds: 0)
+    /// The pause after a part, for each of its bytes. It is a moving average.
     private var nanosecondsPerByte = Self.nanosecondsPerByteMaximum
 
     package init() {}
@@ -33,6 +37,7 @@ package struct UploadPace<Part: Sendable>: Sendable {
         waiting.first.map { min(freeAt, $0.since + Self.waitMaximum) }
     }
 
+    /// Records that a message which was sent at `since` is committed.
     package mutating func messageAccepted(since: Instant, at now: Instant) {
         pacedUntil = Instant(nanoseconds: now.nanoseconds + Self.memoryNanoseconds)
         let latency = now.nanoseconds - since.nanoseconds
@@ -44,6 +49,7 @@ package struct UploadPace<Part: Sendable>: Sendable {
         fastest = (latency, now)
     }
 
+    /// Records that a part which was sent at `since` is committed.
     package mutating func partStored(bytes: Int, since: Instant, at now: Instant) {
         guard let fastest else { return }
         let cost = Int(max(0, now.nanoseconds - since.nanoseconds - fastest.nanoseconds))

@@ -1,7 +1,8 @@
 public import Base
 public import ClusterRequests
 
-/// How the app's check works on this node, for metrics and for the problem `check_failing`.
+/// The outcomes of the app's check on this node, for metrics and for the problem `check_failing`,
+/// which operators are shown.
 public struct CheckStatistics: Sendable {
     enum Outcome: String, CaseIterable, Sendable {
         case accepted, changed, refused, failed
@@ -11,10 +12,10 @@ public struct CheckStatistics: Sendable {
 
     /// How long a failure is reported if no check has succeeded since. It must expire, because a
     /// quiet node may run no further check that would show that the app works again.
-    private static let memory: Duration = .seconds(3_600)
+    private static let reportedDuration: Duration = .seconds(3_600)
     /// How long a failure is reported after a later success. So an app that fails only some checks
     /// is reported steadily, and the problem does not come and go.
-    private static let memoryAfterAnswer: Duration = .seconds(10)
+    private static let reportedDurationAfterSuccess: Duration = .seconds(10)
 
     /// The durations of the requests to the app, including failed ones.
     public internal(set) var durations = Histogram()
@@ -29,8 +30,10 @@ public struct CheckStatistics: Sendable {
 
     public func problem(at now: Instant) -> String? {
         guard let failure else { return nil }
-        let memory = failure.isFollowedBySuccess ? Self.memoryAfterAnswer : Self.memory
-        return now < failure.time + memory ? "the check of messages fails: \(failure.reason)" : nil
+        let duration =
+            failure.isFollowedBySuccess ? Self.reportedDurationAfterSuccess : Self.reportedDuration
+        return now < failure.time + duration
+            ? "the check of messages fails: \(failure.reason)" : nil
     }
 
     mutating func recordAnswer(_ outcome: Outcome) {

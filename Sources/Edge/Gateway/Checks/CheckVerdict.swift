@@ -3,7 +3,7 @@ import ChatTypes
 import ChatWire
 import MessageWire
 
-/// What the app's response means for a post.
+/// What the response of the app's check means for a post, which is a user's message or edit.
 enum CheckVerdict: Sendable {
     case accepted
     case changed(Post)

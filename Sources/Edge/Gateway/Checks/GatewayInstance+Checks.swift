@@ -3,14 +3,17 @@ import ClientOperations
 import MessageWire
 public import Settings
 
-// Carries out what `MessageChecks` decides.
+// The app's check of users' messages. `MessageChecks` decides each step, and this extension carries
+// the steps out.
 extension GatewayInstance {
+    /// Selects, among the operator's webhooks, the one that checks messages.
     public mutating func checkMessages(by hooks: [HookSettings]) {
         checks.use(hooks, random: random.stream(Self.checksStream))
     }
 
     /// Hands the post to `MessageChecks`. Returns false if the caller must post it without a check.
     mutating func check(_ post: Post, for context: RequestContext) -> Bool {
+        // The messages of a server key are not checked.
         guard connections[context.connection]?.identity.ownKey == nil else { return false }
         guard let wanted = checks.begin(post, for: context) else { return false }
         carryOut(wanted)
@@ -28,6 +31,7 @@ extension GatewayInstance {
             case .answer(let answer, let context):
                 finish(context, posted(answer, since: now.monotonic))
             case .refuse(let report, let holds, let context):
+                // Release the holds, which have kept the post's attachments from being deleted.
                 settle(holds, after: .refused(report))
                 finish(context, .refused(report))
             case .observe(let observation): directives.append(.observe(observation))

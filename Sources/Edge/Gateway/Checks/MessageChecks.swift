@@ -12,13 +12,15 @@ import Settings
 ///        └──────────────┴────────────────┴──▶ answered
 ///
 /// The dry run asks the chat whether it would take the post, so that refused posts and retries
-/// never reach the app. `preparing` looks up mentions and attachments.
+/// never reach the app. `preparing` looks up mentions and attachments. It takes a *hold* on each
+/// attachment, which keeps the file from being deleted meanwhile.
 ///
-/// The app may answer in any order, but a sender's messages must keep theirs. So each connection
+/// The app may answer in any order, but a sender's messages must stay in order. So each connection
 /// has a queue for each chat. The posts in a queue take their steps concurrently, but only the
 /// first may be proposed. A post that needs no check, such as a reaction, also waits in the queue
 /// if there is one, and begins with `preparing`.
 struct MessageChecks: Sendable {
+    /// Identifies a post while it is in progress.
     struct Ticket: RawRepresentable, Hashable, Sendable {
         let rawValue: UInt64
     }
@@ -43,10 +45,10 @@ struct MessageChecks: Sendable {
 
     private enum Stage {
         case dryRun
-        /// Only if the hook wants the app's ids.
+        /// Looks up the app's own ids of the chat and the sender, if its webhook wants them.
         case findingExternalIDs
         case askingApp(since: Instant)
-        /// See `Post.preparation`.
+        /// Runs the operation that `Post.preparation` has returned.
         case preparing(any RunningOperation)
         case ready
     }
@@ -60,14 +62,15 @@ struct MessageChecks: Sendable {
         var queue: QueueID { QueueID(connection: context.connection, chat: post.chat) }
     }
 
-    /// Whether a hook checks messages. If not, a send reads only this flag.
+    /// Whether one of the operator's webhooks (hooks) checks messages. If not, a send reads only
+    /// this flag.
     private(set) var isOn = false
     private(set) var statistics = CheckStatistics()
     private var hook: HookSettings?
     private var random = SeededRandom(seed: 0)
     /// The posts in progress. The limit on each connection's requests bounds their number.
     private var posts = HashTable<Ticket, Pending>()
-    /// The posts of each queue, in order. Empty queues are removed. Never iterated.
+    /// The posts of each queue, in order. Empty queues are removed.
     private var queues: [QueueID: [Ticket]] = [:]
     private var lastTicket: UInt64 = 0
     /// How many posts are in the stage `askingApp`: in all, and of each user.
@@ -198,8 +201,8 @@ struct MessageChecks: Sendable {
         return take(step, of: operation, ticket)
     }
 
-    /// Carries out a step of `Post.preparation`. The gateway's own way to do this holds back all
-    /// later requests of the connection, also those for other chats.
+    /// Carries out a step of `Post.preparation`. The gateway could run that operation too, but it
+    /// would hold back all later requests of the connection, also those for other chats.
     private mutating func take(_ step: Step, of operation: any RunningOperation, _ ticket: Ticket)
         -> [Directive]
     {

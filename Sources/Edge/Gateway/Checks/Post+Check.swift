@@ -13,6 +13,7 @@ extension Post {
         return action == .edit
     }
 
+    /// The chat and the sender, whose ids in the app the check can ask for.
     var subjects: EventSubjects { EventSubjects(chat: chat, from: sender) }
 
     /// The JSON object that the app's check gets.
@@ -23,6 +24,7 @@ extension Post {
         json.member("kind", HookSettings.check)
         if extras?.ciphertext != nil { json.member("sealed", true) }
         json.key("entry")
+        // The post has no time or `seq` yet, and `writeUnpublished` leaves these fields out.
         EntryFrame(entry(at: WallTime(milliseconds: 0)), chat: chat).writeUnpublished(into: &json)
         json.endObject()
         return json.take()

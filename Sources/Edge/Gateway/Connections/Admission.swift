@@ -5,6 +5,7 @@ import Settings
 /// different time, so that they do not all return at once.
 struct Admission: Sendable {
     private var limit: RateLimit
+    /// The time slots that are given to refused clients for their next attempt.
     private var retries: Pace
 
     /// The longest wait that a client is told. If the next free slot is later, the client gets a

@@ -11,7 +11,9 @@ struct Availability: Sendable {
     /// Whether the node is fenced: it cannot confirm its registration with the coordination group,
     /// and may be cut off from the cluster.
     var isFenced = false
+    /// Whether the node is stopping, and sends its clients to other nodes.
     private(set) var isDraining = false
+    /// How long it takes at least to send all clients away.
     private(set) var drainDuration = Duration.zero
 
     /// Whether new clients are rejected.

@@ -28,8 +28,8 @@ public struct ClientAddress: Hashable, Sendable {
     /// The longest text of a numeric IPv6 address.
     private static let textMaximum = 45
 
-    /// What one subscriber usually has: an IPv4 address, or the first half of an IPv6 address.
-    /// Clients of one network share their limits.
+    /// The client's network, which is what one subscriber usually has: an IPv4 address, or the
+    /// first half of an IPv6 address. Clients of one network share their limits.
     var network: String {
         guard host.contains(":") else { return host }
         let groups = host.split(separator: ":", omittingEmptySubsequences: false)

@@ -6,17 +6,19 @@ import Settings
 /// each frame reads it many times. The protocol's state is in an `HTTPSession` or a
 /// `SocketSession`.
 struct ClientConnection: Sendable {
+    /// A chat's entry may wait briefly to share a write with others. Other output may not.
     enum OutputKind: Sendable { case entry, other }
 
     private enum OutputState: Sendable {
-        /// The output is empty, or has only chat entries that were written since the last flush.
+        /// The output is empty, or has only chat entries that may still be deferred.
         case deferrable
-        /// The output has only entries, and waits in `DeferredOutput`.
+        /// The output has only entries, and waits for more of them: see `DeferredOutput`.
         case deferred
         /// The output is sent at the end of this iteration of the event loop.
         case urgent
     }
 
+    /// The bytes that the socket has not sent yet.
     var backlog = SocketBacklog()
     var rate: RateLimit
     /// The bytes that are collected for one write at the end of the event loop's iteration.
@@ -30,7 +32,7 @@ struct ClientConnection: Sendable {
     var isOpen = false
     /// The user and device of a WebSocket after its `hello`.
     var identity = Identity(user: UserID(0), device: DeviceID(0))
-    /// When the session last showed that a person is using it: see `Attention`.
+    /// When the session last showed a sign that a person is using it, such as typing.
     var lastSignAt: Instant?
     /// When to check again whether waiting pushes and requests can continue, or when a stopping
     /// node refuses a new connection that has sent nothing.
@@ -45,7 +47,7 @@ struct ClientConnection: Sendable {
     // MARK: Output
 
     /// Adds what `body` writes to the output. Returns true if the connection must now join the list
-    /// of those that are flushed at the end of this iteration of the event loop.
+    /// of those whose output is sent at the end of this iteration of the event loop.
     mutating func write(
         _ kind: OutputKind, at now: Instant, _ body: (inout ByteWriter) -> Void
     ) -> Bool {

@@ -1,15 +1,18 @@
 import Base
 
 /// All connections of clients, whatever their protocol. It decides when their output leaves, and
-/// keeps one timer for each.
+/// keeps one timer for each. A long-polling session counts as a connection too, but has no socket,
+/// so its output goes to the `PollTable`.
 struct ConnectionTable: Sendable {
+    /// A deadline that is further away than this is rounded down to a multiple of
+    /// `tickNanoseconds`.
     private static let farNanoseconds: Int64 = 10_000_000_000
     private static let tickNanoseconds: Int64 = 250_000_000
 
     private var connections = SlotTable<ConnectionID, ClientConnection>()
     private var timers = DeadlineQueue<ConnectionID>()
-    /// Connections that got output in this iteration of the event loop. Some may be flushed
-    /// already.
+    /// Connections that got output in this iteration of the event loop. The output of some may have
+    /// been sent already.
     private var written: [ConnectionID] = []
     private var deferred = DeferredOutput()
 

@@ -13,7 +13,7 @@ struct DeferredOutput: Sendable {
     /// A socket's output is sent without delay once it exceeds this size.
     static let bytesMaximum = 8 << 10
 
-    /// The connections with deferred output. Some may have been flushed or closed since.
+    /// The connections with deferred output. Some may have been written or closed since.
     private var connections: [ConnectionID] = []
     private(set) var nextDeadline: Instant?
 

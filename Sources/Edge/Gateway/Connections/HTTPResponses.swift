@@ -63,7 +63,7 @@ struct HTTPResponses: Sendable {
         return response
     }
 
-    /// A response that belongs to no request, after which the connection closes.
+    /// An error response that needs no complete request, and after which the connection closes.
     mutating func last(
         status: Int, _ report: ErrorReport, readableBy origin: String?, at now: WallTime
     ) -> HTTPResponse {

@@ -25,9 +25,9 @@ struct HTTPSession: Sendable {
         case failed(HTTPFailure)
     }
 
-    /// An authenticated call without its body. It depends only on the request's head, so a
-    /// following request with the same head reuses it, and needs no routing and no check of its
-    /// token.
+    /// An authenticated call without its body. It depends only on the request's head (the first
+    /// line and the headers). So a following request with the same head reuses it, and needs no
+    /// routing and no check of its token.
     struct Call: Sendable {
         enum Target: Sendable {
             /// The hot path: a message to this chat, which the gateway posts without an operation.
@@ -47,6 +47,7 @@ struct HTTPSession: Sendable {
     private var decoder: HTTPRequestDecoder
     /// The call of the last request, if it was authenticated.
     private var call: Call?
+    /// The connection's last valid token, which need not be verified again.
     var token: VerifiedToken?
     /// The request's `Origin`, if CORS headers must allow that origin to read the response.
     var origin: String?
@@ -56,14 +57,16 @@ struct HTTPSession: Sendable {
     var conditions = HTTPConditions()
     /// The rate limits of the clients that share this connection, if it comes from a proxy.
     var rates = ProxiedRates()
+    /// The route of the present request, for metrics.
     var route = GatewayTraffic.otherRoute
     /// Whether the client has shut down its sending side of the connection.
     var isHalfClosed = false
     private var phase: Phase
+    /// Whether the request is HTTP/1.0.
     private(set) var isVersion10 = false
     /// The number of bytes that have arrived after the last complete request.
     private(set) var unfinishedBytes = 0
-    /// The number of the latest request.
+    /// The number of the latest request. A request with its response is an *exchange*.
     private(set) var exchange: UInt64 = 0
 
     /// The most bytes of pipelined requests that may wait. Beyond it the connection is closed.
@@ -143,6 +146,7 @@ struct HTTPSession: Sendable {
 
     mutating func remember(_ call: Call) { self.call = call }
 
+    /// Updates the phase after an incomplete request has grown.
     private mutating func recordPart(at now: Instant) {
         switch phase {
         case .idle where decoder.hasPartialBody, .readingHead where decoder.hasPartialBody:
@@ -187,7 +191,7 @@ struct HTTPSession: Sendable {
 
     /// The error at the deadline; nil if no request has begun. Nothing was done for the request, so
     /// the client may retry it.
-    func lateness(_ settings: GatewaySettings) -> ErrorReport? {
+    func timeoutError(_ settings: GatewaySettings) -> ErrorReport? {
         let message: String
         switch phase {
         case .idle, .answering: return nil

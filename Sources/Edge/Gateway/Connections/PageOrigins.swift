@@ -7,6 +7,7 @@ import Settings
 /// cluster's own pages may connect (CSP), and the `HttpOnly` cookie with the refresh token.
 struct PageOrigins {
     enum Verdict {
+        /// The request is served, and needs no CORS headers.
         case passes
         case refused
         /// The request passes, and its answer must let this origin read it.
@@ -76,7 +77,8 @@ struct PageOrigins {
     }
 
     /// Allows scripts, styles and connections of this cluster only, so that injected code neither
-    /// runs nor sends data elsewhere. The token endpoints of providers are the one exception.
+    /// runs nor sends data elsewhere. The token endpoints of identity providers (`issuers`) are the
+    /// one exception.
     func contentSecurityPolicy(with issuers: [IssuerSettings]) -> String {
         let nodes = urls.values.filter { $0.hasPrefix("http") && !Self.hasIPv6Address($0) }.map {
             url in

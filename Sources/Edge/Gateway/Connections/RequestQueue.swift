@@ -5,6 +5,7 @@ import Settings
 /// What a request counts for in the limits of its connection.
 struct RequestWeight: Hashable, Sendable {
     enum Kind: Sendable {
+        /// Any other request, such as a message. Its answer is small.
         case command
         /// The answer can be a whole page.
         case query
@@ -28,8 +29,10 @@ struct RequestQueue: Sendable {
     }
 
     private var waiting: [Waiting] = []
+    /// The index of the first request in `waiting` that has not started.
     private var front = 0
     private var waitingBytes = 0
+    /// The number of requests in progress.
     private(set) var outstanding = 0
     private var outstandingBytes = 0
     private var outstandingQueries = 0
@@ -45,11 +48,11 @@ struct RequestQueue: Sendable {
 
     var hasWaiting: Bool { front < waiting.count }
 
-    /// Whether the next request waits for the socket and not for an answer. Mutating, so that the
-    /// value is not copied.
+    /// Whether the next request waits for the socket and not for an answer. It is `mutating` only
+    /// so that Swift does not copy the queue.
     mutating func checkHeldBack() -> Bool { hasWaiting && outstanding == 0 }
 
-    /// The same as `hasWaiting`, without a copy.
+    /// The same as `hasWaiting`, but `mutating`, so that Swift does not copy the queue.
     mutating func checkWaiting() -> Bool { hasWaiting }
 
     /// Whether a command, as opposed to a query, can start without waiting.

@@ -31,10 +31,13 @@ extension SlotValue {
 struct SlotTable<Key: SlotKey, Value: SlotValue>: Sendable {
     /// The slot for each place of the index; -1 if the place is free.
     private var index: [Int32] = []
+    /// A hash is shifted right by this many bits to give a place of the index.
     private var shift: UInt64 = 64
+    /// The key of each slot.
     private var keys: [Key] = []
     /// Slot `n` is element `n + 1`; the first element is nil, for keys that have no slot.
     private var slots: [Value?] = [nil]
+    /// The slots that can be reused.
     private var free: [Int] = []
     /// The last look-up of `update`, because one frame updates its connection many times.
     private var recent: (key: Key, slot: Int)?
@@ -138,6 +141,7 @@ struct SlotTable<Key: SlotKey, Value: SlotValue>: Sendable {
         return place
     }
 
+    /// Fibonacci hashing: the factor is 2^64 divided by the golden ratio.
     private func firstPlace(of key: Key) -> Int {
         Int(truncatingIfNeeded: (key.slotNumber &* 0x9E37_79B9_7F4A_7C15) &>> shift)
     }

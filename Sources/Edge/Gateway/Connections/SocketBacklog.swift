@@ -5,7 +5,9 @@ import Base
 /// The shell reports the number after each attempt to write. The gateway adds the bytes that it has
 /// produced in the present iteration of the event loop, which the shell has not tried to write yet.
 struct SocketBacklog: Sendable {
+    /// The number in the shell's last report.
     private(set) var reported = 0
+    /// The time of the iteration in which the gateway has produced `sentNow` bytes.
     private var sentAt: Instant?
     private var sentNow = 0
     /// The total of bytes given to the shell. `taken` is how many of them it has written.

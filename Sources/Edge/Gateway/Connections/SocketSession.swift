@@ -4,8 +4,9 @@ import HTTPWire
 import Settings
 
 /// The state of a WebSocket. In the stage `greeting` it waits for the client's `hello`. In
-/// `joining` it waits until the other nodes know of the user and the client's cursor is checked,
-/// but no longer than `announcementTimeout`. Then it sends `welcome`, and is `open`.
+/// `joining` it waits until the other nodes know of the user and the client's cursor, which says
+/// what it has already fetched, is checked, but no longer than `announcementTimeout`. Then it sends
+/// `welcome`, and is `open`.
 struct SocketSession: Sendable {
     enum Stage: Sendable {
         case greeting(until: Instant)
@@ -24,10 +25,10 @@ struct SocketSession: Sendable {
     /// The progress of sending a client to its home node.
     enum Relocation: Hashable, Sendable {
         case none
-        /// The client joins the `RelocationQueue` at this time.
+        /// The client joins the `RelocationQueue` at this time, and is then `queued`.
         case due(Instant)
         case queued
-        /// The client has got a `goaway`.
+        /// The client has got a `goaway`, the frame that tells it to connect elsewhere.
         case announced
     }
 
@@ -42,12 +43,14 @@ struct SocketSession: Sendable {
     var isCheckingKey = false
     /// The name of the server key that has begun the session.
     @OnHeap var keyName: String?
-    /// Whether every message is sent back, for tests of the framing.
+    /// Whether every message is sent back to the client, for tests of WebSocket framing.
     private(set) var isEcho = false
-    /// The user's home node, according to the ring when this socket was last reviewed.
+    /// The user's home node, according to the ring when it was last checked for this socket.
     var home: NodeID
     var requests = RequestQueue()
+    /// Whether a person is using the session.
     var attention = Attention()
+    /// The rate limit for `signal` frames.
     var signals = RateLimit.ofSignals(.signals)
     /// When the last message of the client arrived.
     var lastReceivedAt: Instant

@@ -7,7 +7,7 @@ import Settings
 /// The files that the client port serves: the web client and the manual.
 struct StaticPages: Sendable {
     private var pages = SortedMap<String, StaticPage>()
-    private var hasAskedForNames = false
+    private var hasCheckedURLs = false
 
     subscript(path: String) -> StaticPage? { pages[path] }
 
@@ -34,7 +34,7 @@ struct StaticPages: Sendable {
         for page: StaticPage, to request: HTTPRequest, origins: PageOrigins,
         issuers: [IssuerSettings], into directives: inout [GatewayDirective]
     ) -> HTTPResponse {
-        askForNames(of: origins.urls, into: &directives)
+        warnOfIPv6URLs(of: origins.urls, into: &directives)
         let policy = origins.contentSecurityPolicy(with: issuers)
         var headers: HTTPHeaders = [
             "Content-Type": page.contentType, "Content-Security-Policy": policy,
@@ -57,11 +57,12 @@ struct StaticPages: Sendable {
 
     /// Warns once, when the first page is served, of nodes whose URL has an IPv6 address. A content
     /// security policy cannot list such a URL, so the web client cannot connect there.
-    private mutating func askForNames(
+    private mutating func warnOfIPv6URLs(
         of urls: SortedMap<NodeID, String>, into directives: inout [GatewayDirective]
     ) {
-        guard !hasAskedForNames else { return }
-        hasAskedForNames = true
+        guard !hasCheckedURLs else { return }
+        hasCheckedURLs = true
+        // With a single URL, the web client never connects anywhere else.
         guard Set(urls.values).count > 1 else { return }
         for (node, url) in urls where PageOrigins.hasIPv6Address(url) {
             directives.append(.observe(.nodeNeedsName(node, url: url)))

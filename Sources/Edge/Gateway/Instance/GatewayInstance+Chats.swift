@@ -12,6 +12,7 @@ extension GatewayInstance {
         if !checks.isOn || !check(post, for: context) { postUnchecked(post, for: context) }
     }
 
+    /// Sends a post without the app's check.
     mutating func postUnchecked(_ post: Post, for context: RequestContext) {
         guard let preparation = post.preparation() else { return submit(post, for: context) }
         // The post needs look-ups first. Later requests of its socket wait, to keep their order.
@@ -31,12 +32,15 @@ extension GatewayInstance {
         answer(exchange, .refused(report), on: context.connection)
     }
 
+    /// Sends a post to its chat. The holds keep its attachments from being deleted meanwhile.
     mutating func submit(_ post: Post, holding holds: [AttachmentHold], for context: RequestContext)
     {
         guard !holds.isEmpty else { return submit(post, for: context) }
         ask(.command(.post(post), chat: post.chat), .heldPost(holds, context, now.monotonic))
     }
 
+    /// Sends a post to its chat. A removal may go into the audit log, which needs the name of the
+    /// caller's server key.
     mutating func submit(_ post: Post, for context: RequestContext) {
         ask(
             .command(.post(post), chat: post.chat),
@@ -45,6 +49,7 @@ extension GatewayInstance {
                 : .post(context, since: now.monotonic))
     }
 
+    /// Turns the chat's answer to a post, which was sent at `since`, into the client's result.
     mutating func posted(_ answer: ClusterResponse, since: Instant) -> OperationResult {
         guard case .message(.posted(let posted)) = answer else {
             traffic.messagesRefused += 1
@@ -65,7 +70,8 @@ extension GatewayInstance {
         return .sent(receipt)
     }
 
-    /// The recipients who have no socket on any node. Mutating, so that the gateway is not copied.
+    /// The recipients who have no socket on any node. It is `mutating` only so that Swift does not
+    /// copy the gateway.
     private mutating func offline(among recipients: [UserID]) -> [UserID]? {
         guard !recipients.isEmpty else { return nil }
         for user in recipients where connected.isConnected(user) {

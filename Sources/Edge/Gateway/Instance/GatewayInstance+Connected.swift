@@ -6,7 +6,9 @@ import Settings
 
 // Who is connected where. The leader of a message group streams an entry only to the nodes that
 // have one of its readers, so each node announces its users to all others. A new session receives
-// entries once all nodes have acknowledged its user.
+// entries once all nodes have acknowledged its user. Each announcement has a number, called
+// `change`, and an acknowledgement names that number. A *suspended* session has lost its socket,
+// and waits for its client to return.
 extension GatewayInstance {
     /// A link to another node has opened. Sends it the list of all users here, which must arrive
     /// before any subscription to a stream.
@@ -31,6 +33,7 @@ extension GatewayInstance {
     ) {
         begin(at: now, &directives)
         connected.lost(peer, at: self.now)
+        // End the long polls that this node has passed on to that node.
         finish(relay.lost(peer))
         continueKnown()
         end(&directives)
@@ -90,6 +93,7 @@ extension GatewayInstance {
         _ message: ([UserID]) -> ConnectedUsersMessage
     ) {
         var byPeer = SortedMap<NodeID, [UserID]>()
+        // In a large cluster, looking up each user's nodes is cheaper than asking about each node.
         if connected.isLarge {
             for user in users {
                 for peer in connected.nodes(of: user)
@@ -124,6 +128,8 @@ extension GatewayInstance {
         if other == nil { archives.add(user) }
         announceSockets(of: user)
         if isPlanted(.welcomedBeforeAcknowledged) { return beginReceiving(connection) }
+        // The session can receive entries if the replica groups already stream to this node, and
+        // all nodes have acknowledged its user.
         if gaps.hasStreams(for: user) && change <= connected.knownThrough {
             beginReceiving(connection)
         } else {
@@ -179,9 +185,12 @@ extension GatewayInstance {
         for peer in connected.linkedNodes { directives.append(.tellSoon(peer, message)) }
     }
 
-    /// Continues with what waited until other nodes know of the users here.
+    /// Goes on with the sessions that waited for other nodes to acknowledge their users, or for the
+    /// streams to begin.
     mutating func continueKnown() {
         let known = connected.knownThrough
+        // Some sessions were welcomed before the acknowledgements came. Find out what they have
+        // missed.
         gaps.endUncertain(through: known)
         askForMissed()
         guard gaps.hasMessageStreams, !sessions.waiting.isEmpty else { return }

@@ -3,7 +3,8 @@ import ChatWire
 import ClusterRequests
 import MessageWire
 
-// Delivers committed entries and positions to the sessions of the members.
+// Delivers committed entries and positions to the sessions of the members. A *push* is a numbered
+// frame that a session gets without a request. `gaps` knows who may have missed earlier entries.
 extension GatewayInstance {
     mutating func deliver(_ delivery: Delivery) {
         switch delivery.event {
@@ -15,10 +16,12 @@ extension GatewayInstance {
                 for user in entry.users { push(.added(to: chat), to: user) }
             }
             if entry.kind == .edit || entry.kind == .delete {
+                // Take the message's old text out of the pushes that clients have not received yet.
                 let texts = OutdatedTexts(chat: chat, message: entry.message)
                 for user in readers { withdraw(texts, from: user) }
             }
             push(entry, of: chat, to: readers)
+            // The entry may bring the chat back from a reader's archive.
             if !archives.isEmpty, entry.kind == .message || entry.kind == .join {
                 for user in readers { archives.recordActivity(in: chat, for: user, at: now) }
             }
@@ -29,6 +32,7 @@ extension GatewayInstance {
                 receipts.add([mark], for: readers, membersCount: count, at: now.monotonic)
             }
             guard let position = mark.read ?? mark.threadRead else { return }
+            // A read position that moves shows that a person is using the session.
             recordMove(of: mark.user, in: mark.chat, to: position)
             gaps.recordMark(of: mark.user, in: mark.chat, of: delivery.group)
             guard let read = mark.read else { return }

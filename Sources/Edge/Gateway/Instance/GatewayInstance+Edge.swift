@@ -4,14 +4,18 @@ import ClientOperations
 import HTTPWire
 import Settings
 
-// Connections of clients, independent of their protocol.
+// What all connections of clients have in common: accepting, output, closing and timers. A
+// connection's state is in `connections`, and also in `exchanges` while it speaks HTTP, or in
+// `sockets` once it is a WebSocket. A *suspended* session has lost its connection, and waits for
+// its client to return.
 extension GatewayInstance {
     mutating func accept(_ connection: ConnectionID) {
         let isFull = connections.count >= settings.connectionsMaximum
         connections.insert(ClientConnection(settings), as: connection)
         exchanges.insert(HTTPSession(at: now.monotonic), as: connection)
         counters.connections = connections.count
-        // A fenced node does not refuse yet, because the request may be a health check.
+        // A fenced node does not refuse yet, because the request may be a health check. A draining
+        // node is one that is stopping.
         if availability.isDraining, isFull {
             refuseBecauseStopping(connection)
         } else if availability.isDraining {
@@ -63,6 +67,7 @@ extension GatewayInstance {
         if state.isOpen {
             counters.sessions -= 1
             traffic.sessionClosed(of: state.identity.user)
+            // A session is "away" if this is not its user's home node.
             if isAway(connection) { traffic.sessionsAway -= 1 }
         }
         connections.remove(connection)
@@ -109,6 +114,7 @@ extension GatewayInstance {
         }
     }
 
+    /// The number of bytes that the socket has not sent yet, its backlog, has changed.
     mutating func backlogChanged(_ connection: ConnectionID, queuedBytes: Int) {
         let now = now.monotonic
         connections.update(connection) { $0.backlog.report(queued: queuedBytes, at: now) }
@@ -150,7 +156,7 @@ extension GatewayInstance {
         connections.schedule(connection, by: due, at: now.monotonic)
     }
 
-    /// Mutating, so that no state is copied.
+    /// The connection's earliest deadline. It is `mutating` only so that Swift copies no state.
     private mutating func deadline(of connection: ConnectionID) -> Instant? {
         let settings = settings
         return Instant.earliest(
@@ -159,6 +165,7 @@ extension GatewayInstance {
             sockets.update(connection) { $0.deadline(settings) } ?? nil)
     }
 
+    /// Does all the work of the gateway's components that is due, not only that of connections.
     mutating func handleDeadlines() {
         connections.flushDeferred(at: now.monotonic, &polls, into: &directives)
         while let connection = connections.takeDue(at: now.monotonic) {
@@ -196,7 +203,7 @@ extension GatewayInstance {
         }
         if let exchange = exchanges[connection] {
             guard let late = exchange.deadline(settings), late <= now.monotonic else { return }
-            guard let report = exchange.lateness(settings) else { return close(connection) }
+            guard let report = exchange.timeoutError(settings) else { return close(connection) }
             sendLast(status: 408, report, to: connection)
         } else {
             handleSocketDeadline(of: connection)

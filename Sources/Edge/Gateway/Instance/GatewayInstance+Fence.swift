@@ -23,8 +23,10 @@ extension GatewayInstance {
     }
 
     private mutating func closeAllConnections() {
+        // End the waiting long polls that this node has passed on to other nodes.
         finish(relay.takeReceives())
         for connection in connections.sortedKeys {
+            // An HTTP connection that is answering a request closes after its response.
             if sockets[connection] != nil {
                 closeSocket(connection, .restart)
             } else if exchanges[connection]?.isAnswering == false {

@@ -5,7 +5,9 @@ import ClusterRequests
 import MessageWire
 import Settings
 
-// The frames that clients send over WebSockets, and the answers to them.
+// The frames that clients send over WebSockets, and the answers to them. The first frame must be
+// `hello`, and a socket is *greeting* until then. `recordSign` remembers frames which show that a
+// person is using the app, and so needs no push notification.
 extension GatewayInstance {
     mutating func takeText(_ text: Bytes, from connection: ConnectionID) {
         let frame: ClientFrame
@@ -77,6 +79,7 @@ extension GatewayInstance {
                 id: frame.id)
         case .ping(let push, _):
             recordSign(in: frame, on: connection)
+            // A ping can acknowledge the server's numbered frames up to `push`.
             if let push { sessions[connection]?.acknowledge(through: push) }
             send(.pong(time: now.wall), to: connection)
         case .unknown(let operation, let id):
@@ -124,7 +127,7 @@ extension GatewayInstance {
         return true
     }
 
-    /// Mutating, so that the value is not copied.
+    /// Whether `welcome` was sent. It is `mutating` only so that Swift copies no state.
     private mutating func isOpen(_ connection: ConnectionID) -> Bool {
         connections.update(connection) { $0.isOpen } == true
     }

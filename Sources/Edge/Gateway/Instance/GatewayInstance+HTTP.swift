@@ -8,8 +8,10 @@ import MembershipWire
 import MessageWire
 import Settings
 
-// HTTP requests, and the responses to them. An `HTTPSession` is large, and the subscript of its
-// table copies it. So the path of each request uses `update`.
+// HTTP requests, and the responses to them. An *exchange* is one request with its response, and is
+// known by its number on the connection. `exchanges` has each connection's `HTTPSession`. That
+// value is large, and the table's subscript copies it, so code that runs for each request uses
+// `update`.
 extension GatewayInstance {
     var origins: PageOrigins { PageOrigins(urls: urls) }
 
@@ -53,6 +55,8 @@ extension GatewayInstance {
         let call = exchanges.update(connection) {
             $0.repeatedCall(at: time, revocations: revocations)
         }
+        // The request has the same head as the previous one, so it needs no routing and no check of
+        // its token.
         if let call = call ?? nil {
             if let result = start(call, request.body, for: context) {
                 answer(exchange, result, on: connection)
@@ -98,6 +102,7 @@ extension GatewayInstance {
             var context = context
             switch Self.readDraft(body, for: &context) {
             case .success(let (draft, hasID)):
+                // A message shows that a person is using the device.
                 recordMessage(by: call.user, device)
                 let message = Post(draft, to: chat, by: call.user)
                 guard hasID else { return post(withoutID: message, key: key, for: context) }
@@ -170,6 +175,8 @@ extension GatewayInstance {
             exchanges.update(context.connection) { $0.remember(call) }
             return start(call, request.body, for: context)
         } catch {
+            // If this call revokes tokens, it may be a retry whose first attempt has revoked this
+            // one. Then `holdBack` delays the refusal until all nodes know of that revocation.
             guard error == .tokenRevoked, found.type.revokesTokens else { return .refused(error) }
             var context = context
             let user = request.bearerToken.flatMap(TokenSigner.uncheckedUser)
@@ -287,6 +294,7 @@ extension GatewayInstance {
         return exchanges.update(connection) { $0.finish(exchange, at: now) } ?? nil
     }
 
+    /// Adds the headers `Date` and `Connection`.
     mutating func completed(
         _ response: HTTPResponse, isLast: Bool, on connection: ConnectionID
     ) -> HTTPResponse {
@@ -309,9 +317,10 @@ extension GatewayInstance {
         sendLast(status: failure.status, report, to: connection)
     }
 
-    /// Sends a response that belongs to no request, and closes the connection.
+    /// Sends an error response that needs no complete request, and closes the connection.
     mutating func sendLast(status: Int, _ report: ErrorReport, to connection: ConnectionID) {
-        // The request's origin is unknown here. Any may read the error, which has no user's data.
+        // The request's origin is unknown here. Any origin may read the error, which has no user's
+        // data.
         let origin = settings.originsAllowed.isEmpty ? nil : "*"
         sendLast(status: status, report, to: connection, readableBy: origin)
     }

@@ -35,6 +35,9 @@ extension GatewayInstance {
         return countShared(of: connection, after: verdict ?? .passed)
     }
 
+    /// Counts a request against the rates of its address and its session's user.
+    ///
+    /// - Parameter own: the verdict of the connection's own rate limit.
     private mutating func countShared(of connection: ConnectionID, after own: RateLimit.Verdict)
         -> RateLimit.Verdict
     {
@@ -79,14 +82,14 @@ extension GatewayInstance {
         sendLast(status: 503, limit.report(settings), to: connection)
     }
 
-    /// An overloaded gateway drops typing and delays receipts.
+    /// An overloaded gateway drops typing indicators, and delays delivery and read receipts.
     public mutating func setOverloaded(_ isOverloaded: Bool) {
         traffic.isOverloaded = isOverloaded
         receipts.isDelaying = isOverloaded
     }
 
-    /// Sets the least time between two privacy queries for delivery and read receipts. Receipts
-    /// that arrive in between share the next query.
+    /// Sets the least time between two queries that ask who may get delivery and read receipts.
+    /// Receipts that arrive in between share the next query.
     public mutating func setReceiptDeferral(_ deferral: Duration) {
         receipts.questionInterval = deferral
     }

@@ -38,7 +38,8 @@ extension GatewayInstance {
             let action = "remove a reaction of \(reactor) to \(removal.chat):\(target.digits)"
             return audit(AuditedAct(action, as: removal.sender, result: "done"), for: context)
         }
-        // A server key is no member, and would be refused a page. It asks for the bare entry.
+        // A server key is no member, so its query for a page of messages would be refused. For a
+        // key, ask for the entry itself.
         let span = ChatSpan(
             chat: removal.chat, after: SequenceNumber(target.rawValue - 1), through: target)
         let query: MessageQuery =
@@ -48,6 +49,7 @@ extension GatewayInstance {
         ask(.query(query, chat: removal.chat), .deleted(removal, context))
     }
 
+    /// Takes the look-up of a deleted message, and audits the deletion unless its author made it.
     mutating func deletedFound(
         _ answer: ClusterResponse, by deletion: Post, for context: RequestContext
     ) {

@@ -5,7 +5,9 @@ import ClusterRequests
 import MembershipWire
 import Settings
 
-// Runs the operations of `ClientOperations`: carries out their steps, and gives them the answers.
+// Runs the calls of the HTTP API. Each call is an *operation* of `ClientOperations`: a small state
+// machine that returns a `Step`, which says what it needs next. This extension carries out the
+// steps, and gives the operations the answers.
 extension GatewayInstance {
     /// Starts an operation. Returns its result, or nil if an answer must arrive first.
     mutating func start(
@@ -26,12 +28,14 @@ extension GatewayInstance {
                 secondsMaximum: UInt32(clamping: settings.logInLifetime.components.seconds))
         }
         do throws(ErrorReport) {
+            // If a server key names users or chats by the app's own ids, look those up first.
             if let resolving = try OperationFactory.resolving(type, for: request) {
                 return start(resolving, for: context)
             }
             let ignored = type.ignoredFields(in: &request)
             if !ignored.isEmpty { context.ignored = ignored }
             let operation = try operations.operation(type, for: request)
+            // A message or a read mark shows that a person is using the device.
             try recordSign(in: type, request)
             return start(operation, for: context)?.ignoring(context.ignored ?? [])
         } catch {
@@ -47,6 +51,7 @@ extension GatewayInstance {
         return take(step, of: operation, for: namingKey(in: context))
     }
 
+    /// Carries out a step. Returns the operation's result, or nil if an answer must arrive first.
     private mutating func take(
         _ step: Step, of operation: any RunningOperation, for context: RequestContext
     ) -> OperationResult? {
@@ -154,6 +159,7 @@ extension GatewayInstance {
         return report
     }
 
+    /// Starts the due checks of whether new messages have brought chats back from users' archives.
     mutating func startArchiveReviews() {
         while let review = archives.nextReview(at: now) {
             ask(review.firstRequest, .archive(review))
@@ -162,9 +168,11 @@ extension GatewayInstance {
 
     // MARK: - Answers
 
+    /// Gives a replica group's answer to whatever has waited for it.
     mutating func resume(_ pending: PendingOperation, with answer: ClusterResponse) {
         switch pending {
         case .operation(var operation, let context):
+            // The answer may come with a security notice for the user, such as of a new log-in.
             let answer = takeNotice(from: answer)
             let step = operation.next(answer) ?? .end(.refused(ErrorReport(answer)))
             if let result = take(step, of: operation, for: context) { finish(context, result) }
@@ -227,6 +235,8 @@ extension GatewayInstance {
 
     /// Answers a request, then continues with those that waited for it.
     mutating func finish(_ context: RequestContext, _ result: OperationResult) {
+        // The refusal of a call that revokes tokens waits until all nodes know of earlier
+        // revocations.
         if context.revokes != nil, case .refused(let report) = result,
             holdBack(report, for: context)
         {

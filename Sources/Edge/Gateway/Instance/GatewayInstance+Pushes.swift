@@ -23,7 +23,9 @@ extension GatewayInstance {
         let unsent = unsent(connection)
         let limit = max(0, settings.sessionQueueBytesMaximum - unsent)
         counters.collapsed += UInt64(sessions[connection]?.enqueue(push, limit: limit) ?? 0)
+        // No gap can replace these waiting bytes.
         let fixed = sessions[connection]?.fixedBytes ?? 0
+        // A suspended session has lost its socket, and collects pushes until its client returns.
         if sessions.suspended.contains(connection) {
             if sessions[connection]?.waitingCount ?? 0 > SentPushes.countMaximum {
                 removeSession(connection)
@@ -62,8 +64,9 @@ extension GatewayInstance {
         }
     }
 
-    /// Whether the socket's backlog is below half of `sessionQueueBytesMaximum`. Further pushes
-    /// wait in the session's queue, where gaps can still replace them.
+    /// Whether the bytes that the socket has not sent yet are below half of
+    /// `sessionQueueBytesMaximum`. Further pushes wait in the session's queue, where gaps can still
+    /// replace them.
     @inline(__always) mutating func canSendNow(_ connection: ConnectionID) -> Bool {
         let (limit, now) = (settings.sessionQueueBytesMaximum / 2, now.monotonic)
         return connections.update(connection) { $0.keepsUp(below: limit, at: now) } == true
@@ -77,6 +80,7 @@ extension GatewayInstance {
     mutating func sendNow(
         _ push: ClientSession.Push, _ number: UInt64, to connection: ConnectionID
     ) {
+        // An entry that has expired while it waited is replaced by a gap.
         if let gap = push.replacement(at: pushTime) { return sendNow(gap, number, to: connection) }
         switch push {
         case .entry(_, _, let tail), .described(_, _, let tail, _):

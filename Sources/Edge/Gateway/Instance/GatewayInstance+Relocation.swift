@@ -4,8 +4,8 @@ import ClusterRequests
 import Settings
 
 // The ring gives each user a home node, on which the user's devices should meet. A client that
-// connects to another node is served there, and later gets a `goaway` with the URL of its home.
-// Clients are moved at a limited rate.
+// connects to another node is served there, and later gets a `goaway` frame, which tells it to move
+// to the URL of its home. Clients are moved at a limited rate.
 extension GatewayInstance {
     /// Plans when to send a client home that connected to another node by itself.
     mutating func planRelocation(of connection: ConnectionID) {
@@ -31,6 +31,7 @@ extension GatewayInstance {
         relocations.reviewed = end
         relocations.reviewAt =
             end < sockets.slotsCount ? now.monotonic + Self.reviewInterval : nil
+        // Ask the replica groups for the chats that `reviewHome` wants gaps for.
         askForMissed()
         sendDueGoaways()
     }
@@ -47,6 +48,8 @@ extension GatewayInstance {
         if isAway(connection) { traffic.sessionsAway -= 1 }
         sockets[connection]?.home = home
         if isAway(connection) { traffic.sessionsAway += 1 }
+        // The user's previous home node is gone. Old clients expect gaps then: see
+        // `StreamGaps.homeLost`.
         if socket.home != node, !connected.isLinked(socket.home), sessions.isReceiving(user) {
             if connected.isLarge { gaps.lostHomes.add(user) } else { gaps.homeLost(of: user) }
         }

@@ -3,7 +3,8 @@ import ChatWire
 import ClientOperations
 import Settings
 
-// A session outlives its connection for a while, and collects its pushes for the next one.
+// A session outlives its connection for a while: it is *suspended*. It collects its pushes, the
+// numbered frames for its client, until the client *resumes* it on a new connection.
 extension GatewayInstance {
     private static let suspensionTimeout: Duration = .seconds(120)
     /// The most suspended sessions of one user. A further one ends the oldest.
@@ -12,6 +13,7 @@ extension GatewayInstance {
     /// The client has closed the connection, or lost it. Call this before the connection is
     /// forgotten.
     mutating func suspendSession(of connection: ConnectionID) {
+        // A client that was told to move to another node (`.announced`) will not resume here.
         guard connections[connection]?.isOpen == true, let user = sessions[connection]?.user,
             sockets[connection]?.relocation != .announced,
             sessions.suspended.count < settings.connectionsMaximum

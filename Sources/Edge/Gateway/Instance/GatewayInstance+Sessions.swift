@@ -6,7 +6,10 @@ import Credentials
 import MembershipWire
 import Settings
 
-// From `hello` to `welcome`.
+// The start of a session, from the client's frame `hello` to the server's `welcome`. In between,
+// the session waits until the other nodes know of its user. Then the node checks the client's
+// *cursor*, which says what the client has fetched so far. `welcome` tells the client whether it is
+// *behind*, and must fetch more.
 extension GatewayInstance {
     /// Handles `hello`: authenticates the user and adds a session.
     mutating func greet(_ connection: ConnectionID, _ hello: Hello) {
@@ -34,6 +37,7 @@ extension GatewayInstance {
             joining, home: homes.node(of: identity.user))
         connections.update(connection) { $0.identity = identity }
         if hello.receipts == .summary { receipts.sessions.beginSummaries(on: connection) }
+        // Only a user's token has an epoch and expires. The limit of a year avoids an overflow.
         if token.epoch != nil {
             let left = token.expires.milliseconds - now.wall.milliseconds
             sockets[connection]?.tokenExpiresAt =
@@ -60,7 +64,8 @@ extension GatewayInstance {
     }
 
     /// Stores the name and version of a device's app, but only if the token is new. That saves a
-    /// command for most sessions, and devices get a new token every day.
+    /// command for most sessions. The data stays current, because devices get a new token every
+    /// day.
     private mutating func record(
         _ client: ClientApp, on device: DeviceID, with token: AccessToken
     ) {
@@ -95,6 +100,8 @@ extension GatewayInstance {
         guard case .joining(let joining)? = sockets[connection]?.stage else { return }
         if let session = sessions[connection], !session.isReceiving {
             sessions[connection]?.beginReceiving()
+            // Some nodes have not acknowledged the user yet, so their streams may leave out
+            // entries.
             if session.change > connected.knownThrough {
                 announceBatch()
                 gaps.beginUncertain(session.user, until: session.change, connected)
@@ -106,10 +113,12 @@ extension GatewayInstance {
             isBehind: joining.cursor == nil ? nil : true)
     }
 
+    /// Takes the answer to the check of the client's cursor, and sends `welcome`.
     mutating func joinChatsFound(_ answer: ClusterResponse, _ connection: ConnectionID) {
         guard case .joining(let joining)? = sockets[connection]?.stage, let text = joining.cursor,
             let cursor = SyncCursor(decoding: text)
         else { return }
+        // `welcome` also tells the device how many of its MLS key packages are left.
         let left: [KeyPackageCount] =
             if case .list(let all) = answer { all.keyPackages } else { [] }
         guard case .list(let found) = answer, found.heads.isEmpty, found.missing.isEmpty,

@@ -3,7 +3,7 @@ import ClientOperations
 public import Credentials
 public import Settings
 
-// What the node configures.
+// The parts of the gateway that the node sets from its configuration.
 extension GatewayInstance {
     /// Verifies the tokens that apps sign for their users with a shared secret.
     public var assertions: AssertionVerifier {
@@ -11,11 +11,13 @@ extension GatewayInstance {
         set { operations.assertions = newValue }
     }
 
+    /// The identity providers at which users can log in.
     public var issuers: [IssuerSettings] {
         get { operations.issuers }
         set { operations.issuers = newValue }
     }
 
+    /// The address of each node for clients.
     public var urls: SortedMap<NodeID, String> {
         get { homes.urls }
         set { homes.urls = newValue }

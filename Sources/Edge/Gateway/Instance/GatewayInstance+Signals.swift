@@ -7,17 +7,20 @@ import MessageWire
 
 /// A `typing` or `signal` frame that waits until its recipients are known.
 struct PendingSignal: Sendable {
+    /// The encoded frame.
     let text: Bytes
     let connection: ConnectionID
     let chat: ChatID
     let sender: UserID
     /// Unlike a signal, typing is not sent to the sender's other devices.
     let isTyping: Bool
-    /// The call that waits for the outcome. A frame is answered only if it is refused.
+    /// The HTTP call that waits for the outcome. Nil for a frame, which is answered only if it is
+    /// refused.
     var call: RequestContext?
 }
 
-// Typing and signals. Nothing stores them, and nothing waits for their delivery.
+// Typing indicators and signals. A *signal* carries an app's own data to the connected members of a
+// chat. Nothing stores either of them, and nothing waits for their delivery.
 extension GatewayInstance {
     mutating func passOnTyping(
         _ isOn: Bool, in chat: ChatID, by user: UserID, from connection: ConnectionID
@@ -96,6 +99,7 @@ extension GatewayInstance {
             send(signal, to: users)
             return .noContent
         }
+        // Ask the membership groups from whom the signal must be withheld.
         let sign = SignOfLife(.signal, of: signal.sender, in: signal.chat, to: users)
         ask(.lookUp(.privacy(.withheld([sign]))), .audience(signal, users))
         return nil

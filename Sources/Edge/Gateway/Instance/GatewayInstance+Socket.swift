@@ -6,6 +6,8 @@ import Settings
 
 // WebSockets: the handshake, messages, and closing.
 extension GatewayInstance {
+    /// With the setting `servesEcho`, a WebSocket at this path sends every message back. Tests use
+    /// it.
     static let echoPath = "/echo"
 
     /// `GET /v1/socket`: the connection becomes a WebSocket, or the client gets an error.
@@ -50,6 +52,7 @@ extension GatewayInstance {
         return report
     }
 
+    /// Handles all complete messages that the socket has received.
     mutating func pumpSocket(_ connection: ConnectionID) {
         while connections.contains(connection) {
             do throws(WebSocketFailure) {
@@ -88,12 +91,13 @@ extension GatewayInstance {
         case .ping(let payload): send(WebSocketEncoder.pong(payload), to: connection)
         case .pong: pingAnswered(on: connection)
         case .close(let code, _):
+            // Keep the session for a while, so that the client can resume it.
             suspendSession(of: connection)
             endSocket(connection, code: code, reason: "")
         }
     }
 
-    /// Mutating, so that the gateway is not copied.
+    /// It is `mutating` only so that Swift does not copy the gateway.
     private mutating func isEcho(_ connection: ConnectionID) -> Bool {
         settings.servesEcho && sockets[connection]?.isEcho == true
     }
@@ -119,6 +123,10 @@ extension GatewayInstance {
 
     /// Sends an entry. A small one is copied into the output; the bytes of a large one are shared
     /// by all receivers.
+    ///
+    /// - Parameters:
+    ///   - push: the frame's number in this session.
+    ///   - tail: the rest of the encoded frame, after that number.
     mutating func sendEntry(push: UInt64, tail: Bytes, to connection: ConnectionID) {
         let count = EntryFrame.prefixCount(push: push) + tail.count
         let isCopied = tail.count <= Self.copiedBytesMaximum
@@ -155,6 +163,7 @@ extension GatewayInstance {
         if let closesAt = socket.closesAt, closesAt <= now {
             return closeSocket(connection, socket.closeCode)
         }
+        // It is time to send the client to its home node.
         if case .due(let at) = socket.relocation, at <= now { queueRelocation(of: connection) }
         switch socket.stage {
         case .greeting(let until):
@@ -182,6 +191,7 @@ extension GatewayInstance {
     mutating func sendAllClientsAway() {
         guard !availability.isDraining else { return }
         availability.beginDrain()
+        // End the waiting long polls that this node has passed on to other nodes.
         finish(relay.takeReceives())
         let leaving = connections.sortedKeys
         let count = leaving.count { hasSession($0) }
@@ -192,7 +202,7 @@ extension GatewayInstance {
         }
     }
 
-    /// Whether the client can get a `goaway`.
+    /// Whether the client can get a `goaway`, the frame that tells it to connect to another node.
     private func hasSession(_ connection: ConnectionID) -> Bool {
         switch sockets[connection]?.stage {
         case .joining, .open: true

@@ -22,7 +22,8 @@ public struct GatewayInstance: Sendable {
     public var refusesMessages = false
     var random: SeededRandom
 
-    // Connections. The protocol state of each is in `exchanges` or in `sockets`.
+    // Connections. The protocol state of each is in `exchanges` for HTTP, or in `sockets` for
+    // WebSockets.
     var connections = ConnectionTable()
     var exchanges = SlotTable<ConnectionID, HTTPSession>()
     var sockets = SlotTable<ConnectionID, SocketSession>()
@@ -30,6 +31,7 @@ public struct GatewayInstance: Sendable {
     var polls = PollTable()
     /// Passes a long-polling request on to the node that has its session.
     var relay = PollRelay()
+    /// The clients' IP addresses, and the limits that several connections share.
     var clients: ClientTable
     var availability = Availability()
 
@@ -42,8 +44,10 @@ public struct GatewayInstance: Sendable {
     var pages = StaticPages()
     /// The messages that wait for the app's check, which accepts, changes or refuses them.
     var checks = MessageChecks()
-    /// Sends codes and notices about accounts to the hooks and to the mail server.
+    /// Sends users their codes, as for a new password, and security notices, as of a new log-in. It
+    /// gives them to the operator's webhooks and to the mail server.
     var notices: NoticeSender
+    /// Spaces out the attachment parts of uploads.
     var uploads = UploadPace<PendingPart>()
     /// The downloads that wait until their client has read the previous bytes.
     var waitingDownloads = HashTable<ConnectionID, (Download, RequestContext)>()
@@ -59,6 +63,7 @@ public struct GatewayInstance: Sendable {
     /// replica groups that stream to this node, and their partitions.
     var gaps: StreamGaps
     var presence = PresenceTracker()
+    /// The delivery and read receipts that wait to be sent.
     var receipts = ReceiptQueue()
     /// Notices when a message brings a chat back from a user's archive.
     var archives = ArchiveWatch()

@@ -4,28 +4,32 @@ import ClientOperations
 import Settings
 
 /// Where the clients are, and the limits that their connections share: those of a network, of a
-/// user and of the whole node.
+/// user and of the whole node. A *network* is an IPv4 address, or the first half of an IPv6
+/// address.
 struct ClientTable: Sendable {
     /// The largest request that a client without a token needs.
     static let anonymousBytesMaximum = 32 << 10
     /// This many connections without a token may exceed `anonymousBytesMaximum` at the same time.
     /// Their requests are read to the end, so that they get the exact error.
     private static let largeAnonymousMaximum = 8
-    /// The most tasks for identity providers at a time. It exceeds the number that can wait for the
-    /// providers' servers, so a provider that hangs leaves room for checks with cached keys.
+    /// The most tasks for identity providers (issuers) at a time. Fewer than this can wait for the
+    /// providers' servers, so a provider that hangs leaves room for signature checks with cached
+    /// keys.
     private static let signatureChecksMaximum = 2_048
     /// The rate of authorization codes from one network. Each code makes the node send a request to
     /// the provider, under this cluster's client id.
     private static let codesPerSecond = 5
+    /// A burst may have as many requests as the rate allows in this time.
     private static let burstSeconds = 3
 
     private let seed: UInt64
     private var addresses = HashTable<ConnectionID, ClientAddress>()
     private var rates = ForgettingTable<RateLimit>(countMaximum: 100_000)
-    /// The number of connections of each network, by its hash. Never iterated.
+    /// The number of connections of each network, by its hash.
     private var connectionCounts: [UInt64: Int] = [:]
     /// The network's hash of each connection in `connectionCounts`.
     private var networks = HashTable<ConnectionID, UInt64>()
+    /// The rate limit for new sessions.
     private var admission: Admission
     /// Connections without a token that had a large unfinished request.
     private var largeAnonymous: [ConnectionID] = []
@@ -90,7 +94,7 @@ struct ClientTable: Sendable {
 
     func sessionWaitMilliseconds(at now: Instant) -> Int { admission.wait(at: now) }
 
-    /// Counts a task until `issuerTaskEnded`, or returns the error for one too many.
+    /// Counts a task until `issuerTaskEnded`, or returns the error if there are too many.
     mutating func begin(
         _ task: IssuerTask, on connection: ConnectionID, _ settings: GatewaySettings,
         at now: Instant
@@ -116,8 +120,8 @@ struct ClientTable: Sendable {
 
     // MARK: - Rates
 
-    /// Counts a request against its network's rate. The verdict is never `exhausted`, which would
-    /// close a connection for the requests of other clients.
+    /// Counts a request against its network's rate. The verdict is never `exhausted`, because that
+    /// would close one client's connection for the requests of other clients.
     mutating func pass(_ network: String, perSecond: Int, at now: Instant) -> RateLimit.Verdict {
         pass(network, as: .address, perSecond: perSecond, at: now)
     }

@@ -1,10 +1,10 @@
 import Base
 
-/// Values that are kept for some time, at most `countMaximum` of them. When there are more, the one
-/// that would have been forgotten next goes first.
+/// Values that are kept for some time, at most `countMaximum` of them. When there are more, the
+/// value that would expire next is dropped.
 struct ForgettingTable<Value: Sendable>: Sendable {
     private let countMaximum: Int
-    /// Never iterated. Clients cannot choose the keys, which are hashes with a secret seed.
+    /// Clients cannot choose the keys, which are hashes with a secret seed.
     private var values: [UInt64: Value] = [:]
     private var ends = DeadlineQueue<UInt64>()
 

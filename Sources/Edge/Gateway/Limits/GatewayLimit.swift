@@ -5,17 +5,22 @@ import ClientOperations
 import ClusterRequests
 import Settings
 
-/// A limit that the gateway checks itself. `RateLimit` has those of rates.
+/// A limit that the gateway checks itself. Limits on the rates of requests are in `RateLimit`.
 enum GatewayLimit: Sendable {
     case connections
     case connectionsPerAddress
     case sessionsPerUser
+    /// One user's long-polling sessions.
     case polledSessions(maximum: Int)
+    /// New sessions in a second.
     case admissions
     case waitingRequests
     case passwordJobs
+    /// Log-ins with an identity provider's token (an assertion) that wait for a worker.
     case signatureChecks(maximum: Int)
+    /// The size of a request without a token.
     case anonymousBytes(maximum: Int)
+    /// The time that a WebSocket has for its first frame.
     case helloTime
 
     /// The error for a client that has reached the limit.

@@ -3,6 +3,8 @@ import Base
 /// Assigns time slots with a fixed interval between them.
 struct Pace: Sendable {
     let interval: Duration
+    /// The earliest time of the next slot. It begins far in the past, but leaves room for
+    /// arithmetic.
     private var next = Instant(nanoseconds: .min / 4)
 
     /// - Parameter perSecond: at least 1.

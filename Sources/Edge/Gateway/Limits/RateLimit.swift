@@ -7,7 +7,8 @@ import ClientOperations
 ///
 /// Its state is one instant, at which the bucket is full again (the generic cell rate algorithm).
 struct RateLimit: Sendable {
-    /// What is counted.
+    /// What is counted: the requests of a connection, an address or a user; `signal` frames; HTTP
+    /// calls that send a signal; or new sessions (`admissions`).
     enum Subject: Hashable, Sendable {
         case connection, address, user, signals, signalCalls, admissions
     }
@@ -20,6 +21,8 @@ struct RateLimit: Sendable {
     }
 
     private let interval: Duration
+    /// When the bucket is full again. The first value is far in the past, but leaves room for
+    /// arithmetic.
     private var fullAt = Instant(nanoseconds: .min / 4)
     /// Requests refused since the last one that passed.
     private var refusedInARow = 0
@@ -32,7 +35,8 @@ struct RateLimit: Sendable {
             perSecond: Int32(clamping: perSecond), burst: Int32(clamping: burst), subject: subject)
     }
 
-    /// The limit of a session's `signal` frames, and of a user's calls that send signals.
+    /// The limit of a session's `signal` frames, and of a user's calls that send signals. A signal
+    /// carries an app's own data to the connected members of a chat.
     static func ofSignals(_ subject: Subject) -> RateLimit {
         RateLimit(of: subject, perSecond: 10, burst: 10)
     }

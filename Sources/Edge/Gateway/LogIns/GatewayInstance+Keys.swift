@@ -14,7 +14,8 @@ struct KeyCheck: Sendable {
         let body: Bytes
         /// The user whom the header `On-Behalf-Of` names.
         var user: UserID?
-        /// `On-Behalf-Of`, if it has an `ext:ID`. Then `user` is nil until that id is looked up.
+        /// `On-Behalf-Of`, if it names the user by the app's own id, as `ext:ID`. Then `user` is
+        /// nil until that id is looked up.
         var reference: ExternalReference?
         let context: RequestContext
         /// How many revocations the node knew before it asked.
@@ -70,6 +71,9 @@ extension GatewayInstance {
         }
     }
 
+    /// Checks the key's rights, and returns the call in the form that the connection caches.
+    ///
+    /// - Parameter subject: the state of the user on whose behalf the key acts.
     private func authorize(
         _ call: KeyCheck.Call, _ key: ServerKey, _ subject: KeySubject
     ) throws(ErrorReport) -> HTTPSession.Call {
@@ -78,7 +82,8 @@ extension GatewayInstance {
         if let user = call.user {
             try call.type.endpoint.checkRights(of: key, for: subject)
             // The connection caches this call. Only a revocation tells the node that the user was
-            // disabled since, so the node must have the revocations of the user's group.
+            // disabled since, so the node must have read the list of revocations of the user's
+            // membership group.
             guard logIns.revoked.hasList(of: user) else { throw .listUnread }
             request.identity = Identity(user: user, device: Identity.nobody.device)
         } else {
@@ -149,6 +154,7 @@ extension GatewayInstance {
 }
 
 extension KeyCheck.Call {
+    /// Reads the header `On-Behalf-Of`.
     fileprivate mutating func readSubject(in request: HTTPRequest) throws(ErrorReport) {
         let header = GatewayInstance.onBehalfOf
         let values = request.headers.values(of: header)

@@ -49,7 +49,7 @@ extension GatewayInstance {
         finish(context, .refused(isKnown ? report : ErrorReport(answer)))
     }
 
-    /// Starts or queues `work`, or returns an error if too much waits.
+    /// Starts or queues the hashing or check of a password, or returns an error if too much waits.
     mutating func start(
         _ work: GatewayWork, of operation: any RunningOperation, for context: RequestContext
     ) -> OperationResult? {
@@ -69,7 +69,8 @@ extension GatewayInstance {
         return nil
     }
 
-    /// Gives `task` to the worker of its issuer, or returns an error if too much waits.
+    /// Gives `task` to the worker thread of its identity provider (its issuer), or returns an error
+    /// if too much waits.
     mutating func start(
         _ task: IssuerTask, of operation: any RunningOperation, for context: RequestContext
     ) -> OperationResult? {
@@ -98,6 +99,7 @@ extension GatewayInstance {
         }
     }
 
+    /// Ends the delays that this client's wrong passwords for the account have caused.
     mutating func forgiveGuesses(at name: String, on connection: ConnectionID) {
         guard let client = clients[connection] else { return }
         logIns.loggedIn(to: name, from: client, at: now.monotonic)

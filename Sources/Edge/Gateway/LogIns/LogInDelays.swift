@@ -4,10 +4,11 @@ import MembershipWire
 
 /// Slows down clients that guess passwords, without letting them lock out an account's owner.
 ///
-/// Wrong guesses are counted for each account, for each network (see `ClientAddress.network`), and
-/// for each pair of the two. The first ones cost nothing. Each further one doubles the time until
-/// the same network may try again, and the counts decay over time. For example, the 11th wrong
-/// password in quick succession for an account costs 1 s, the 12th 2 s, and so on up to 64 s.
+/// Wrong guesses are counted for each account, for each network (an IPv4 address, or the first half
+/// of an IPv6 address), and for each pair of the two. The first ones cost nothing. Each further one
+/// doubles the time until the same network may try again, and the counts decay over time. For
+/// example, the 11th wrong password in quick succession for an account costs 1 s, the 12th 2 s, and
+/// so on up to 64 s.
 ///
 /// Guesses from other networks never lock an owner out:
 /// - A network without wrong guesses does not wait.
@@ -35,7 +36,7 @@ struct LogInDelays: Sendable {
 
     /// The wrong guesses of one account, network or pair.
     private struct Guesses {
-        /// When all are forgiven: the state of a leaky bucket.
+        /// When the count has decayed to zero. This time is the whole state of a leaky bucket.
         var forgivenAt = Instant(nanoseconds: .min / 4)
         /// When the next attempt may be made.
         var opensAt = Instant(nanoseconds: .min / 4)
@@ -53,7 +54,7 @@ struct LogInDelays: Sendable {
         }
     }
 
-    /// One log-in, as hashes.
+    /// The keys under which one attempt to log in is counted. They are hashes.
     struct Attempt: Hashable, Sendable {
         fileprivate let account: UInt64
         fileprivate let network: UInt64
@@ -76,12 +77,15 @@ struct LogInDelays: Sendable {
 
     static let guessesMaximum = 50_000
     static let ownersMaximum = 50_000
+    /// How long an attempt waits at most for the result of the previous one: see `begin`.
     private static let answerMaximum: Duration = .seconds(2)
+    /// How long a network counts as an owner's after a log-in from there.
     private static let ownerMemory: Duration = .seconds(30 * 24 * 60 * 60)
 
     private let seed: UInt64
     private var guesses = ForgettingTable<Guesses>(countMaximum: guessesMaximum)
-    /// The pairs of an account and a network from which somebody has logged in to it.
+    /// The pairs of an account and a network from which somebody has logged in to it. Such a
+    /// network counts as the owner's.
     private var owners = ForgettingTable<Void>(countMaximum: ownersMaximum)
 
     init(seed: UInt64) { self.seed = seed }
@@ -100,12 +104,13 @@ struct LogInDelays: Sendable {
     /// Returns nil if the log-in may go on, otherwise how long it has to wait.
     ///
     /// A guesser could avoid the delay by sending many attempts at once. So if this attempt would
-    /// cause a delay when wrong, the next one waits for its result, or for `answerMaximum`.
+    /// cause a delay when wrong, the next attempt is refused for up to `answerMaximum`, until the
+    /// result is known.
     mutating func begin(_ attempt: Attempt, at now: Instant) -> Duration? {
         let opensAt = [guesses[attempt.pair], isOwner(attempt) ? nil : guesses[attempt.network]]
             .compactMap { $0?.opensAt }.max()
         if let opensAt, opensAt > now { return opensAt - now }
-        close(attempt, after: 1, for: Self.answerMaximum, at: now)
+        setDelay(attempt, after: 1, for: Self.answerMaximum, at: now)
         return nil
     }
 
@@ -113,7 +118,7 @@ struct LogInDelays: Sendable {
         add(Self.accountCurve, to: attempt.pair, at: now)
         add(Self.networkCurve, to: attempt.network, at: now)
         if !isOwner(attempt) { add(Self.accountCurve, to: attempt.account, at: now) }
-        close(attempt, after: 0, for: Self.accountCurve.delayMaximum, at: now)
+        setDelay(attempt, after: 0, for: Self.accountCurve.delayMaximum, at: now)
     }
 
     mutating func loggedIn(_ attempt: Attempt, at now: Instant) {
@@ -133,7 +138,7 @@ struct LogInDelays: Sendable {
 
     /// Sets when the next attempt may be made, as if `extra` more guesses had been wrong. The delay
     /// is at most `longest`.
-    private mutating func close(
+    private mutating func setDelay(
         _ attempt: Attempt, after extra: Int, for longest: Duration, at now: Instant
     ) {
         let curve = Self.accountCurve

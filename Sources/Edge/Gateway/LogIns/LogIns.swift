@@ -9,6 +9,7 @@ import Settings
 
 /// Decides who a client is: by a password, a token or a server key.
 struct LogIns: Sendable {
+    /// The most random time that is added to a client's wait.
     private static let spreadMilliseconds = 250
     private static let knownKeysMaximum = 1_024
 
@@ -92,6 +93,9 @@ struct LogIns: Sendable {
     // MARK: - New tokens
 
     /// The answer to a log-in, with new tokens.
+    ///
+    /// - Parameter form: whether the refresh token goes into a cookie, and whether the log-in is
+    ///   fresh enough to stand in for the password in sensitive calls.
     func openSession(
         _ logIn: OpenedLogIn, form: (asCookie: Bool, isProof: Bool), home: HomeNodeAnswer,
         _ settings: GatewaySettings, at now: WallTime, random: inout SeededRandom
@@ -111,8 +115,8 @@ struct LogIns: Sendable {
         _ used: RefreshToken, _ logIn: OpenedLogIn, asCookie: Bool, _ settings: GatewaySettings,
         at now: WallTime, random: inout SeededRandom
     ) -> OperationResult {
-        // Keep the used token's epoch. If all tokens were voided since it was verified, the new
-        // pair must be void too.
+        // Keep the used token's epoch. A new token epoch invalidates all tokens. If one has begun
+        // since the used token was verified, the new pair must be invalid too.
         let (access, refresh) = issueTokens(
             to: logIn, chain: used.logIn, in: used.epoch, settings, at: now, random: &random)
         let answer = RefreshAnswer(
@@ -120,6 +124,7 @@ struct LogIns: Sendable {
         return .signedIn(status: 200, answer.encoded(), cookie: asCookie ? refresh : nil)
     }
 
+    /// - Parameter chain: a random number that all refresh tokens of one log-in share.
     private func issueTokens(
         to logIn: OpenedLogIn, chain: UInt64, in epoch: TokenEpoch, _ settings: GatewaySettings,
         at now: WallTime, random: inout SeededRandom
@@ -204,7 +209,8 @@ struct LogIns: Sendable {
 
     // MARK: - Server keys
 
-    /// Whether the key was valid at its last use. That is enough to be allowed a large body.
+    /// Whether the key was valid at its last use. That is enough to let its request have a large
+    /// body.
     func knows(_ key: ServerKeyToken) -> Bool {
         knownKeys[key.hash].map { revoked.hasList(of: $0.user) && accepts($0) } ?? false
     }
@@ -234,6 +240,7 @@ extension ErrorReport {
     static let tokenRequired = ErrorReport(.unauthenticated, "valid token required")
     static let tokenExpired = ErrorReport(.tokenExpired, "the token has expired")
     static let tokenRevoked = ErrorReport(.unauthenticated, "the token was revoked")
+    /// This node has not yet read the list of revocations of the user's membership group.
     static let listUnread = ErrorReport(
         .notReady, "the server has not reached this account's group yet", afterMilliseconds: 500)
 }

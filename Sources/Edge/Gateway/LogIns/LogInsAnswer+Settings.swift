@@ -2,6 +2,8 @@ import ChatWire
 import Settings
 
 extension LogInsAnswer {
+    /// Describes the ways to log in that this node offers. `issuers` are the identity providers,
+    /// and `notices` knows whether codes can be sent to users.
     init(_ settings: GatewaySettings, _ issuers: [IssuerSettings], _ notices: NoticeSender) {
         let providers = issuers.compactMap { issuer in
             issuer.web.map { web in

@@ -1,7 +1,7 @@
 import Base
 
-/// Passwords that wait for a hashing worker. Networks are served round-robin, so a network that
-/// sends many log-ins delays only itself.
+/// Passwords that wait for a hashing worker. The clients' networks (IP addresses or IPv6 prefixes)
+/// are served round-robin, so a network that sends many log-ins delays only itself.
 ///
 /// Each job gets a round: the present one, or the one after its network's latest waiting job. Lower
 /// rounds are served first. So the last job in order belongs to a network with the most jobs, and
@@ -14,6 +14,7 @@ struct PasswordQueue: Sendable {
         let network: String
     }
 
+    /// A job's place in the order.
     private struct Turn: Hashable, Comparable, Sendable {
         let round: UInt64
         let arrival: UInt64
@@ -31,7 +32,7 @@ struct PasswordQueue: Sendable {
 
     private let workersCount: Int
     private var waiting: SortedMap<Turn, Job> = SortedMap()
-    /// By network. Networks without a waiting job are missing. Never iterated.
+    /// By network. Networks without a waiting job are missing.
     private var lines: [String: Line] = [:]
     private var round: UInt64 = 0
     private var arrivals: UInt64 = 0

@@ -11,12 +11,13 @@ struct RevokedTokens: Sendable {
     private var byUser = HashTable<UserID, Revocation>()
     /// When each revocation arrived, oldest first.
     private var arrivals: [(user: UserID, index: LogIndex, at: Instant)] = []
+    /// The index of the first element of `arrivals` that is not forgotten yet.
     private var front = 0
     /// Rises with each change that can invalidate a token. A cached check of a token stores this
-    /// number, and is void once it differs.
+    /// number, and is invalid once it differs.
     private(set) var count: UInt64 = 0
     /// The token epoch of each partition of accounts. A token's signature covers its epoch, so a
-    /// new epoch voids all earlier tokens.
+    /// new epoch invalidates all earlier tokens.
     private var epochs = [TokenEpoch](repeating: .first, count: PartitionRange.allPartitions.count)
     /// The partitions whose list this node has still to read. Their users get no access.
     private var unread: [PartitionRange] = []
@@ -38,7 +39,7 @@ struct RevokedTokens: Sendable {
 
     /// The membership group with these partitions was recovered, so its log indexes may have gone
     /// back. Its known revocations stay in force until `confirm`, but any new one replaces them.
-    mutating func doubt(_ partitions: PartitionRange) {
+    mutating func forgetIndexes(_ partitions: PartitionRange) {
         for user in byUser.sortedKeys() where partitions.contains(.inAccounts(user)) {
             byUser[user]?.index = .zero
         }
@@ -96,6 +97,7 @@ struct RevokedTokens: Sendable {
             }
             front += 1
         }
+        // Remove forgotten elements in large batches, so that the others are seldom moved.
         guard front > 1_024, front * 2 > arrivals.count else { return }
         arrivals.removeFirst(front)
         front = 0

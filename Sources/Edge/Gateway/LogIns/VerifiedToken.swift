@@ -8,7 +8,8 @@ struct VerifiedToken: Sendable {
     /// The value of `Authorization`.
     let field: Bytes
     let claims: AccessToken
-    /// `LogIns.revocationsCount` at the check. New epochs and unread lists raise it too.
+    /// `LogIns.revocationsCount` when the token was verified. That count rises with each
+    /// revocation, and with any other change that can invalidate tokens.
     let revocations: UInt64
 }
 

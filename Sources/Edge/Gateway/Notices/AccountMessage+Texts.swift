@@ -1,6 +1,8 @@
 import Base
 import ChatTypes
 
+/// The two forms in which a user gets a code or a security notice: an event for the operator's
+/// webhook (a hook), and a mail.
 extension AccountMessage {
     /// The event for a hook, as the manual's `hooks.md` describes it.
     ///
@@ -40,7 +42,8 @@ extension AccountMessage {
         switch content {
         case .passwordReset(let code): "reset-\(user.digits)-\(code.expires.milliseconds)"
         case .emailConfirmation: "confirm-\(user.digits)-\(id)"
-        // After a restore from a backup, the same version can occur again.
+        // The account's version alone is not unique: after a restore from a backup, it can occur
+        // again.
         case .notice(_, let version, _): "account-\(user.digits)-\(version)-\(id)"
         }
     }

@@ -3,7 +3,7 @@ import ChatTypes
 import MembershipWire
 
 /// A code or a security notice that a user gets outside the app: by mail, or through the operator's
-/// hooks. A notice tells of a log-in, or of a change such as a new password.
+/// webhooks (hooks). A notice tells of a log-in, or of a change such as a new password.
 struct AccountMessage: Sendable {
     /// A secret code, and the link that enters it in the web client.
     struct Code: Sendable {
@@ -15,7 +15,8 @@ struct AccountMessage: Sendable {
     enum Content: Sendable {
         case passwordReset(Code)
         case emailConfirmation(Code)
-        /// `version` is the account's after the event. `ip` is empty unless a log-in has one.
+        /// `version` is the account's version after the event. `ip` is the client's address for a
+        /// log-in, and is empty if there is none.
         case notice(AccountEvent, version: UInt64, ip: String)
     }
 

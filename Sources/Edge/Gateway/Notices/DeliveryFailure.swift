@@ -1,10 +1,12 @@
-/// Why a hook or the mail server has not accepted a code or a notice.
+/// Why the mail server or the operator's webhook has not accepted a message for a user: a code, as
+/// for a new password, or a security notice.
 public struct DeliveryFailure: Hashable, Sendable {
     /// The cause, for the log. It contains no secret.
     public let reason: String
     /// Whether a retry would fail too.
     public let isFinal: Bool
-    /// Set if the mail server has refused this address, so that other mails may pass.
+    /// Set if the mail server has refused this address, in which case mails to others may still
+    /// succeed.
     public let refusedRecipient: String?
 
     public init(reason: String, isFinal: Bool = false, refusedRecipient: String? = nil) {

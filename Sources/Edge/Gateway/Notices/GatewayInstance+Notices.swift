@@ -7,10 +7,12 @@ import Credentials
 public import MembershipWire
 public import Settings
 
-// Tells users of changes to their accounts, and sends them codes. `MailedCodes` makes and checks
-// the codes, and `NoticeSender` delivers them.
+// Sends users *notices*, which tell of a log-in or of a change to the account, and *codes*, which
+// reset a password or confirm an address. Both go by mail, or through the operator's webhooks
+// (hooks). `MailedCodes` makes and checks the codes, and `NoticeSender` delivers them.
 
 extension GatewayInstance {
+    /// Chooses the name by which mails call this service.
     public mutating func nameService(at clientURL: String, cluster: String) {
         operations.nameService(at: clientURL, cluster: cluster)
     }
@@ -80,6 +82,7 @@ extension GatewayInstance {
             // Limit the rate, or a client could mail any number of people by registering accounts.
             guard countCodeRequest(on: connection) == nil else { return nil }
             ask(.lookUp(.user(user)), .code(.emailConfirmation))
+        // Each membership group has a list of revocations, which this node must have read.
         case .requireAllLists: return logIns.revoked.hasAllLists ? nil : .listUnread
         case .check(let code, let purpose, let account):
             guard let codes = codes(of: account) else { return .listUnread }
@@ -108,6 +111,8 @@ extension GatewayInstance {
         carryOut(notices.send(message, from: serviceName, at: now))
     }
 
+    /// Nil until this node has read the revocations of the account's membership group, which come
+    /// with the token epoch that a code's signature covers.
     private func codes(of account: Account) -> MailedCodes? {
         logIns.revoked.epoch(of: account.user).map {
             MailedCodes(of: account, in: $0, by: logIns.tokens, url: homes.urls[node] ?? "")
@@ -116,8 +121,9 @@ extension GatewayInstance {
 
     // MARK: For operators
 
-    /// A code that resets the password, and its link for the web client. Nil for an account with a
-    /// `resetObstacle`, and until this node has read the revocations of the account's group.
+    /// A code that resets the password, and its link for the web client. Nil for an account whose
+    /// password cannot be reset, and until this node has read the revocations of the account's
+    /// group.
     public func resetLink(for account: Account, until expires: WallTime) -> (
         code: String, url: String
     )? {

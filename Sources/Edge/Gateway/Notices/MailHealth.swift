@@ -1,10 +1,11 @@
 import Base
 
-/// Whether the mail server takes this node's mails, for the problem `mail_failing`.
+/// Whether the mail server takes this node's mails, for the problem `mail_failing`, which operators
+/// are shown.
 package struct MailHealth: Sendable {
     /// How long a failure is reported. It must expire, because a quiet node may send no further
     /// mail that would show that the server works again.
-    private static let memory: Duration = .seconds(3_600)
+    private static let reportedDuration: Duration = .seconds(3_600)
     /// Up to this many refused recipients in a row are no problem, since users mistype addresses.
     /// More are reported, because servers also report the sender's faults as refused recipients.
     private static let refusedRecipientsMaximum = 2
@@ -28,7 +29,7 @@ package struct MailHealth: Sendable {
     }
 
     package func problem(at now: Instant) -> String? {
-        guard let last, now < last.time + Self.memory else { return nil }
+        guard let last, now < last.time + Self.reportedDuration else { return nil }
         return "the mail server takes no mail: \(last.reason)"
     }
 }

@@ -5,6 +5,7 @@ import ChatTypes
 package struct MailText: Sendable {
     let subject: String
     let lines: [String]
+    /// The code in the text, which must not reach the log. Empty if there is none.
     var secret = ""
 
     package static func reset(of name: String, code: String, link: String, until end: WallTime)
@@ -20,7 +21,7 @@ package struct MailText: Sendable {
             ], secret: code)
     }
 
-    /// It goes to an address that anybody can enter, so it does not even name the account.
+    /// This mail goes to an address that anybody can enter, so it does not even name the account.
     package static func confirmation(code: String, link: String, until end: WallTime) -> MailText {
         MailText(
             subject: "Confirm your e-mail address",

@@ -10,6 +10,7 @@ struct MailedCodes: Sendable {
     private static let confirmationLifetime: Duration = .seconds(24 * 3_600)
 
     private let account: Account
+    /// A new token epoch invalidates all tokens, and so also these codes.
     private let epoch: TokenEpoch
     private let signer: TokenSigner
     private let url: String
@@ -69,7 +70,8 @@ struct MailedCodes: Sendable {
             guard let address = access.recovery.unconfirmed else { return nil }
             writer.write(address.text, account.isDisabled)
         }
-        // Leaving out a count of 0 keeps valid the codes of releases that had no such count.
+        // Raising `codesEnded` invalidates all codes of the account. Earlier releases had no such
+        // count, so leaving out 0 keeps their codes valid.
         if access.codesEnded > 0 { writer.write(access.codesEnded) }
         return writer.take()
     }
@@ -86,6 +88,7 @@ extension Account {
     /// Whether an identity provider (an issuer) has created the account. Such an account gets no
     /// password, which would still work after the provider has locked the user out.
     public var belongsToIssuer: Bool {
+        // An identity without `linked` is the one with which the account was created.
         access.identities.contains { $0.linked == nil && $0.isIssuers }
     }
 

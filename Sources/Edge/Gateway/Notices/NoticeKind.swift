@@ -1,7 +1,8 @@
 import ChatTypes
 import Settings
 
-/// What an `AccountMessage` is about. Each kind has its own rates, so none crowds out another.
+/// What a code or a security notice for a user (`AccountMessage`) is about. Each kind has its own
+/// rate limits, so many messages of one kind cannot block those of another.
 package enum NoticeKind: Hashable, Sendable {
     case passwordReset
     case emailConfirmation
@@ -17,7 +18,7 @@ package enum NoticeKind: Hashable, Sendable {
         }
     }
 
-    /// As hooks list it in `events`.
+    /// The name by which the operator's webhooks ask for this kind, in their setting `events`.
     var hookEvent: String {
         switch self {
         case .passwordReset: HookSettings.passwordReset
@@ -40,7 +41,7 @@ package enum NoticeKind: Hashable, Sendable {
         }
     }
 
-    /// How long a node tries to deliver it.
+    /// How long a node tries to deliver a message of this kind.
     var lifetime: Duration {
         self == .passwordReset ? MailedCodes.resetLifetime : .seconds(3_600)
     }

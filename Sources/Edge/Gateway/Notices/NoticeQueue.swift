@@ -1,10 +1,12 @@
 import Base
 import Settings
 
-/// Keeps each code and notice until its hook or the mail server has accepted it.
+/// Keeps the codes and security notices for users, each until its destination has accepted it. A
+/// destination is the mail server, or one of the operator's webhooks (a hook).
 ///
 /// Codes are secrets and expire soon, so they wait in this node's memory and enter no log. Each
-/// destination has its own room and its own requests, so one that hangs delays no other.
+/// destination has its own limits on waiting notices and on requests, so a destination that hangs
+/// delays no other.
 package struct NoticeQueue: Sendable {
     /// A code or a notice on its way to one destination.
     package struct Notice: Sendable {
@@ -14,13 +16,14 @@ package struct NoticeQueue: Sendable {
         fileprivate let destination: Int
         fileprivate let expires: Instant
         fileprivate var due: Instant
+        /// The wait after the next failure. It doubles each time.
         fileprivate var delay: Duration = .seconds(1)
     }
 
     private struct Destination: Sendable {
         /// Nil for the mail server.
         let hook: HookSettings?
-        /// One queue for each `NoticeKind.rank`.
+        /// One queue for each priority (`NoticeKind.rank`), the most urgent first.
         var waiting = [[Notice]](repeating: [], count: NoticeKind.ranksCount)
         var runningCount = 0
 
@@ -29,7 +32,7 @@ package struct NoticeQueue: Sendable {
         var isBusy: Bool { runningCount >= (hook == nil ? Mail.runningMaximum : 2) }
     }
 
-    /// For each destination and rank.
+    /// The most waiting notices for each destination and rank.
     package static let waitingMaximum = 1_024
     private static let delayMaximum: Duration = .seconds(60)
 

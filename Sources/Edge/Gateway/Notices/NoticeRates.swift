@@ -2,7 +2,8 @@ import Base
 import ChatTypes
 import ChatWire
 
-/// Limits codes and notices, since each becomes a mail to somebody who may not have asked for it.
+/// Limits the rates of codes, as for a new password, and of security notices, since each becomes a
+/// mail to somebody who may not have asked for it.
 package struct NoticeRates: Sendable {
     /// `burst` at once, and then one every `seconds`.
     private typealias Rate = (burst: Int, seconds: Int)
@@ -10,8 +11,8 @@ package struct NoticeRates: Sendable {
     private static let networkRate: Rate = (burst: 20, seconds: 10)
 
     private let seed: UInt64
-    /// When each network, user or recipient may have a whole burst again.
-    private var rested = ForgettingTable<Instant>(countMaximum: 100_000)
+    /// When each client's network, each user or each recipient may have a whole burst again.
+    private var fullAt = ForgettingTable<Instant>(countMaximum: 100_000)
 
     /// - Parameter seed: a secret, so that clients cannot choose where they are counted.
     package init(seed: UInt64) { self.seed = seed }
@@ -47,12 +48,13 @@ package struct NoticeRates: Sendable {
         }
     }
 
+    /// Counts one message and returns nil, or returns how long the subject must wait.
     private mutating func wait(of subject: Bytes, _ rate: Rate, at now: Instant) -> Duration? {
         let key = XXH64.hash(subject, seed: seed)
-        let end = max(rested[key] ?? now, now) + .seconds(rate.seconds)
+        let end = max(fullAt[key] ?? now, now) + .seconds(rate.seconds)
         let excess = (end - now) - .seconds(rate.seconds * rate.burst)
         guard excess <= .zero else { return excess }
-        rested.keep(end, for: key, until: end, at: now)
+        fullAt.keep(end, for: key, until: end, at: now)
         return nil
     }
 }

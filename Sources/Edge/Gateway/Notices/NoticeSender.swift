@@ -4,7 +4,8 @@ import ChatWire
 import ClusterRequests
 import Settings
 
-/// Brings codes and notices to the hooks and to the mail server, within their rates.
+/// Sends users their codes, as for a new password, and security notices, as of a new log-in. It
+/// gives them to the operator's webhooks (hooks) and to the mail server, within rate limits.
 struct NoticeSender: Sendable {
     enum Directive: Sendable {
         /// Do the notice's work, and answer with one call of `ended`.
@@ -18,7 +19,7 @@ struct NoticeSender: Sendable {
     private var mail: MailSettings?
     private var serial = 0
     var mailHealth = MailHealth()
-    /// By the name of the hook.
+    /// The last failure of each hook, by its name.
     private(set) var hookFailures = SortedMap<String, HookFailure>()
     /// Whether reset codes reach users, by a hook or by mail.
     private(set) var sendsResetCodes = false
@@ -44,6 +45,7 @@ struct NoticeSender: Sendable {
         rates.count(from: client, at: now)
     }
 
+    /// - Parameter service: the name by which the mail calls this service.
     mutating func send(_ message: AccountMessage, from service: String, at now: Moment)
         -> [Directive]
     {
@@ -59,8 +61,8 @@ struct NoticeSender: Sendable {
         let recipient = message.recipient.flatMap {
             rates.admits(kind, to: $0, at: now.monotonic) ? $0 : nil
         }
-        // Anybody can enter any address, and a hook would mail the code there. So the recipient's
-        // rate limits confirmations for hooks too.
+        // Anybody can enter any address, and a hook would mail the code there. So the rate limit of
+        // the recipient's address applies to confirmations for hooks too.
         if kind == .emailConfirmation, recipient != message.recipient { return [] }
         let id = newID(at: now.wall)
         var works = hooks.map { GatewayWork.post(event: message.hookEvent(id: id), to: $0) }

@@ -7,9 +7,9 @@ package enum Punycode {
     private static let (skew, damp, initialBias) = (38, 700, 72)
     private static let firstNonASCII = 0x80
 
-    /// Without the prefix `xn--`. The time is quadratic in the label's length.
+    /// Encodes the label, without the prefix `xn--`. The time is quadratic in the label's length.
     ///
-    /// The ASCII characters come first. Each other one, by rising code point, follows as the
+    /// The ASCII characters come first. Each other character, by rising code point, follows as the
     /// distance from the previous insertion to its own (§6.3).
     package static func encode(_ label: String) -> String {
         let points = label.unicodeScalars.map { Int($0.value) }

@@ -5,7 +5,9 @@ import ClusterRequests
 import Credentials
 import Settings
 
-// Long polling: HTTP requests carry the frames of a session.
+// Long polling: HTTP requests carry the frames of a session. Such a *polled* session gets a
+// connection id and a `SocketSession` like a WebSocket, but its output waits in `polls`. A request
+// that reaches another node than the session's is passed on by `relay`.
 extension GatewayInstance {
     /// The most polled sessions of one user on this node. They need a limit of their own, because a
     /// client can open them without keeping a socket.
@@ -39,13 +41,13 @@ extension GatewayInstance {
     }
 
     mutating func serve(_ request: PollRequest, for context: RequestContext) -> OperationResult? {
-        let home = request.session.node
-        guard connected.isLinked(home) else { return serve(request, for: .client(context)) }
+        let owner = request.session.node
+        guard connected.isLinked(owner) else { return serve(request, for: .client(context)) }
         do throws(ErrorReport) {
             let id = try relay.add(
                 request, for: context, countMaximum: settings.connectionsMaximum,
                 at: now.monotonic, random: &random)
-            tell(home, .poll(id, request))
+            tell(owner, .poll(id, request))
             return nil
         } catch {
             counters.limited += 1
@@ -84,6 +86,7 @@ extension GatewayInstance {
         sockets[connection]?.lastReceivedAt = now.monotonic
         switch request.action {
         case .receive(let ack, let waitMilliseconds):
+            // A polled session has no pong. Its next request counts as the answer to a ping.
             pingAnswered(on: connection)
             let wait = Duration.milliseconds(waitMilliseconds)
             guard

@@ -17,13 +17,14 @@ struct PollRelay: Sendable {
     private struct Waiting: Sendable {
         let context: RequestContext
         let node: NodeID
-        /// The `ack` of a `GET`; nil for other requests.
+        /// For a `GET`, which waits for frames, how many frames the client has acknowledged. Nil
+        /// for other requests.
         let ack: UInt64?
         let postedBytes: Int
     }
 
     /// How long a node may take beyond the time that the client wants to wait. The sum stays below
-    /// the 30 seconds of proxies.
+    /// 30 seconds, after which proxies often end a request.
     private static let answerTimeout: Duration = .seconds(4)
     /// The most bytes of posted frames on their way to one node. The limit is for each node, so a
     /// node that hangs delays no posts to the others.
@@ -70,7 +71,7 @@ struct PollRelay: Sendable {
         return id
     }
 
-    /// Nil if the request has ended before.
+    /// Takes the other node's answer. Returns nil if the request has ended before.
     mutating func answered(_ id: RequestID, status: UInt16, _ body: Bytes, by node: NodeID)
         -> Ending?
     {

@@ -16,7 +16,7 @@ enum PollCaller: Sendable {
 /// acknowledged them.
 ///
 /// So a polled session has the same code and limits as any other. Its unacknowledged frames count
-/// as the backlog of its socket.
+/// as the backlog of its socket: the bytes that are not sent yet.
 struct PollSession: Sendable {
     /// A session ends after this time without a request.
     static let timeout: Duration = .seconds(60)
@@ -33,11 +33,14 @@ struct PollSession: Sendable {
         role: .client, limits: WebSocketLimits(messageBytesMaximum: 1 << 30))
     private var frames: [Bytes] = []
     /// One element for each `entry` frame that is in `frames` or still in the connection's output.
+    /// `push` is the frame's number, and `isOutdated` means that its text was edited or deleted
+    /// since.
     private var entries: [(push: UInt64, entry: PushedEntry, isOutdated: Bool)] = []
     /// How many frames the client has acknowledged, and so how many came before `frames`.
     private var acknowledged: UInt64 = 0
     private(set) var backlogBytes = 0
 
+    /// - Parameter request: the request with the client's `hello`.
     init(greetedBy request: RequestContext) { waiting = .client(request) }
 
     mutating func append(_ bytes: Bytes) {
@@ -61,7 +64,7 @@ struct PollSession: Sendable {
         entries.append((push, entry, false))
     }
 
-    /// Later answers have gaps in place of the frames with these texts.
+    /// These texts were edited or deleted, so later answers have gaps in place of their frames.
     mutating func withdraw(_ texts: OutdatedTexts) {
         for index in entries.indices.reversed() {
             if texts.begins(after: entries[index].entry) { return }
@@ -99,7 +102,7 @@ struct PollSession: Sendable {
                 return bytes < Self.answerBytes
             }
             let answer = PolledFrames(
-                ack: acknowledged + UInt64(some.count), frames: present(some, at: now))
+                ack: acknowledged + UInt64(some.count), frames: framesToSend(some, at: now))
             return (request, .body(status: 200, answer.encoded()))
         }
         // The first frame must be `welcome`. A stopping node may have sent `goaway` instead.
@@ -116,7 +119,7 @@ struct PollSession: Sendable {
     /// The frames to send, with gaps in place of entries that are outdated or have expired.
     ///
     /// - Parameter oldest: a prefix of `frames`.
-    private func present(_ oldest: ArraySlice<Bytes>, at now: WallTime) -> [Bytes] {
+    private func framesToSend(_ oldest: ArraySlice<Bytes>, at now: WallTime) -> [Bytes] {
         var records = entries[...]
         return oldest.map { frame in
             guard Self.isEntry(frame), let record = records.popFirst(),

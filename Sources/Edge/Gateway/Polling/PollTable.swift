@@ -1,10 +1,11 @@
 import Base
 import ClientOperations
 
-/// The polled sessions, by the ids of their connections.
+/// The long-polling sessions of this node. Each has a connection id, although it has no socket.
 struct PollTable: Sendable {
     typealias Answer = (PollCaller, OperationResult)
 
+    /// The ids of sockets are below this number.
     private static let firstConnection: UInt64 = 1 << 63
 
     private var sessions = HashTable<ConnectionID, PollSession>()
@@ -21,6 +22,7 @@ struct PollTable: Sendable {
 
     var nextDeadline: Instant? { deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) }
 
+    /// Adds a session. `request` has the client's `hello`.
     mutating func add(greetedBy request: RequestContext) -> ConnectionID {
         lastConnection += 1
         sessions[ConnectionID(lastConnection)] = PollSession(greetedBy: request)
@@ -40,11 +42,13 @@ struct PollTable: Sendable {
         sessions[connection]?.record(entry, push: push)
     }
 
+    /// Replaces the waiting frames that have these edited or deleted texts by gaps.
     mutating func withdraw(_ texts: OutdatedTexts, from connection: ConnectionID) {
         if Self.owns(connection) { sessions[connection]?.withdraw(texts) }
     }
 
-    /// Lets a `GET` wait for frames, in place of an earlier one. Returns false for a wrong `ack`.
+    /// Lets a `GET` wait for frames, in place of an earlier one. `ack` is the number of frames that
+    /// the client has received. Returns false if it is wrong.
     mutating func receive(
         on connection: ConnectionID, for caller: PollCaller, ack: UInt64, within wait: Duration,
         at now: Instant
@@ -60,7 +64,8 @@ struct PollTable: Sendable {
         return true
     }
 
-    /// Has the waiting request answered in this iteration of the event loop, even without frames.
+    /// Makes sure that the waiting request is answered in this iteration of the event loop, even
+    /// without frames.
     mutating func wake(_ connection: ConnectionID) {
         sessions[connection]?.isDue = true
         woken.append(connection)

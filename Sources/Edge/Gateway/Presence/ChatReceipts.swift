@@ -15,24 +15,28 @@ struct ChatReceipts: Sendable {
     private static let pause: Duration = .seconds(1)
     /// Beyond this number of waiting marks, those of further members or threads are dropped.
     private static let marksMaximum = 4_096
-    /// A summary keeps this many members with the highest positions of each kind. If a block hides
-    /// the highest from a recipient, that recipient gets the next one.
+    /// A summary keeps this many members with the highest positions of each kind. The kinds are
+    /// delivered, read, and read in a thread. If a block hides the highest position from a
+    /// recipient, that recipient gets the next one.
     private static let holdersMaximum = 64
     /// How many members of each kind a turn offers. Two usually suffice: the member with the
     /// highest position gets the second highest, and everybody else the highest.
     private static let turnHoldersMaximum = 2
 
     private let isSummary: Bool
+    /// The chat's members who are connected to this node.
     private(set) var readers: [UserID] = []
     private var membersCount = 0
     /// The marks for the next round. For a summary, each has a single position (see `Mark.parts`),
     /// and they are sorted by `SummaryPosition.precedes`.
     private var waiting: [Mark] = []
+    /// The marks of the present round that are not sent yet.
     private var round: [Mark] = []
     private(set) var pausedUntil = Instant(nanoseconds: 0)
 
     init(isSummary: Bool) { self.isSummary = isSummary }
 
+    /// A measure of the memory that the chat takes.
     var size: Int { readers.count + waiting.count + round.count }
     var hasWaiting: Bool { !waiting.isEmpty }
     var isInRound: Bool { !round.isEmpty }
@@ -58,7 +62,8 @@ struct ChatReceipts: Sendable {
             if waiting[index].thread == mark.thread {
                 (waiting[index], isMerged) = (mark.merged(with: waiting[index]), true)
             } else if waiting[index].delivered != nil, mark.delivered != nil {
-                // That mark may be sent after the new one, and `delivered` must never decrease.
+                // The waiting mark may be sent after the new one, and `delivered` must never
+                // decrease.
                 waiting[index].delivered = mark.delivered
             }
         }

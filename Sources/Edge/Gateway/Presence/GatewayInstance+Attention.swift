@@ -10,7 +10,8 @@ extension GatewayInstance {
     // MARK: - Signs
 
     /// Records the sign in a frame. It is called when the frame arrives and not when it starts, so
-    /// that a queued frame cannot undo a later ping with `front: false`.
+    /// that a queued frame cannot undo a later ping with `front: false`, which says that the app
+    /// has gone to the background.
     mutating func recordSign(in frame: ClientFrame, on connection: ConnectionID) {
         switch frame {
         case .send, .typing(_, isOn: true): recordSign(on: connection, at: now.monotonic)
@@ -79,7 +80,7 @@ extension GatewayInstance {
         }
     }
 
-    /// Mutating, so that the value is not copied.
+    /// It is `mutating` only so that Swift copies no state.
     private mutating func isSession(_ connection: ConnectionID, of device: DeviceID) -> Bool {
         connections.update(connection) { $0.identity.device == device } == true
     }
@@ -91,8 +92,9 @@ extension GatewayInstance {
 
     // MARK: - Probes
 
-    /// Finds out which of these users are at a device, on any node. A user is if a session has had
-    /// a recent sign, and still answers a ping. The directive `recordPresence` follows for each.
+    /// Finds out which of these users are at a device, on any node. A user is at a device if a
+    /// session has had a recent sign, and still answers a ping. The directive `recordPresence`
+    /// follows for each such user.
     public mutating func probe(
         _ users: [UserID], at now: Moment, into directives: inout [GatewayDirective]
     ) {

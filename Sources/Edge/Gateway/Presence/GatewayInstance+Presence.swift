@@ -4,9 +4,11 @@ import ClientOperations
 import ClusterRequests
 import MembershipWire
 
-// Carries out what `PresenceTracker` and `ReceiptQueue` decide: asks the membership group, and
-// sends the frames.
+// Sends presence (who is online), and delivery and read receipts. `PresenceTracker` and
+// `ReceiptQueue` decide what is due. This extension asks the membership groups who may see it, and
+// sends the frames. A *watch* is a session's subscription to the presence of some users.
 extension GatewayInstance {
+    /// The most watches that one call of `continuePresence` serves.
     private static let turnWatchesMaximum = 64
 
     /// Does a bounded share of the work that is due. `nextDeadline` brings the node back for the
@@ -35,6 +37,7 @@ extension GatewayInstance {
         }
     }
 
+    /// Takes the answer that says who may get each receipt of the batch, and sends the receipts.
     mutating func receiptRightsFound(_ answer: ClusterResponse, for batch: ReceiptQueue.Batch) {
         let rights = ReceiptRights(answer)
         for frame in receipts.end(batch, under: rights, for: sessions, at: now.monotonic) {

@@ -11,12 +11,15 @@ typealias ReceiptFrame = (receipt: Receipt, connections: [ConnectionID])
 struct PendingReceipt: Sendable {
     private let mark: Mark
     let recipients: [UserID]
+    /// Which of the recipients' sessions get the receipt. A session can ask for *summaries*: only
+    /// the highest positions in a large chat, and not those of each member.
     private let audience: ReceiptSessions.Audience
 
     init(_ mark: Mark, to recipients: [UserID], _ audience: ReceiptSessions.Audience) {
         (self.mark, self.recipients, self.audience) = (mark, recipients, audience)
     }
 
+    /// What the membership group is asked, to find out from whom the receipt must be withheld.
     var sign: SignOfLife { SignOfLife(.receipt, of: mark.user, in: mark.chat, to: recipients) }
 
     /// Adds the frames for this mark. A recipient gets the read position only if both users have

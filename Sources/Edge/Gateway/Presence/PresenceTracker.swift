@@ -14,8 +14,8 @@ import MembershipWire
 /// announces that to n1. If she connects to n3 after 4 s, Ben is told nothing. Otherwise n1 tells
 /// him after 10 to 11 s that she is offline, and when she was last seen.
 ///
-/// This type also remembers which nodes wait for a user's answer to a ping. That decides whether
-/// the user gets a push notification.
+/// This type also remembers which nodes wait for a user's answer to a ping. Such a ping is a
+/// *probe*, and its answer decides whether the user gets a push notification.
 struct PresenceTracker: Sendable {
     private var recent = RecentUsers()
     private var watches = PresenceWatches()
@@ -67,7 +67,7 @@ struct PresenceTracker: Sendable {
 
     mutating func endWatch(on connection: ConnectionID) { watches.remove(connection) }
 
-    /// The right of `watcher` to see `user`, or anybody, may have changed.
+    /// The right of `watcher` to see `user` may have changed. A nil `user` means any user.
     mutating func checkWatches(
         of watcher: UserID, for user: UserID? = nil, in sessions: SessionTable
     ) {
@@ -83,7 +83,8 @@ struct PresenceTracker: Sendable {
         }
     }
 
-    /// The next session that is due. Call `step` for it, or `postpone` if its socket is full.
+    /// The next session that may need a presence frame, or a check of whom it may see. Call `step`
+    /// for it, or `postpone` if its socket is full.
     mutating func takeDueWatch(at now: Instant) -> ConnectionID? { watches.popDue(at: now) }
 
     mutating func step(of connection: ConnectionID, at now: Instant) -> PresenceWatches.Step? {

@@ -16,10 +16,12 @@ struct PresenceWatches: Sendable {
     }
 
     private struct Watch: Sendable {
-        /// Ascending.
+        /// The users whom the client has asked to watch, ascending.
         var wanted: [UserID] = []
+        /// The wanted users whom the session may see.
         var visible: [UserID] = []
         var needsCheck = true
+        /// Whether the membership group's answer is awaited.
         var isAsked = false
         /// What the client was told.
         var shown: SortedMap<UserID, Presence.State> = SortedMap()
@@ -27,15 +29,16 @@ struct PresenceWatches: Sendable {
         /// not.
         var isNew = true
         var changes: SortedMap<UserID, Presence> = SortedMap()
-        var restsUntil: Instant
+        var pausedUntil: Instant
     }
 
     /// The least time between two presence frames of a session, and before a failed check is
     /// retried.
     private static let interval: Duration = .seconds(1)
 
-    /// What each session watches, and the sessions that may see each user. Neither is iterated.
+    /// What each session watches.
     private var watches = HashTable<ConnectionID, Watch>()
+    /// The sessions that watch each user, and may see them.
     private var watchers = HashTable<UserID, [ConnectionID]>()
     private var deadlines = DeadlineQueue<ConnectionID>()
 
@@ -43,7 +46,7 @@ struct PresenceWatches: Sendable {
 
     mutating func replace(_ users: [UserID], of connection: ConnectionID, at now: Instant) {
         setVisible([], of: connection)
-        var watch = Watch(restsUntil: watches[connection]?.restsUntil ?? now)
+        var watch = Watch(pausedUntil: watches[connection]?.pausedUntil ?? now)
         watch.wanted = Set(users).sorted()
         let shown = watches[connection]?.shown
         for user in watch.wanted where shown?[user] == .online { watch.shown[user] = .online }
@@ -59,7 +62,7 @@ struct PresenceWatches: Sendable {
 
     // MARK: Who may see whom
 
-    /// The session's right to see `user`, or anybody, may have changed.
+    /// The session's right to see `user` may have changed. A nil `user` means any user.
     mutating func checkAgain(_ connection: ConnectionID, for user: UserID? = nil) {
         guard let wanted = watches[connection]?.wanted, user.map(wanted.contains) ?? true else {
             return
@@ -82,7 +85,7 @@ struct PresenceWatches: Sendable {
         watch.isAsked = false
         guard let visible, !watch.needsCheck else {
             watch.needsCheck = true
-            watch.restsUntil = now + Self.interval
+            watch.pausedUntil = now + Self.interval
             watches[connection] = watch
             return
         }
@@ -114,7 +117,7 @@ struct PresenceWatches: Sendable {
     }
 
     private mutating func schedule(_ connection: ConnectionID) {
-        guard !deadlines.contains(connection), let due = watches[connection]?.restsUntil else {
+        guard !deadlines.contains(connection), let due = watches[connection]?.pausedUntil else {
             return
         }
         deadlines.set(connection, atNanoseconds: due.nanoseconds)
@@ -126,7 +129,7 @@ struct PresenceWatches: Sendable {
 
     /// The session's socket takes nothing now. Its changes wait.
     mutating func postpone(_ connection: ConnectionID, at now: Instant) {
-        watches.update(connection) { $0.restsUntil = now + Self.interval }
+        watches.update(connection) { $0.pausedUntil = now + Self.interval }
         schedule(connection)
     }
 
@@ -145,7 +148,7 @@ struct PresenceWatches: Sendable {
             guard watch.isNew || !news.isEmpty else { return nil }
             for presence in news { watch.shown[presence.user] = presence.state }
             watch.isNew = false
-            watch.restsUntil = now + Self.interval
+            watch.pausedUntil = now + Self.interval
             return .tell(news)
         } ?? nil
     }

@@ -13,17 +13,18 @@ import MessageWire
 /// Chats take turns. A chat with more receipts than a batch holds goes back to the end of the
 /// queue, so it delays other chats by one batch at most.
 struct ReceiptQueue: Sendable {
-    /// A large chat has two keys: for each member's receipts, and for its summary.
+    /// A large chat has two keys: one for each member's receipts, and one for its *summary*, which
+    /// tells only the highest positions.
     fileprivate struct Key: Hashable, Sendable {
         let chat: ChatID
         let isSummary: Bool
     }
 
-    /// The receipts that wait for the answer to one question.
+    /// The receipts that wait for the answer to one query.
     struct Batch: Sendable {
         fileprivate var parts: [(key: Key, receipts: [PendingReceipt])] = []
-        /// Whether the batch is full. More receipts then wait behind it, so its query is not
-        /// deferred.
+        /// Whether the batch is full. More receipts then wait behind it, so its query must not be
+        /// delayed to share a write with other traffic.
         fileprivate(set) var isFull = false
     }
 
@@ -43,7 +44,7 @@ struct ReceiptQueue: Sendable {
     var isDelaying = false
     /// The least time between two batches of new receipts, which bounds the node's rate of queries.
     var questionInterval: Duration = .zero
-    /// Each of these chats is in `deadlines` or in a batch. Never iterated.
+    /// Each of these chats is in `deadlines` or in a batch.
     private var chats: [Key: ChatReceipts] = [:]
     private var size = 0
     private var deadlines = DeadlineQueue<Key>()
@@ -87,6 +88,7 @@ struct ReceiptQueue: Sendable {
             var chat = chats.removeValue(forKey: key)
         {
             size -= chat.size
+            // A round sends the marks that were waiting when it began. It can take several turns.
             guard chat.beginRound(at: now) else { continue }
             let receipts = chat.takeTurn(for: sessions, in: table)
             size += chat.size

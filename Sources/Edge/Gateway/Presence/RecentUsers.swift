@@ -2,8 +2,9 @@ import Base
 import ClusterRequests
 import MembershipWire
 
-/// Users who still count as online although their sockets have closed, so that watchers do not see
-/// a short disconnection. `ConnectedUsers` keeps the users of lost nodes for the same reason.
+/// Users who still count as online although their sockets have closed, so that those who watch
+/// their presence do not see a short disconnection. `ConnectedUsers` keeps the users of lost nodes
+/// for the same reason.
 struct RecentUsers: Sendable {
     private struct Closing: Sendable {
         let user: UserID
@@ -11,7 +12,9 @@ struct RecentUsers: Sendable {
         let due: Instant
     }
 
+    /// The grace period: how long a user stays online after a socket has closed.
     private static let settlingNanoseconds: Int64 = 10_000_000_000
+    /// The most users that one call of `takeSettled` handles.
     private static let turnUsersMaximum = 256
 
     /// How many elements of `closings` each user has. Only the last of them can make the user
@@ -20,6 +23,7 @@ struct RecentUsers: Sendable {
     /// The closed sockets, oldest first. All wait equally long, so a plain queue keeps them in
     /// order. Each node records those of the whole cluster, which would be slow with a heap.
     private var closings = ChunkedArray<Closing>()
+    /// The index of the first element of `closings` that is not handled yet.
     private var head = 0
     /// Users of a lost node whose grace period is over, and whom `takeSettled` has not returned
     /// yet.

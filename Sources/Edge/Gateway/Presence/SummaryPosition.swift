@@ -2,7 +2,8 @@ import Base
 import ChatTypes
 import MessageWire
 
-/// A delivered or read position in a chat. A summary of receipts tells the highest of each kind.
+/// A delivered or read position in a chat. In a large chat a session can get a *summary* in place
+/// of each member's receipts, which tells only the highest position of each kind.
 struct SummaryPosition: Sendable {
     enum Kind: Comparable, Sendable {
         case read

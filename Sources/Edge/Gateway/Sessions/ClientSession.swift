@@ -17,9 +17,10 @@ struct ClientSession: Sendable {
     enum Push: Hashable, Sendable {
         /// `tail` is the encoded frame after its fields `op` and `push`, which all receivers share.
         case entry(chat: ChatID, seq: SequenceNumber, tail: Bytes)
-        /// An edit, or an entry that expires. `PushedEntry` says when its text becomes outdated.
-        /// Indirect, so that pushes stay small.
+        /// Like `entry`, for an edit or an entry that expires. `PushedEntry` says when its text
+        /// becomes outdated. Indirect, so that pushes stay small.
         indirect case described(chat: ChatID, seq: SequenceNumber, tail: Bytes, PushedEntry)
+        /// Tells the client to fetch the chat's entries up to `head`.
         case gap(chat: ChatID, head: SequenceNumber)
         /// Indirect, since sessions keep many pushes and nearly all are entries.
         indirect case change(UserChange)
@@ -32,7 +33,9 @@ struct ClientSession: Sendable {
             .change(.chat(ConversationChange(chat: chat, change: .removed)))
         }
 
-        /// - Parameter threadRead: how far the user has now read all threads, if that has changed.
+        /// - Parameters:
+        ///   - threadRead: how far the user has now read all threads, if that has changed.
+        ///   - left: what is still unread.
         static func read(
             _ chat: ChatID, through seq: SequenceNumber, threadRead: SequenceNumber? = nil,
             left: UnreadCounts? = nil
@@ -57,15 +60,18 @@ struct ClientSession: Sendable {
     /// Whether the session gets pushes yet. Until the other nodes know of the user, their streams
     /// may leave out some of the user's entries.
     private(set) var isReceiving = false
+    /// The pushes that were sent and are not acknowledged yet.
     private(set) var sent = SentPushes()
     private var queue: [Push] = []
+    /// The index of the first push in `queue` that is not sent yet.
     private var front = 0
     private var queuedBytes = 0
     /// The bytes of entries in the queue, by chat.
     private var entryBytes: SortedMap<ChatID, Int> = SortedMap()
-    /// The heads of gaps in the queue, by chat.
+    /// For each chat with a gap in the queue, the last `seq` that the gap covers.
     private var gaps: SortedMap<ChatID, SequenceNumber> = SortedMap()
 
+    /// The size that is counted for a gap or a change, and for the start of an entry's frame.
     private static let smallPushBytes = 96
 
     init(_ id: ClientSessionID, of identity: Identity, change: UInt64) {
@@ -113,7 +119,8 @@ struct ClientSession: Sendable {
         }
     }
 
-    /// Replaces the pushes with these texts by gaps. Returns how many waiting entries collapsed.
+    /// Replaces the pushes with these edited or deleted texts by gaps. Returns how many waiting
+    /// entries collapsed.
     mutating func withdraw(_ texts: OutdatedTexts) -> Int {
         sent.withdraw(texts)
         guard entryBytes[texts.chat] != nil,

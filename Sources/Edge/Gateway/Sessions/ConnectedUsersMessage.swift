@@ -6,7 +6,8 @@ public import ClientOperations
 /// These messages use the same connection as the streams of entries. So once a node has
 /// acknowledged a user, all that it streams afterwards includes that user's entries.
 public enum ConnectedUsersMessage: Hashable, Sendable {
-    /// All users of the sender, as of its change number `change`. The first message on each link.
+    /// All users of the sender, as of its change number `change`. The `suspended` ones have a
+    /// session but no socket. This is the first message on each link.
     case everybody(change: UInt64, [UserID], suspended: [UserID] = [])
     /// A user's first session on the sender has begun, or the last one has ended.
     case changed(change: UInt64, UserID, isHere: Bool)
@@ -18,11 +19,12 @@ public enum ConnectedUsersMessage: Hashable, Sendable {
     case frame(Bytes, to: [UserID])
     /// A user's sessions on the sender have lost their last socket, or have one again.
     case socket(of: UserID, isOpen: Bool)
-    /// Ask the devices of these users whether they are there.
+    /// Ping the devices of these users, to find out who is using the app and needs no push
+    /// notification.
     case probe([UserID])
-    /// A device of this user has answered.
+    /// A device of this user has answered the ping of a `probe`.
     case present(UserID)
-    /// A client's request for a polled session of the receiver.
+    /// A client's request for a long-polling session of the receiver.
     case poll(RequestID, PollRequest)
     /// The status and the body of the answer to `poll`.
     case polled(RequestID, status: UInt16, Bytes)

@@ -1,12 +1,13 @@
 import Base
 import Settings
 
-/// When each client must leave a node that shuts down. They leave one after the other within
-/// `goawayJitter`, or within a longer time if `goawayPerSecondMaximum` requires it.
+/// When each client must leave a node that shuts down. They leave one after the other within the
+/// time of the setting `goawayJitter`. They take longer if the setting `goawayPerSecondMaximum`,
+/// the most clients that leave in a second, requires it.
 struct DrainSchedule: Sendable {
     /// The time that `goawayPerSecondMaximum` requires; zero if there is no such limit.
     let minimumDuration: Duration
-    /// Between one client and the next.
+    /// The time between one client and the next.
     private let interval: Duration
     private var next = Duration.zero
 

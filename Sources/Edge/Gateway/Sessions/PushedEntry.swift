@@ -1,10 +1,11 @@
 import Base
 
-/// Names the entry in a push, and the message whose text it may carry.
+/// Describes an entry that is pushed to a session, so that the push can be replaced by a `gap` if
+/// its text is edited, is deleted or expires before the client has it.
 struct PushedEntry: Hashable, Sendable {
     let chat: ChatID
     let seq: SequenceNumber
-    /// The target of an edit; otherwise `seq`.
+    /// The message whose text the entry carries: the target of an edit, and otherwise `seq`.
     let message: SequenceNumber
     var expires: WallTime?
 

@@ -5,7 +5,9 @@ import Settings
 /// overload a node when many of them move.
 struct RelocationQueue: Sendable {
     private var waiting: [ConnectionID] = []
+    /// The index of the first client in `waiting` that is not taken yet.
     private var front = 0
+    /// Gives each client a slot: the time at which it should leave.
     private var pace: Pace
     /// After a change of the ring, the sockets are checked for a new home node. This is the index
     /// in their `SlotTable` at which the check continues.
@@ -13,8 +15,8 @@ struct RelocationQueue: Sendable {
     /// When that check continues; nil if it is done.
     var reviewAt: Instant?
 
-    /// How long before its time to leave a client gets the `goaway`. If this were longer, the
-    /// client's home could change in the meantime.
+    /// How long before its time to leave a client gets the `goaway` frame, which tells it to move.
+    /// If this were longer, the client's home could change in the meantime.
     private static let notice: Duration = .seconds(1)
 
     init(_ settings: GatewaySettings) { pace = Pace(perSecond: settings.goawayPerSecondMaximum) }

@@ -1,11 +1,12 @@
 import Base
 
-/// The last pushes of a session that the client has not acknowledged. A connection that resumes the
-/// session gets them again.
+/// The last pushes (numbered frames) of a session that the client has not acknowledged. A
+/// connection that resumes the session gets them again.
 struct SentPushes: Sendable {
     static let countMaximum = 512
     private static let bytesMaximum = 256 << 10
-    /// With fewer unacknowledged pushes, the arena is not used: its block would be mostly empty.
+    /// With fewer unacknowledged pushes, `copy` does not use `arena`, whose shared block of memory
+    /// would be mostly empty.
     private static let sharingCountMinimum = 16
 
     /// The number of the newest push.
@@ -45,7 +46,7 @@ struct SentPushes: Sendable {
         return pushes.suffix(Int(last - number)).compactMap(\.self)
     }
 
-    /// Replaces the pushes with these texts by gaps, which keep their numbers.
+    /// Replaces the pushes with these edited or deleted texts by gaps, which keep their numbers.
     mutating func withdraw(_ texts: OutdatedTexts) {
         for index in (front..<pushes.count).reversed() {
             guard let push = pushes[index], let entry = push.pushedEntry else { continue }

@@ -29,9 +29,10 @@ struct SessionTable: Sendable {
         sessions.update(connection) { $0.takeNumber(for: push) } ?? nil
     }
 
-    /// The push for an entry.
+    /// Makes the push for an entry. A push is a numbered frame that a session gets without a
+    /// request.
     ///
-    /// - Parameter receiver: nil if several sessions may get it.
+    /// - Parameter receiver: the only session that gets the push; nil if several may.
     mutating func encode(
         _ entry: ChatEntry, of chat: ChatID, onlyFor receiver: ConnectionID?
     ) -> ClientSession.Push {
@@ -44,7 +45,7 @@ struct SessionTable: Sendable {
         return .described(chat: chat, seq: entry.seq, tail: tail, text)
     }
 
-    /// The encoded entry, which all receivers share.
+    /// The encoded frame after its number. All receivers share these bytes.
     private mutating func tail(
         of entry: ChatEntry, chat: ChatID, onlyFor receiver: ConnectionID?
     ) -> Bytes {
@@ -60,6 +61,7 @@ struct SessionTable: Sendable {
         return sessions.update(receiver) { $0.copy(bytes) } ?? bytes.detached()
     }
 
+    /// Whether the user has a session here, even a suspended one.
     func isPresent(_ user: UserID) -> Bool { connectionsByUser[user] != nil }
 
     /// Every session of `user`, ascending.

@@ -4,8 +4,9 @@ import ClientOperations
 import ClusterRequests
 public import MembershipWire
 
-// Each replica group streams its committed changes to this node. This extension tells `StreamGaps`
-// how far the streams are, asks the groups what users have missed, and pushes the answers.
+// Each replica group streams its committed changes to this node. This extension tells `gaps`, a
+// `StreamGaps`, how far the streams are, asks the groups what users have missed, and pushes the
+// answers.
 extension GatewayInstance {
     /// This node asks a peer for the stream of a group.
     public mutating func subscribed(to group: ReplicaGroupID, at peer: NodeID) {
@@ -66,8 +67,9 @@ extension GatewayInstance {
     ) {
         begin(at: now, &directives)
         gaps.interrupted(group, since: index, for: sessions)
-        // The lost updates may say that a user of this group now hides from a watcher whose account
-        // is in another group. So check all watches of this group's users.
+        // The lost updates may say that a user of this group now hides their presence from a user
+        // of another membership group. So check again who may see the presence of this group's
+        // users.
         if gaps.areAccountsSplit, let partitions = gaps.accountPartitions(of: group) {
             presence.checkWatches(for: partitions, in: sessions)
         }
@@ -94,8 +96,9 @@ extension GatewayInstance {
         end(&directives)
     }
 
-    /// Continues with the message groups that a user's chat list names. A failed look-up is not
-    /// retried, since the user has missed nothing: see `StreamGaps.homeLost`.
+    /// A user whose home node is gone gets gaps for recently active chats, because old clients
+    /// expect that. This takes the user's chat list, which names the message groups to ask. A
+    /// failed look-up is not retried, since the user has missed nothing: see `StreamGaps.homeLost`.
     mutating func groupsFoundAfterLostHome(_ answer: ClusterResponse) {
         gaps.lostHomes.answered()
         if case .list(let found) = answer {
@@ -104,12 +107,14 @@ extension GatewayInstance {
         askForMissed()
     }
 
+    /// Sends the queries for what users have missed, as far as their limits allow.
     mutating func askForMissed() {
         while let user = gaps.lostHomes.next() {
             ask(.list(ListRequest(user: user, since: [], before: nil, limit: 1)), .lostHome)
         }
         while let question = gaps.nextQuestion(for: sessions, at: now.monotonic) {
-            // The answer will not say who has blocked this user, so check the user's watches anew.
+            // The answer will not say who has blocked this user, so check again whose presence the
+            // user may see.
             if gaps.isMembershipGroup(question.group) {
                 presence.checkWatches(of: question.user, in: sessions)
             }
@@ -129,6 +134,7 @@ extension GatewayInstance {
                 }
                 push(next, to: user)
             }
+        // The group no longer knows what the user has missed, so the clients must start over.
         case .closeSockets:
             for connection in sessions.connections(of: user) { closeSocket(connection, .tooSlow) }
         }

@@ -10,8 +10,10 @@ extension GatewayInstance {
     /// replaces the user's earlier one, even if its log index is lower.
     public mutating func eraBegan(in group: ReplicaGroupID) {
         // `gaps` knows each membership group's partitions, and returns nil for a message group.
-        // `doubt` keeps the known revocations in force, but forgets their log indexes.
-        if let partitions = gaps.accountPartitions(of: group) { logIns.revoked.doubt(partitions) }
+        // The known revocations stay in force.
+        if let partitions = gaps.accountPartitions(of: group) {
+            logIns.revoked.forgetIndexes(partitions)
+        }
     }
 
     /// A replica group goes on after a recovery, in which it may have lost entries that clients
@@ -27,6 +29,7 @@ extension GatewayInstance {
         for connection in sessionsOfUsers(in: partitions ?? .allPartitions) {
             endSession(on: connection, .restart, after: nil)
         }
+        // Check again who may see the presence of these users.
         if let partitions { presence.checkWatches(for: partitions, in: sessions) }
         end(&directives)
     }

@@ -1,11 +1,13 @@
 import Base
 
-/// Connected users whose home node is gone. They get a `gap` for their recently active chats: see
-/// `StreamGaps.homeLost`. A large cluster first looks up which message groups each user has chats
-/// in, and this queue limits those look-ups.
+/// Connected users whose home node is gone. They have missed nothing, but clients written for the
+/// first release expect a `gap` for their recently active chats then. A large cluster first looks
+/// up which message groups each user has chats in, and this queue limits those look-ups.
 struct LostHomes: Sendable {
+    /// The most look-ups at a time.
     private static let askedMaximum = 16
-    /// Further users are skipped. That is safe, because they have missed nothing.
+    /// The most users who wait. Further users are skipped. That is safe, because they have missed
+    /// nothing.
     private static let waitingMaximum = 100_000
 
     private var waiting: [UserID] = []

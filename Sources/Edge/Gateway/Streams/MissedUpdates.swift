@@ -3,7 +3,7 @@ import MembershipWire
 import MessageWire
 
 /// The users whose sessions may have missed part of a replica group's stream, each from some log
-/// index on. Such an open question is a `Debt`.
+/// index on. A `Loss` describes what one user may have missed of one group.
 ///
 /// The group is asked which chats have changed since that index, a few users at a time, until it
 /// answers. Until then, the first new entry of each chat needs a `gap` frame before it.
@@ -16,8 +16,9 @@ struct MissedUpdates: Sendable {
         let after: ChatID
     }
 
-    fileprivate struct Debt: Sendable {
+    fileprivate struct Loss: Sendable {
         var since: LogIndex
+        /// The group's answers so far have covered the chats up to this one.
         var after = ChatID(0)
         var isAsked = false
         /// Whether more was missed after the group was asked, so that it must be asked again.
@@ -26,12 +27,14 @@ struct MissedUpdates: Sendable {
         var chatsWithEntries: Set<ChatID> = []
         /// The chats for which the stream has since brought the user's own read position.
         var chatsWithMarks: Set<ChatID> = []
-        /// The subjects on which the membership group's stream has since brought an update.
+        /// The subjects, such as one friendship, on which the membership group's stream has since
+        /// brought an update.
         var subjects: Set<UserUpdate.Subject> = []
     }
 
-    fileprivate struct GroupDebts: Sendable {
-        var byUser = HashTable<UserID, Debt>()
+    fileprivate struct GroupLosses: Sendable {
+        var byUser = HashTable<UserID, Loss>()
+        /// The users for whom the group must be asked, from the index `front` on.
         var waiting: [UserID] = []
         var front = 0
         var askedCount = 0
@@ -39,7 +42,7 @@ struct MissedUpdates: Sendable {
         var retryAt: Instant?
     }
 
-    private var groups: SortedMap<ReplicaGroupID, GroupDebts> = SortedMap()
+    private var groups: SortedMap<ReplicaGroupID, GroupLosses> = SortedMap()
 
     /// The most open queries to one group. More would overload it just when all its users wait.
     fileprivate static let askedMaximum = 16
@@ -51,34 +54,36 @@ struct MissedUpdates: Sendable {
 
     /// Adds what `user` may have missed after `since`.
     mutating func add(_ user: UserID, of group: ReplicaGroupID, since: LogIndex) {
-        if groups[group] == nil { groups[group] = GroupDebts() }
-        groups.update(group) { debts in
-            if let known = debts.byUser[user] {
-                var debt = Debt(since: min(known.since, since))
-                debt.isAsked = known.isAsked
-                debt.isRenewed = known.isAsked
-                debts.byUser[user] = debt
+        if groups[group] == nil { groups[group] = GroupLosses() }
+        groups.update(group) { losses in
+            if let known = losses.byUser[user] {
+                var loss = Loss(since: min(known.since, since))
+                loss.isAsked = known.isAsked
+                loss.isRenewed = known.isAsked
+                losses.byUser[user] = loss
             } else {
-                debts.byUser[user] = Debt(since: since)
-                debts.waiting.append(user)
+                losses.byUser[user] = Loss(since: since)
+                losses.waiting.append(user)
             }
         }
     }
 
     /// A group was split. Its successors are asked in its place, from the same index. An answer of
     /// the parent that is still on its way will be ignored.
+    ///
+    /// - Parameter concerns: whether a successor streams anything for the user.
     mutating func pass(
         _ parent: ReplicaGroupID, to successors: [ReplicaGroupID],
         where concerns: (ReplicaGroupID, UserID) -> Bool
     ) {
-        guard let debts = groups.removeValue(forKey: parent) else { return }
-        for user in debts.byUser.sortedKeys() {
-            guard var debt = debts.byUser[user] else { continue }
-            (debt.isAsked, debt.isRenewed) = (false, false)
+        guard let losses = groups.removeValue(forKey: parent) else { return }
+        for user in losses.byUser.sortedKeys() {
+            guard var loss = losses.byUser[user] else { continue }
+            (loss.isAsked, loss.isRenewed) = (false, false)
             for group in successors where concerns(group, user) {
                 let isNew = groups[group]?.byUser[user] == nil
-                add(user, of: group, since: debt.since)
-                if isNew { _ = update(user, of: group) { $0 = debt } }
+                add(user, of: group, since: loss.since)
+                if isNew { _ = update(user, of: group) { $0 = loss } }
             }
         }
     }
@@ -111,12 +116,12 @@ struct MissedUpdates: Sendable {
         _ = update(user, of: group) { $0.subjects.insert(subject) }
     }
 
-    /// The answer of the membership group: returns what the user does not know yet.
+    /// Takes the answer of a membership group, and returns what the user does not know yet.
     mutating func answered(
         _ user: UserID, of group: ReplicaGroupID, _ updates: [UserUpdate]
     ) -> [UserUpdate] {
-        let unknown = update(user, of: group) { debt in
-            updates.filter { !debt.subjects.contains($0.subject) }
+        let unknown = update(user, of: group) { loss in
+            updates.filter { !loss.subjects.contains($0.subject) }
         }
         finish(user, of: group)
         return unknown ?? []
@@ -127,8 +132,8 @@ struct MissedUpdates: Sendable {
     mutating func answered(
         _ user: UserID, of group: ReplicaGroupID, _ updates: [ChatUpdate], isDone: Bool
     ) -> [ChatUpdate] {
-        let unknown = update(user, of: group) { debt in
-            updates.compactMap { debt.unknown(in: $0) }
+        let unknown = update(user, of: group) { loss in
+            updates.compactMap { loss.unknown(in: $0) }
         }
         if isDone {
             finish(user, of: group)
@@ -139,13 +144,13 @@ struct MissedUpdates: Sendable {
         return unknown ?? []
     }
 
-    /// Closes the user's debt, unless more was missed since the group was asked.
+    /// Ends the user's loss, unless more was missed since the group was asked.
     mutating func finish(_ user: UserID, of group: ReplicaGroupID) {
-        guard let debt = groups[group]?.byUser[user] else { return }
-        guard !debt.isRenewed else { return ask(user, of: group, again: nil) }
-        groups.update(group) { debts in
-            debts.byUser[user] = nil
-            debts.askedCount -= debt.isAsked ? 1 : 0
+        guard let loss = groups[group]?.byUser[user] else { return }
+        guard !loss.isRenewed else { return ask(user, of: group, again: nil) }
+        groups.update(group) { losses in
+            losses.byUser[user] = nil
+            losses.askedCount -= loss.isAsked ? 1 : 0
         }
         if groups[group]?.byUser.isEmpty == true { groups.removeValue(forKey: group) }
     }
@@ -155,27 +160,30 @@ struct MissedUpdates: Sendable {
         ask(user, of: group, again: now + Self.retryDelay)
     }
 
+    /// Queues the user for another query.
+    ///
+    /// - Parameter again: the group is not asked before this time; nil for no pause.
     private mutating func ask(_ user: UserID, of group: ReplicaGroupID, again: Instant?) {
-        groups.update(group) { debts in
-            guard var debt = debts.byUser[user], debt.isAsked else { return }
-            if debt.isRenewed { debt.after = ChatID(0) }
-            debt.isAsked = false
-            debt.isRenewed = false
-            debts.byUser[user] = debt
-            debts.askedCount -= 1
-            debts.waiting.append(user)
-            if let again { debts.retryAt = again }
+        groups.update(group) { losses in
+            guard var loss = losses.byUser[user], loss.isAsked else { return }
+            if loss.isRenewed { loss.after = ChatID(0) }
+            loss.isAsked = false
+            loss.isRenewed = false
+            losses.byUser[user] = loss
+            losses.askedCount -= 1
+            losses.waiting.append(user)
+            if let again { losses.retryAt = again }
         }
     }
 
     private mutating func update<Result>(
-        _ user: UserID, of group: ReplicaGroupID, _ body: (inout Debt) -> Result
+        _ user: UserID, of group: ReplicaGroupID, _ body: (inout Loss) -> Result
     ) -> Result? {
         groups.update(group) { $0.byUser.update(user, body) } ?? nil
     }
 }
 
-extension MissedUpdates.GroupDebts {
+extension MissedUpdates.GroupLosses {
     fileprivate mutating func next(
         of group: ReplicaGroupID, at now: Instant
     ) -> MissedUpdates.Query? {
@@ -189,15 +197,15 @@ extension MissedUpdates.GroupDebts {
             front = 0
         }
         askedCount += 1
-        return byUser.update(user) { debt in
-            debt.isAsked = true
+        return byUser.update(user) { loss in
+            loss.isAsked = true
             return MissedUpdates.Query(
-                user: user, group: group, since: debt.since, after: debt.after)
+                user: user, group: group, since: loss.since, after: loss.after)
         }
     }
 }
 
-extension MissedUpdates.Debt {
+extension MissedUpdates.Loss {
     /// The part of an update that the user does not know yet. The stream may have brought newer
     /// changes while the query was under way.
     fileprivate func unknown(in update: ChatUpdate) -> ChatUpdate? {
@@ -207,6 +215,7 @@ extension MissedUpdates.Debt {
             let isKnown = chatsWithEntries.contains(chat)
             let newRead = chatsWithMarks.contains(chat) ? nil : read
             guard !isKnown || newRead != nil else { return nil }
+            // A `head` of zero causes no gap.
             return .changed(chat, head: isKnown ? .zero : head, read: newRead)
         }
     }

@@ -30,6 +30,7 @@ struct StreamGaps: Sendable {
     /// A user who was welcomed before all nodes knew of the session.
     private struct UncertainUser: Sendable {
         let user: UserID
+        /// The number of the announcement that tells the other nodes of this user.
         let change: UInt64
         /// For each stream that may leave the user out, how far it had come at `welcome`.
         let positions: [(key: ReplicaGroupID, value: LogIndex)]
@@ -49,6 +50,7 @@ struct StreamGaps: Sendable {
     private var uncertainHeads =
         HashTable<UserID, (change: UInt64, heads: [ChatID: SequenceNumber])>()
     private var missed = MissedUpdates()
+    /// The users for whom `homeLost` waits for a look-up of their groups.
     var lostHomes = LostHomes()
 
     /// Whether each message group has begun to stream.
@@ -63,7 +65,7 @@ struct StreamGaps: Sendable {
         hasMessageStreams = groups.areAllMessageGroups(among: streams)
     }
 
-    /// Whether each group that streams for the user has begun to.
+    /// Whether all groups that stream for the user have begun their streams.
     func hasStreams(for user: UserID) -> Bool {
         hasMessageStreams && groups.accountsGroup(of: user).map { streams[$0] != nil } ?? true
     }
@@ -79,12 +81,13 @@ struct StreamGaps: Sendable {
 
     var areAccountsSplit: Bool { groups.areAccountsSplit }
 
-    /// Nil unless it is a membership group that streams.
+    /// The partitions of accounts that the group stores. Nil unless it is a membership group that
+    /// streams.
     func accountPartitions(of group: ReplicaGroupID) -> PartitionRange? {
         groups.accountPartitions(of: group)
     }
 
-    /// Returns true if the group's stream begins with this.
+    /// Records how far the group's stream has come. Returns true if the stream has just begun.
     mutating func streamed(_ group: ReplicaGroupID, through index: LogIndex) -> Bool {
         guard streams.update(group, { $0 = index }) == nil else { return false }
         streams[group] = index
@@ -116,7 +119,7 @@ struct StreamGaps: Sendable {
     /// stream.
     mutating func follow(_ messageGroups: [ReplicaGroupID]) {
         let fresh = messageGroups.filter { streams[$0] == nil }
-        groups.name(messageGroups)
+        groups.setMessageGroups(messageGroups)
         for group in streams.keys where !isMembershipGroup(group) && !messageGroups.contains(group)
         {
             replace(group, by: fresh.isEmpty ? messageGroups : fresh)
@@ -182,12 +185,12 @@ struct StreamGaps: Sendable {
     /// user.
     mutating func beginUncertain(_ user: UserID, until change: UInt64, _ connected: ConnectedUsers)
     {
-        let doubtful = streams.filter { group, _ in
+        let affected = streams.filter { group, _ in
             publishers[group].map { !connected.isKnown(change, to: $0) } ?? true
         }
         uncertainHeads[user] = (change, [:])
         let place = uncertain.firstIndex { change < $0.change } ?? uncertain.count
-        uncertain.insert(UncertainUser(user: user, change: change, positions: doubtful), at: place)
+        uncertain.insert(UncertainUser(user: user, change: change, positions: affected), at: place)
     }
 
     /// All linked nodes have acknowledged the changes up to `known`.
@@ -236,8 +239,8 @@ struct StreamGaps: Sendable {
     mutating func nextQuestion(for sessions: SessionTable, at now: Instant) -> Question? {
         while let query = missed.next(at: now) {
             let (user, group) = (query.user, query.group)
-            let isOwn = isMembershipGroup(group)
-            if isPlanted(.ownChangesForgotten), isOwn {
+            let isMembership = isMembershipGroup(group)
+            if isPlanted(.ownChangesForgotten), isMembership {
                 missed.finish(user, of: group)
                 continue
             }
@@ -246,7 +249,7 @@ struct StreamGaps: Sendable {
                 continue
             }
             let request: ClusterRequest =
-                isOwn
+                isMembership
                 ? .lookUp(.updates(of: user, since: query.since))
                 : .groupQuery(.updates(user: user, since: query.since, after: query.after), group)
             return Question(request: request, user: user, group: group)
@@ -257,20 +260,22 @@ struct StreamGaps: Sendable {
     mutating func answered(
         _ answer: ClusterResponse, for user: UserID, in group: ReplicaGroupID, at now: Instant
     ) -> Directive {
-        let isOwn = isMembershipGroup(group)
+        let isMembership = isMembershipGroup(group)
         switch answer {
-        case .page(.updates(let updates, let isDone)) where !isOwn:
+        case .page(.updates(let updates, let isDone)) where !isMembership:
             let unknown = missed.answered(user, of: group, updates, isDone: isDone)
             return .push(unknown.flatMap(Self.pushes))
-        case .found(.updates(let list)) where isOwn:
+        case .found(.updates(let list)) where isMembership:
             guard list.isComplete else {
                 missed.finish(user, of: group)
                 return .closeSockets
             }
             let unknown = missed.answered(user, of: group, list.updates)
             return .push(unknown.compactMap(UserChange.init).map { .change($0) })
-        case .page(.refused) where !isOwn, .found where isOwn: missed.finish(user, of: group)
-        case .failed(.groupEnded) where !isOwn && groups.messageGroups?.contains(group) == false:
+        case .page(.refused) where !isMembership, .found where isMembership:
+            missed.finish(user, of: group)
+        case .failed(.groupEnded)
+        where !isMembership && groups.messageGroups?.contains(group) == false:
             // The group was split and has never streamed here, so any group may be its successor.
             missed.pass(group, to: groups.messageGroups ?? [], where: groups.concerns)
         case .page, .list, .found, .failed, .membership, .message, .treeIndex:

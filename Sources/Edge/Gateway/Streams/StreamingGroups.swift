@@ -4,11 +4,12 @@ import Placement
 /// The replica groups that stream their changes to every node, and the successors of those that
 /// were split.
 public struct StreamingGroups: Sendable {
-    /// The first membership group, if there is one.
+    /// The first membership group, if there is one. Names with `accounts` refer to membership
+    /// groups.
     private let firstAccounts: ReplicaGroupID?
     /// The membership groups that stream; nil while the first one has all accounts.
     private var accounts: PartitionMap?
-    /// Nil until the node has read the partition map and called `name`.
+    /// Nil until the node has read the partition map and called `setMessageGroups`.
     private(set) var messageGroups: [ReplicaGroupID]?
     /// The expected number of message groups. It is used only while `messageGroups` is nil.
     private let expectedCount: Int
@@ -44,7 +45,8 @@ public struct StreamingGroups: Sendable {
         accounts?.group(of: PartitionID.inAccounts(user)) ?? firstAccounts
     }
 
-    /// Nil unless it is a membership group that streams.
+    /// The partitions of accounts that the group stores. Nil unless it is a membership group that
+    /// streams.
     func accountPartitions(of group: ReplicaGroupID) -> PartitionRange? {
         guard let accounts else { return group == firstAccounts ? .allPartitions : nil }
         return accounts.shares.first { $0.group == group }?.partitions
@@ -66,7 +68,7 @@ public struct StreamingGroups: Sendable {
     /// split.
     func serving(for group: ReplicaGroupID) -> [ReplicaGroupID] { successors[group] ?? [group] }
 
-    mutating func name(_ groups: [ReplicaGroupID]) {
+    mutating func setMessageGroups(_ groups: [ReplicaGroupID]) {
         messageGroups = groups
         for group in groups { successors[group] = nil }
     }
