@@ -13,13 +13,13 @@ extension ReportStatus {
         do throws(JSONFailure) {
             entry = try JSONValue.parse(message.entry)
         } catch {
-            entry = Self.placeholder(of: message)
+            entry = Self.substitute(for: message)
         }
     }
 
     /// Stands in for the report's copy of a message if that copy cannot be parsed. It has only the
     /// chat and `seq`. `more` says that the text is incomplete.
-    private static func placeholder(of message: ReportedMessage) -> JSONValue {
+    private static func substitute(for message: ReportedMessage) -> JSONValue {
         [
             "chat": .text(message.chat.digits),
             "seq": .integer(Int64(clamping: message.seq.rawValue)), "text": "",

@@ -7,6 +7,9 @@ public import MessageWire
 
 // Errors of the client protocol for refusals of the state machines and for failures.
 extension ErrorReport {
+    /// The error for a message group's refusal. Its epochs and commits are those of MLS, in sealed
+    /// chats.
+    ///
     /// - Parameter limits: the cluster's present limits. Only the refusal of a long text needs
     ///   them.
     public init(_ refusal: MessageRefusal, under limits: MachineLimits = MachineLimits()) {
@@ -53,7 +56,6 @@ extension ErrorReport {
             let limit = ReachedLimit(of: .chat, Replies.countMaximum, "replies in one thread")
             self.init(.limitReached, "thread: \(limit)")
             field = "thread"
-        // This case and the next are about the MLS epochs and commits of sealed chats.
         case .wrongEpoch(let count):
             self.init(.versionConflict, "epoch: the chat has \(count) commits; read them first")
             (field, version) = ("epoch", count)
@@ -69,8 +71,7 @@ extension ErrorReport {
         // `ExplainedOperation` replaces this with an error that names the quota.
         case .quotaExceeded: self.init(.limitReached, "size: the caller's quota is used up")
         case .tooManyClaims:
-            // An attachment has a limited number of references (claims). One belongs to the upload
-            // itself, so one fewer is left for chats and pictures.
+            // The upload itself uses one of the attachment's references (claims).
             let limit = ReachedLimit(
                 of: .attachment, AttachmentClaim.countMaximum - 1, "chats and pictures that use it")
             self.init(.limitReached, "\(limit); upload it again")
