@@ -7,7 +7,11 @@ public import MessageWire
 
 // Errors of the client protocol for refusals of the state machines and for failures.
 extension ErrorReport {
-    /// - Parameter limits: those in force. Only refusals of a text need them.
+    /// The error for a message group's refusal. Its epochs and commits are those of MLS, in sealed
+    /// chats.
+    ///
+    /// - Parameter limits: the cluster's present limits. Only the refusal of a long text needs
+    ///   them.
     public init(_ refusal: MessageRefusal, under limits: MachineLimits = MachineLimits()) {
         switch refusal {
         case .notFound: self.init(.notFound, "chat not found")
@@ -67,7 +71,7 @@ extension ErrorReport {
         // `ExplainedOperation` replaces this with an error that names the quota.
         case .quotaExceeded: self.init(.limitReached, "size: the caller's quota is used up")
         case .tooManyClaims:
-            // One of the attachment's claims belongs to the upload itself, so one fewer is left.
+            // The upload itself uses one of the attachment's references (claims).
             let limit = ReachedLimit(
                 of: .attachment, AttachmentClaim.countMaximum - 1, "chats and pictures that use it")
             self.init(.limitReached, "\(limit); upload it again")
@@ -78,6 +82,7 @@ extension ErrorReport {
         }
     }
 
+    /// The rule that an invalid field has broken, as words to put after the field's name.
     private static func messageRule(of field: String) -> String {
         switch field {
         case "client_id": "must be a UUID of version 7"
