@@ -10,9 +10,10 @@ struct Component<Instance: Sendable, Directive: Sendable>: Sendable {
 
     var hasDirectives: Bool { !directives.isEmpty }
     mutating func takeDirectives() -> [Directive] { directives.take() }
+    /// Takes back the array from `takeDirectives`, so that its memory is used again.
     mutating func reuse(_ taken: consuming [Directive]) { directives.reuse(taken) }
 
-    /// Shows `body` the instance without copying it.
+    /// Calls `body` with the instance, without copying it.
     @inline(__always) func read<Value>(_ body: (borrowing Instance) -> Value) -> Value {
         instance.read(body)
     }

@@ -6,7 +6,10 @@ import MessageWire
 struct NodeBuffers: Sendable {
     /// The memory of encoded commands, which are kept until they have a result.
     var commands = ByteArena()
+    /// The recipients in the reply to a sent message.
     var recipients: [UserID] = []
+    /// The effects that a message group has applied.
     var changes: [AppliedEffect<AppliedChange>] = []
+    /// A copy of the list of groups that have queued requests.
     var groups: [ReplicaGroupID] = []
 }

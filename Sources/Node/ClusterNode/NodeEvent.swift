@@ -24,7 +24,7 @@ public enum NodeEvent: Sendable {
     /// True while the shell is behind with its clients. The node then drops typing events, and
     /// delays delivery and read receipts.
     case overloadChanged(to: Bool)
-    /// How many bytes the client's socket still has to send, whenever that changes much.
+    /// How many bytes the client's socket still has to send, whenever that number changes much.
     case clientBacklog(ConnectionID, bytes: Int)
     /// The client has closed its sending side. The node closes the connection after its answers.
     case clientHalfClosed(ConnectionID)
@@ -51,6 +51,7 @@ public enum NodeEvent: Sendable {
     /// Asks for a monitoring sample, once a second, with the lines that were logged since the last
     /// one.
     case sampleRequested(logged: [(time: WallTime, line: LogLine)])
+    /// The disk has carried out all storage directives before this token.
     case storageCompleted(StorageToken)
     /// The disk had no space for the directives before the token. The token never belongs to the
     /// write-ahead log, which has a reserve.
@@ -73,7 +74,8 @@ public enum ClientListener: Hashable, Sendable {
     case admin
 }
 
-/// The worker that carries out storage directives. Each lane keeps its own order.
+/// The worker thread that carries out storage directives. Each lane does its own directives in
+/// order.
 public enum StorageLane: Hashable, Sendable {
     /// The write-ahead log. Acknowledgements wait for it.
     case log
@@ -88,11 +90,13 @@ public struct WorkID: Identifier {
     public init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
+/// A job for a worker thread. Its result returns as `NodeEvent.workCompleted`.
 public enum WorkRequest: Sendable {
     case hash(password: Bytes)
     /// Compares with a crypt(3) string. Nil stands for an unknown user and takes the same time.
     case verify(password: Bytes, hash: Bytes?)
     case encode(any MachineSnapshot)
+    /// Decode a snapshot, or run another long computation of this type. The result is `restored`.
     case restore(any MachineRestoration)
     /// Make a successor's state in a split. It is like `restore`, but urgent, because clients wait.
     case makeSuccessor(any MachineRestoration)
@@ -102,13 +106,16 @@ public enum WorkRequest: Sendable {
     case release(any Sendable)
     /// For a `HistoryWorker`.
     case history(HistoryWork)
+    /// Send events to a hook, which is an HTTP endpoint of the operator.
     case post(HookPost)
+    /// Send a push notification.
     case push(PushNotice)
     case mail(Mail)
+    /// Work for a log-in through an external identity provider (an issuer).
     case check(IssuerTask)
-    /// For the hook that checks messages. The result must come within that hook's timeout.
+    /// Show a message to the app's check. The result must come within that hook's timeout.
     case checkMessage(HookPost)
-    /// The result must come within `BucketSettings.requestTimeout`.
+    /// A request to the S3 bucket. The result must come within `BucketSettings.requestTimeout`.
     case bucket(ObjectRequest)
 }
 
@@ -138,7 +145,7 @@ public enum NodeDirective: Sendable {
     case pauseClient(ConnectionID)
     case resumeClient(ConnectionID)
     case dial(ConnectionID, NodeID, PeerChannel)
-    /// Like `dial`, to a seed. `index` chooses among the addresses of its name.
+    /// Like `dial`, to a seed. `index` chooses among the addresses of the seed's host name.
     case dialSeed(ConnectionID, address: String, index: Int)
     /// The address at which the peer was last dialled for this channel has not led to a link. If
     /// its host name has another address, the next dial should use that.
@@ -154,10 +161,11 @@ public enum NodeDirective: Sendable {
     indirect case observe(Observation)
     /// End the process at once, with this reason.
     case halt(String)
-    /// End the process at once. A supervisor should not start it again.
+    /// The cluster does not admit this node. End the process at once. A supervisor should not start
+    /// it again.
     indirect case refuse(NodeRefusal)
-    /// End the process at once and start it again, because the node has set its log aside or
-    /// changed its state on the disk.
+    /// End the process at once and start it again, because the node has set a rolled-back log aside
+    /// or changed its state on the disk.
     case restart
     /// The graceful stop is complete: everything is sent and durable.
     case finished

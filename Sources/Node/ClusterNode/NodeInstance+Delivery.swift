@@ -12,7 +12,9 @@ import Placement
 import Replication
 import Settings
 
-/// Connects the delivery streams and the revocation of tokens to the rest of the node.
+/// Connects two components to the rest of the node. `DeliveryStreams` brings new entries and
+/// account events from each group's leader to the nodes on which their readers are connected.
+/// `RevocationGuard` makes sure that every node knows the revoked tokens.
 extension NodeInstance {
     /// Subscribes to each message group to which this node is not subscribed, as soon as its leader
     /// is known.
@@ -22,6 +24,8 @@ extension NodeInstance {
             isLinked: { peers.isOpen($0, .bulk) })
     }
 
+    /// Sends the newly applied entries to the subscribed nodes. The closure names the nodes whose
+    /// connection has more than `bytes` waiting to be sent.
     mutating func streamEntries(at now: Instant) {
         // If the closure captured the node, the compiler would copy `replicas` and `peers`.
         let (connected, backlogs) = (gateway.read { $0.connected }, peers.bulkBacklogs)
@@ -93,6 +97,8 @@ extension NodeInstance {
         !isFenced && tables.isServed && revocations.mayServe
     }
 
+    /// Tells the gateway whether to reject all clients, and for which partitions of accounts the
+    /// revocations are still unread.
     mutating func fenceGateway(at moment: Moment) {
         let (isFenced, unread) = (!acceptsClients, revocations.unread)
         if !isFenced { hasServed = true }
@@ -126,6 +132,8 @@ extension NodeInstance {
         revocations.reuse(taken.finish())
     }
 
+    /// Tells the group's leader that this node knows its revocations up to `index`. In a large
+    /// cluster, a periodic acknowledgement may wait to share a frame with other messages.
     private mutating func acknowledge(_ index: LogIndex, to group: ReplicaGroupID, isPeriodic: Bool)
     {
         guard let leader = router.leader(of: group) else { return }
@@ -136,7 +144,7 @@ extension NodeInstance {
             isDeferrable: isPeriodic && isLarge)
     }
 
-    /// Answers the calls whose revocations are known everywhere.
+    /// Answers the calls whose revocations are known on all registered nodes.
     mutating func settleRevocations(at moment: Moment) {
         guard revocations.hasCalls else { return }
         revocations.settle(

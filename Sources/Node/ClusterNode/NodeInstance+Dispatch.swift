@@ -96,9 +96,9 @@ extension NodeInstance {
         return true
     }
 
-    /// Starts due purges, attachment sweeps and repairs after a recovery. Call it about once a
-    /// second.
-    mutating func removeLeftovers(at moment: Moment) {
+    /// Starts the purges that are due, the search for unused attachments (a sweep), and the repairs
+    /// between groups after a recovery. Call it about once a second.
+    mutating func startSweepsAndRepairs(at moment: Moment) {
         guard isReady, !isFenced, stopping == nil, tables.isServed else { return }
         let (now, reached) = (agreed(moment), peers.reachedTime(at: moment))
         let wanted = sweeps.call { [settings = plan.settings.history] in
@@ -122,6 +122,8 @@ extension NodeInstance {
 
     // MARK: Workers
 
+    /// Hands a job to a worker thread. `handleWork` gets the result, and `purpose` tells it whom
+    /// the result is for.
     mutating func startWork(
         _ request: WorkRequest, for purpose: PendingWork.Purpose,
         into directives: inout [NodeDirective]

@@ -10,7 +10,8 @@ import NodeReplicas
 import Peering
 import Settings
 
-/// What client connections report, and what the gateway wants from the rest of the node.
+/// What client connections report, and what the gateway, which serves the chat clients, wants from
+/// the rest of the node.
 extension NodeInstance {
     mutating func handleClient(
         _ event: NodeEvent, at moment: Moment, into directives: inout [NodeDirective]
@@ -67,7 +68,7 @@ extension NodeInstance {
     }
 
     /// Recomputes the time on which the nodes' clocks agree, and gives it to the gateway for
-    /// clients. This node's own clock may be wrong.
+    /// clients, because this node's own clock may be wrong.
     mutating func followClocks(at moment: Moment) {
         let logTime = diskFormat.has(.laterClockMayCount) ? replicas.lastLogTime : nil
         peers.followClocks(logTime: logTime, at: moment)
@@ -109,6 +110,12 @@ extension NodeInstance {
         }
     }
 
+    /// Submits a request of the gateway. Some kinds are treated specially:
+    ///
+    /// - The answer to a sent message is filtered for the recipients' privacy.
+    /// - A backup may delay the answer to a command that precedes the use of an attachment.
+    /// - Marks are collected, so that many share one command.
+    /// - An attachment part is read from this node's own replica, if it can be.
     private mutating func ask(_ wanted: ClusterRequest, for request: RequestID, at moment: Moment) {
         if case .command(let command, let chat) = wanted, case .post(let post) = command {
             let purpose = RequestPurpose.post(request, sender: post.sender)
@@ -162,26 +169,29 @@ extension NodeInstance {
     // MARK: Blocks
 
     /// Acknowledges a send. The sender learns which recipients are offline, except for those who
-    /// hide that from the sender. If this node cannot tell who does, `BlockChecks` asks first.
+    /// hide that from the sender. If this node's replicas cannot tell who hides it, `BlockChecks`
+    /// holds the answer and asks the recipients' membership groups first.
     mutating func answer(
         _ request: RequestID, of sender: UserID, with posted: inout Posted, at moment: Moment
     ) {
-        let open = replicas.removeBlockers(
+        let unsure = replicas.removeBlockers(
             of: sender, from: &posted.recipients, in: tables.accounts)
-        guard open.isEmpty || gateway.read({ open.allSatisfy($0.connected.isConnected) }) else {
+        guard unsure.isEmpty || gateway.read({ unsure.allSatisfy($0.connected.isConnected) }) else {
             return blockChecks.hold(
-                posted, of: sender, for: request, unchecked: open, tables.accounts,
+                posted, of: sender, for: request, unchecked: unsure, tables.accounts,
                 at: moment.monotonic)
         }
         answer(request, with: .message(.posted(posted)), at: moment)
     }
 
+    /// Sends the queries that `BlockChecks` has collected.
     mutating func askForBlocks(at moment: Moment) {
         for (group, query) in blockChecks.takeQueries() {
             submit(.lookUp(query), for: .blocks(group), at: moment)
         }
     }
 
+    /// Sends acknowledgements that `BlockChecks` has held back.
     mutating func release(_ answers: [BlockChecks.Held], at moment: Moment) {
         for held in answers {
             answer(held.request, with: .message(.posted(held.posted)), at: moment)

@@ -9,7 +9,8 @@ import Placement
 import Replication
 
 /// Connects `HookDispatcher`, which sends events to hooks and push services, to the rest of the
-/// node.
+/// node. A *hook* is an HTTP endpoint of the operator. Each message group keeps a hook's position
+/// in its chats under a name, called a *reader*.
 extension NodeInstance {
     /// Tells the hooks the time, and which groups this node leads. A leader calls this with each
     /// heartbeat.
@@ -21,8 +22,9 @@ extension NodeInstance {
 
     /// Registers new hooks in the group's log. Call it before the leader proposes a command.
     ///
-    /// A new hook begins at the current end of all chats. Left to itself, its reader would register
-    /// only after the commands that have waited for this leader, and so would miss them.
+    /// A new hook begins at the current end of all chats. Without this call, its reader would be
+    /// registered only after the commands that have waited for this leader, and the hook would miss
+    /// them.
     mutating func proposeNewHooks(in group: ReplicaGroupID) {
         guard hooks.preparedGroups[group] == nil, GroupNumbers.storesMessages(group) else { return }
         let unknown = hooks.entryReaders(of: group).filter {

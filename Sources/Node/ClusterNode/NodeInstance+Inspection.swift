@@ -13,9 +13,9 @@ public import Placement
 public import Raft
 public import Replication
 
-/// For the simulator, which checks a node from outside.
+/// Read-only views of a node, mostly for the simulator, which checks a node from outside.
 extension NodeInstance {
-    /// The last durable frame of this node's log.
+    /// The number of the last durable frame, or unit of writing, in this node's write-ahead log.
     public var durableFrame: UInt64 { storage.durableFrame }
     /// The last frame of the peer's log that this node has heard of.
     public func heardFrame(of node: NodeID) -> UInt64? { rollback.remembered(of: node)?.mark.frame }
@@ -39,7 +39,7 @@ extension NodeInstance {
     public func applied(of group: ReplicaGroupID) -> LogIndex { replicas.applied(of: group) }
     /// A hash over the whole state of the group's replica. Slow.
     public func digest(of group: ReplicaGroupID) -> UInt64 { replicas.digest(of: group) }
-    /// The present answer of this node's state machine.
+    /// The answer of this node's own replica, without asking the leader.
     public func localAnswer(to query: Bytes, in group: ReplicaGroupID) -> Bytes? {
         replicas.answer(query, of: group)
     }
@@ -77,10 +77,11 @@ extension NodeInstance {
     /// Tells the shell whether a client's bytes have brought work for the cluster.
     public var gatewayRequestsCount: UInt64 { gateway.read { $0.requestsCount } }
 
-    /// For the shell; see `RequestRouter.commandsQueuedSince`.
+    /// Tells the shell since when commands have been queued: see
+    /// `RequestRouter.commandsQueuedSince`.
     public var commandsQueuedSince: Instant? { router.commandsQueuedSince }
 
-    /// The node to which sections go over this connection; nil if it belongs to other nodes.
+    /// The peer to which this connection leads; nil if it is a relay between other nodes.
     public func peer(over connection: ConnectionID) -> NodeID? { peers.peer(over: connection) }
 
     /// The time that this node tells its clients.
@@ -104,7 +105,7 @@ extension NodeInstance {
         replicas.withMachine(of: group) { $0.flushedContents.parts } ?? []
     }
 
-    /// Nil if the replica's state has no bucket.
+    /// The replica's state of the S3 bucket for attachments. Nil if it has no bucket.
     public func bucketState(of group: ReplicaGroupID) -> BucketSummary? {
         replicas.withMachine(of: group) { $0.bucket } ?? nil
     }

@@ -10,8 +10,8 @@ import Placement
 import Replication
 import Settings
 
-/// Connects the calls about accounts, the outboxes and the cross-partition commands to the rest of
-/// the node.
+/// Connects the requests about accounts (`AccountRequests`), the outboxes and the cross-partition
+/// commands to the rest of the node.
 extension NodeInstance {
     mutating func carryOutAccountRequests(at moment: Moment) {
         var taken = Drain(accountRequests.takeDirectives())
@@ -23,15 +23,15 @@ extension NodeInstance {
         _ directive: AccountRequests<RequestPurpose>.Directive, at moment: Moment
     ) {
         switch directive {
-        case .send(let one, let step):
+        case .send(let request, let step):
             let purpose: RequestPurpose = accountRequests.purpose(of: step) ?? .unawaited
-            var handling = handling(one.repetition, for: purpose)
+            var handling = handling(request.repetition, for: purpose)
             // A later step of a change counts as the node's own request, so that it is not refused
             // under load. A refusal would leave the change half done, and the retry would add to
             // the load.
-            if one.continuesChange { handling.origin = .node }
+            if request.continuesChange { handling.origin = .node }
             router.submit(
-                one.payload, to: one.place, as: one.kind, handling, for: .step(step),
+                request.payload, to: request.place, as: request.kind, handling, for: .step(step),
                 at: moment.monotonic)
         case .answer(let response, let purpose): finish(purpose, with: response, at: moment)
         }
@@ -84,6 +84,8 @@ extension NodeInstance {
             for: .removeRecord(chat, version: version), at: moment)
     }
 
+    /// Stops sending the group's outbox and cross-partition commands, because this node no longer
+    /// leads it.
     mutating func stopSending(for group: ReplicaGroupID) {
         outboxes.leadershipEnded(of: group, in: replicas)
         crossPartitionDispatcher.stop(group)

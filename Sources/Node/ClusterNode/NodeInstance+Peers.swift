@@ -13,7 +13,10 @@ import Raft
 import Replication
 import Settings
 
-/// What the connections to peers report, and the messages that peers send.
+/// Handles what the connections to peers report, and the messages that peers send.
+///
+/// Two connections join each pair of nodes: `consensus` for Raft's messages, and `bulk` for
+/// requests, deliveries and snapshots. A frame carries several messages, called *sections*.
 extension NodeInstance {
     mutating func carryOutPeers(at moment: Moment, into directives: inout [NodeDirective]) {
         var taken = Drain(peers.takeDirectives())
@@ -75,11 +78,14 @@ extension NodeInstance {
         driveAll(.bulkLinkLost(node), at: moment)
     }
 
+    /// Gives the event to all replicas of this node.
     private mutating func driveAll(_ event: ReplicaEvent, at moment: Moment) {
         for group in replicas.groups { drive(group, event, at: moment) }
     }
 
     /// Passes the measured delays to the components whose time-outs must allow for them.
+    ///
+    /// - Parameter isCorrection: this is an extra update between the regular ones of each second.
     mutating func followDelays(at now: Instant, isCorrection: Bool = false) {
         if peers.nodes.count > plan.settings.peering.smallClusterNodesMaximum {
             let groups = replicas.groups + [GroupNumbers.coordination]
@@ -117,8 +123,10 @@ extension NodeInstance {
 
     private static func request(in section: PeerSection) throws(DecodeFailure) -> RoutedRequest {
         let request = try RoutedRequest(group: section.group, decoding: section.body)
-        // Only membership groups decide. A request must not have the number of a coordination
-        // proposal, or the result would go to `CoordinationServer` instead of the sender.
+        // Only membership groups take decisions, which are commands that are answered once a
+        // message group has applied their change. A request must not have the number of a
+        // coordination proposal, or the result would go to `CoordinationServer` instead of the
+        // sender.
         guard request.kind != .decision || GroupNumbers.storesAccounts(request.group),
             !CoordinationServer.isProposal(request.request)
         else {
@@ -128,6 +136,7 @@ extension NodeInstance {
         return request
     }
 
+    /// Passes a section to its component. Throws if the section does not decode.
     private mutating func handleChecked(
         _ section: PeerSection, from node: NodeID, at moment: Moment
     ) throws(DecodeFailure) {
@@ -219,6 +228,8 @@ extension NodeInstance {
         roster.call { [isCurrent] in $0.learn(tables.roster, isCurrent: isCurrent) }
     }
 
+    /// Lets `RosterKeeper` begin a *call*, which is a short connection through which a node asks to
+    /// join the cluster or looks for a peer.
     mutating func callIfNeeded(at now: Instant) {
         guard roster.read({ $0.isDue(at: now) }), stopping == nil else { return }
         roster.call {

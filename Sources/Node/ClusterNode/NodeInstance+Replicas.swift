@@ -27,7 +27,7 @@ extension NodeInstance {
     }
 
     /// Changes the configuration of a group that this node leads. Every change comes through here,
-    /// whether the controller, an operator or `reconfig` has ordered it.
+    /// whether the controller, an operator or ZooKeeper's `reconfig` has ordered it.
     mutating func change(
         _ group: ReplicaGroupID, _ change: ConfigurationChange, at moment: Moment
     ) -> ConfigurationChangeOutcome {
@@ -54,6 +54,7 @@ extension NodeInstance {
         return outcome
     }
 
+    /// Tells the router which leader this node's replica follows now.
     private mutating func recordLeader(of group: ReplicaGroupID) {
         router.replicaFollows(replicas.leader(of: group), in: group)
     }
@@ -62,6 +63,7 @@ extension NodeInstance {
 
     mutating func carryOutReplicas(at moment: Moment, into directives: inout [NodeDirective]) {
         var taken = Drain(replicas.takeDirectives())
+        // Each batch is the stretch of `taken` that one replica has added.
         let batches = replicas.takeBatches()
         var start = 0
         for batch in batches {
@@ -109,7 +111,7 @@ extension NodeInstance {
         case .reply(let requester, let result):
             reply(result, to: requester, of: group, at: moment)
         case .read(let reading, let requester):
-            guard !work.isCrowded else {
+            guard !work.isFull else {
                 return reply(.overloaded, to: requester, of: group, at: moment)
             }
             read(reading, of: group, for: .reading(group, reading, for: requester), at: moment)
@@ -166,6 +168,8 @@ extension NodeInstance {
         router.leaderChanged(of: group, to: nil, at: moment.monotonic)
     }
 
+    /// Sends a message to another replica of the group, over the connection for requests and
+    /// snapshots.
     mutating func sendBulk(
         _ kind: PeerSection.Kind, _ content: some ByteCodable, of group: ReplicaGroupID,
         to member: RaftMember
@@ -220,6 +224,8 @@ extension NodeInstance {
         }
     }
 
+    /// Passes the effects of the entries that the replica has applied to the components that need
+    /// them.
     private mutating func takeEffects(of group: ReplicaGroupID, at moment: Moment) {
         if group == GroupNumbers.coordination { return followCoordination(at: moment) }
         delivery.replicaWorked(in: group)
@@ -254,8 +260,10 @@ extension NodeInstance {
         crossPartitionDispatcher.follow(group, in: replicas, tables.accounts)
     }
 
-    /// Sends a replica's result to the node that asked. The outbox may hold back the result of a
-    /// decision, and `RevocationGuard` the answer to `awaitRevocations`.
+    /// Sends a replica's result to the node that asked. Two results may have to wait. The outbox
+    /// holds back that of a change of members until the chat's message group has applied the
+    /// change. `RevocationGuard` holds back the answer to `awaitRevocations` until all nodes know
+    /// the revocations.
     mutating func reply(
         _ result: RequestResult, to requester: Requester, of group: ReplicaGroupID,
         at moment: Moment

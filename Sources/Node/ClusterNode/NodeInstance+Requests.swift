@@ -13,7 +13,10 @@ import Placement
 import Replication
 import Settings
 
-/// Requests: from this node's components through the router to the leader of a replica group.
+/// Takes requests from this node's components through the router to the leader of a replica group,
+/// and their responses back. It also handles the requests that arrive at a leader here.
+///
+/// A request's `Repetition` says whether the router may retry it when its outcome is unknown.
 extension NodeInstance {
     /// Sends a request to the group that can answer it. `finish` gets the response and `purpose`,
     /// at once if the request cannot be sent.
@@ -83,8 +86,8 @@ extension NodeInstance {
             at: moment.monotonic)
     }
 
-    /// How the router treats a request. It is mutating, like `origin`, so that the node is not
-    /// copied.
+    /// How the router treats a request. This method changes nothing. Like `origin`, it is mutating
+    /// only so that the compiler does not copy the node.
     mutating func handling(_ repetition: Repetition, for purpose: RequestPurpose) -> RequestHandling
     {
         let isDeferrable = mayDefer(purpose)
@@ -94,7 +97,8 @@ extension NodeInstance {
         return handling
     }
 
-    /// See `RoutedRequest.isDeferrable`.
+    /// Whether the request may wait briefly to share a frame or a sync with other work: see
+    /// `RoutedRequest.isDeferrable`.
     private mutating func mayDefer(_ purpose: RequestPurpose) -> Bool {
         switch purpose {
         case .deferrable, .marks: true
@@ -108,10 +112,12 @@ extension NodeInstance {
         }
     }
 
-    /// Whether a request counts as a user's, which the router may shed, or as the node's own.
+    /// Whether a request counts as a user's, which the router may refuse under overload (shed), or
+    /// as the node's own.
     ///
-    /// Only what clients ask for directly is unbounded. Marks are merged into a few commands, and
-    /// the rest has a limit of its own or follows from commands that were carried out.
+    /// Only the requests that clients make directly are unlimited in number. Marks are merged into
+    /// a few commands, and the rest has a limit of its own or follows from commands that were
+    /// carried out.
     private mutating func origin(of purpose: RequestPurpose) -> RequestHandling.Origin {
         switch purpose {
         case .gateway, .deferrable, .post, .attachmentHold, .subrequest, .step: .user
@@ -167,7 +173,8 @@ extension NodeInstance {
             let result = RequestResult.ended(successors: end.successors)
             return refuse(requester, with: result, in: request.group, at: moment)
         }
-        // A node that stops still reads the tree: its session ends only after its earlier reads.
+        // A stopping node still serves its own reads of the tree, because its ZooKeeper session can
+        // close only after those reads.
         let isOwnTreeRead: Bool =
             node == plan.node && request.group == GroupNumbers.coordination
             && request.kind == .query
@@ -222,6 +229,9 @@ extension NodeInstance {
         tables.areComplete || group == GroupNumbers.coordination
     }
 
+    /// Decodes the router's result and passes it on. The acknowledgement of a message that was not
+    /// retried takes a shorter path. If the router has retried a message, `excuseRepeat` corrects
+    /// the answer, because the first attempt may have stored it.
     private mutating func requestFinished(
         _ purpose: RequestPurpose, _ result: RequestResult, _ submitted: SubmittedRequest,
         at moment: Moment

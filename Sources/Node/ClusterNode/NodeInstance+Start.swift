@@ -33,8 +33,7 @@ extension NodeInstance {
         node.storage.started(
             leftovers: SnapshotFile.leftovers(among: names, groups: recovery.groups),
             leftFiles: names.filter(LeftFiles.contains))
-        // This deliberate bug for the fault tests removes files too early, before the event loop
-        // starts.
+        // This planted fault removes files too early, before the event loop starts.
         if isPlanted(.leftoversRemovedTooEarly) {
             node.carryOutStorage(at: moment, into: &directives)
         }
@@ -47,6 +46,8 @@ extension NodeInstance {
         gateway.call { gateway, _ in gateway.serve(pages) }
     }
 
+    /// Makes the components. Each gets its own numbered stream of random numbers, so that a change
+    /// in one does not change the numbers of the others.
     private init(_ disk: RecoveredDisk, random: SeededRandom, at moment: Moment) {
         let (plan, log, now) = (disk.plan, disk.recovery.log, moment.monotonic)
         let roster = disk.roster(at: now)

@@ -4,8 +4,8 @@ import NodeReplicas
 import Replication
 import Settings
 
-/// A graceful stop: the node transfers its leaderships, asks its clients to leave, keeps snapshots,
-/// closes its session and records that everything is durable.
+/// A graceful stop: the node transfers its leaderships, asks its clients to leave, saves snapshots,
+/// closes its ZooKeeper session and records that everything is durable.
 extension NodeInstance {
     mutating func beginStop(at moment: Moment, into directives: inout [NodeDirective]) {
         guard stopping == nil else { return }
@@ -13,6 +13,7 @@ extension NodeInstance {
         let now = moment.monotonic
         let hasClients = gateway.read { $0.counters.connections } > 0
         let drainTimeout = hasClients ? plan.settings.drainTimeout : .zero
+        // Try to transfer every leadership, and wait only if some transfer has begun.
         let waits = ledGroups.count { transferToAnyVoter($0, at: moment) } > 0
         // A leadership transfer succeeds or fails within this time.
         let transferTimeout = plan.settings.replica.raft.electionTimeoutMinimum * 2

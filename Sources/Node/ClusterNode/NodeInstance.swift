@@ -24,7 +24,9 @@ import Settings
 /// turn) and leaves in `endTurn`: at most one write, one sync, and one frame for each peer and
 /// channel.
 public struct NodeInstance: Sendable {
+    /// Makes the compiler pass this large struct by address.
     private let byAddress = PassedByAddress()
+    /// The node's configuration.
     let plan: NodePlan
 
     // Disk and network.
@@ -33,6 +35,7 @@ public struct NodeInstance: Sendable {
     var repairs = FileRepairs()
     var purge = PurgeCompletion()
     var backup = BackupSource()
+    /// Keeps the node from voting if its disk was rolled back to an older copy.
     var rollback: RollbackGuard
     var peers: PeerLinks
     var roster: Boxed<RosterKeeper>
@@ -48,15 +51,22 @@ public struct NodeInstance: Sendable {
     var outboxes = Outboxes()
     var crossPartitionDispatcher = CrossPartitionDispatcher()
     var revocations: RevocationGuard
+    /// Builds users' chat lists, and collects marks into shared commands.
     var chatRequests: ChatRequests
+    /// Queries that go to several message groups, and whose answers are merged.
     var mergedQueries = MergedQueries<RequestPurpose>()
+    /// Acknowledgements that wait to learn which recipients hide their presence from the sender.
     var blockChecks = BlockChecks()
     var hooks: HookDispatcher
+    /// Orders the purges that are due, and finds unused attachments.
     var sweeps = Boxed(SweepRound())
     var bucketMaintenance = Component<BucketMaintenance, BucketMaintenance.Directive>(
         BucketMaintenance())
+    /// Repairs the differences between groups after one of them has lost entries.
     var chatReconciler = ChatReconciler()
+    /// Brings the groups to their wanted leaders and voters.
     var reconciler: Boxed<GroupReconciler>
+    /// Rebuilds a group that has lost every replica.
     var rebuilder = Boxed(GroupRebuilder())
     var controller: Component<ControllerInstance, ControllerDirective>?
 
@@ -69,7 +79,8 @@ public struct NodeInstance: Sendable {
     var audit: Boxed<AuditQueue>
     var monitor = Boxed(NodeMonitor())
 
-    /// The newest ring that this node knows; the plan's until another one comes.
+    /// The newest ring that this node knows. It is that of the configuration file until the node
+    /// has read one in the tables.
     public internal(set) var ring: Ring
     /// The facts about the process, as the shell has last measured them.
     var vitals: NodeVitals { storedVitals ?? NodeVitals() }
@@ -104,12 +115,14 @@ public struct NodeInstance: Sendable {
         /// session that is not closed expires.
         static let leaveTimeout: Duration = .milliseconds(300)
 
+        /// Until this time the node waits for its clients to leave.
         var deadline: Instant
-        /// Until then the node waits for others to take over its groups.
+        /// Until this time the node waits for others to take over its groups.
         var transferDeadline: Instant
-        /// Until then the node waits for the snapshots of its replicas.
+        /// Until this time the node waits for the snapshots of its replicas.
         var snapshotDeadline: Instant
-        /// Until then the node waits for the end of its session; nil until it has closed that.
+        /// Until this time the node waits for the end of its ZooKeeper session; nil until it has
+        /// asked to close that session.
         var leaveDeadline: Instant?
         var isDone = false
     }
@@ -186,8 +199,8 @@ public struct NodeInstance: Sendable {
         callIfNeeded(at: now)
         history.timeDidAdvance(to: now)
         backup.timeDidAdvance(to: now)
-        // This is a flag and not an argument, because almost every event of the store may begin a
-        // merge.
+        // History files are not merged while a backup reads them. This is a flag and not an
+        // argument, because almost every event of the store may begin a merge.
         history.isMergingPaused = backup.isOpen
         sendLogReports(at: moment)
         for piece in storage.takePiecesThatFit() { drive(piece.group, piece.event, at: moment) }
@@ -220,7 +233,7 @@ public struct NodeInstance: Sendable {
     /// It goes by the last known space, because measurements of the disk may fail or hang.
     private mutating func runMaintenance(at moment: Moment) {
         maintainHistory(at: moment.monotonic)
-        removeLeftovers(at: moment)
+        startSweepsAndRepairs(at: moment)
         beginSplitTrialIfDue()
         maintainBucket(at: moment)
         reportPurgeIfFinished()
@@ -272,7 +285,8 @@ public struct NodeInstance: Sendable {
         }
         gateway.call { $0.endTurn(into: &$1) }
         if gateway.hasDirectives { dispatch(at: moment, into: &directives) }
-        // The gateway has just answered the polls that other nodes passed on.
+        // Send frames again, because the gateway may just have answered long polls that other nodes
+        // passed on.
         flushPeers(at: moment, into: &directives)
         endStopIfDue(at: moment, into: &directives)
     }
@@ -342,7 +356,7 @@ public struct NodeInstance: Sendable {
         }
         consider("account requests", accountRequests.nextDeadline)
         consider("outbox", outboxes.nextDeadline)
-        consider("notes", crossPartitionDispatcher.nextDeadline)
+        consider("cross-partition commands", crossPartitionDispatcher.nextDeadline)
         // `plan.membershipGroup` would copy the whole plan in each iteration of the event loop.
         if isReady, !isFenced, plan.groups.contains(where: { $0.kind == .membership }) {
             consider("revocations", revocations.nextDeadline)

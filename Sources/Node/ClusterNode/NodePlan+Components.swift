@@ -11,7 +11,7 @@ import Placement
 import Replication
 import Settings
 
-/// The components that a plan describes.
+/// Makes a node's components from its configuration.
 extension NodePlan {
     func gateway(
         ring: Ring, urls: SortedMap<NodeID, String>, random: SeededRandom
@@ -68,6 +68,7 @@ extension NodePlan {
         identity.clusterID = id
         var peering = PeeringInstance(
             identity: identity, peers: nodes, settings: settings.peering, random: random, at: now)
+        // A node that joins through seeds knows no peers until it has got the node list.
         peering.awaitsPeers = !seeds.isEmpty && nodes == [node]
         return PeerLinks(
             peering, own: node, nodes: nodes, frameBytesMaximum: settings.frameBytesMaximum)
@@ -78,7 +79,8 @@ extension NodePlan {
         var voters: SortedMap<ReplicaGroupID, [NodeID]> = SortedMap()
         for group in groups { voters[group.id] = group.voters }
         // Begin the request numbers at a random value, because peers may still answer requests from
-        // before this node restarted.
+        // before this node restarted. The shift keeps them clear of the top bit, which marks the
+        // commands of ZooKeeper's clients.
         var number = random.next() >> 2
         if isPlanted(.requestNumbersStartOver) { number = 0 }
         return RequestRouter(

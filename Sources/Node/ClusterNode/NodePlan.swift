@@ -7,7 +7,7 @@ public import Settings
 public struct NodePlan: Sendable {
     public var cluster: String
     public var node: NodeID
-    /// The nodes that the file names, including this one.
+    /// The nodes that the configuration file names, including this one.
     public var nodes: [NodeDescription]
     /// Peer addresses of running nodes, through which this one joins. A node with seeds creates no
     /// cluster, and the plan's groups, ring and partitions only stand in until it has read the
@@ -34,16 +34,18 @@ public struct NodePlan: Sendable {
     public var replicasCount: Int?
     /// The Git commit that the program was built from; nil if that is unknown.
     public var commit: String?
-    /// The term of `--recover-coordination`. With it, an operator says that the coordination group
-    /// has lost its majority for good, and that its replica here has this term.
+    /// The term that was given with `--recover-coordination`. With it, an operator says that the
+    /// coordination group has lost its majority for good, and that its replica here has this term.
     public var lostCoordinationTerm: Term?
-    /// The number of `--keep-log`. With it, an operator tells the node to use the log that it has
-    /// held back or set aside after a rollback of the disk.
+    /// The number that was given with `--keep-log`. A node that finds its disk rolled back to an
+    /// older copy stops using its write-ahead log. With this option, an operator tells it to use
+    /// that log anyway.
     public var keptLog: UInt64?
-    /// Whether this start has restored the files of that log.
+    /// Whether this start has renamed the files of the `keptLog` back, after an earlier start had
+    /// set them aside.
     var isLogPutBack = false
-    /// Restores the snapshots of a start, and returns the results in the same order. A shell may
-    /// use threads for that.
+    /// Decodes the snapshots when the node starts, and returns the results in the same order. A
+    /// shell may use threads for that.
     public var restoreAll: @Sendable ([any MachineRestoration]) -> [any Sendable] = {
         $0.map { $0.restore() }
     }

@@ -31,7 +31,8 @@ extension StoredFiles {
 
 extension Recovery {
     /// Throws if damage has hit the only replica of a group. The configuration file tells whether
-    /// it is the only one, unless the file has seeds or other nodes have joined.
+    /// it is the only one, unless this node has joined an existing cluster (`seeds`) or other nodes
+    /// have joined since (`isOutgrown`).
     func checkDamage(under plan: NodePlan) throws(NodeStartFailure) {
         guard plan.seeds.isEmpty, !plan.isOutgrown else { return }
         let unreplicated = plan.groups.filter { $0.initialVoters == [plan.node] }.map(\.id)

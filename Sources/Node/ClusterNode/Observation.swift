@@ -21,7 +21,7 @@ public enum Observation: Hashable, Sendable {
     case tornTailCut(FileName, offset: Int)
     /// The system refused to read a file, or a part of it.
     case unreadable(FileName, ReadFailure)
-    /// What the disk held of a group at the start.
+    /// What the disk held of a group when the node started.
     case recovered(ReplicaGroupID, term: Term, snapshot: LogIndex?, last: LogIndex)
     case raft(ReplicaGroupID, RaftObservation)
     case peering(PeeringObservation)
@@ -35,6 +35,7 @@ public enum Observation: Hashable, Sendable {
     case recoveryIgnored(ReplicaGroupID, Term)
     /// An order to recover the group is not carried out, because the group has its majority.
     case recoveryRefused(ReplicaGroupID, leader: NodeID)
+    /// A snapshot has been saved to the disk.
     case snapshotKept(ReplicaGroupID, LogIndex, bytes: Int)
     /// The disk has no space for a snapshot. It is made when there is.
     case snapshotPostponed(ReplicaGroupID, bytes: Int)
@@ -44,7 +45,7 @@ public enum Observation: Hashable, Sendable {
     case spaceChanged(SpaceLevel, freeBytes: Int, scarceInodes: Int? = nil)
     case disk(DiskObservation)
     case snapshotRefused(ReplicaGroupID, from: NodeID, DecodeFailure)
-    /// A peer's section that does not decode; it was dropped.
+    /// A peer's message does not decode, and was dropped.
     case nonsense(from: NodeID, what: String)
     /// An answer of the group's leader does not decode, so the request has failed.
     case answerUndecodable(ReplicaGroupID, DecodeFailure)
@@ -63,14 +64,16 @@ public enum Observation: Hashable, Sendable {
     /// Bytes on the disk are not what was written. Replicas that may have forgotten something got
     /// new ids, and their groups add them again by themselves.
     case damaged(LogDamage)
-    /// Peers remember more of this node's log than its disk has, so the node sets the log aside.
+    /// The disk was rolled back to an older copy: peers remember more of this node's log than the
+    /// disk has, which ends at `frame`. So the node sets the log aside.
     case rolledBack(frame: UInt64, RollbackVerdict)
     /// The disk was rolled back, but groups may need the log, so the node keeps it and takes no
     /// part.
     case logHeldBack(RollbackVerdict)
     /// The node uses a rolled-back log, as an operator has ordered.
     case logKept
-    /// A peer has taken part with a rolled-back disk.
+    /// A peer has voted or stored entries with a rolled-back disk. `standsAside` says that this
+    /// node therefore takes no part in its groups.
     case peerRolledBack(NodeID, remembered: LogMark, standsAside: Bool)
     case coordination(CoordinationServiceObservation)
     case gateway(GatewayObservation)
@@ -81,6 +84,7 @@ public enum Observation: Hashable, Sendable {
     case controllerChanges(ControllerChange.Reason)
     /// A table that cannot be decoded; its last good version stays in force.
     case tableUndecodable(ZnodePath, DecodeFailure)
+    /// The node has adopted a new ring, in which it has this many arcs.
     case ringFollowed(RingEpoch, arcsHere: Int)
     /// The cluster writes this format from now on.
     case formatFollowed(ClusterFormat)

@@ -8,8 +8,10 @@ import Replication
 /// This node's connections to its peers, the messages that wait for the next frame, and the
 /// peers' clocks.
 ///
-/// Messages are the sections of a frame. An iteration of the event loop sends at most one frame to
-/// each peer and channel, unless the frame would grow too large.
+/// Each peer has two connections, called channels: `consensus` for Raft's messages, and `bulk` for
+/// requests, deliveries and snapshots. Messages travel as the *sections* of a frame. An iteration
+/// of the event loop sends at most one frame to each peer and channel, unless the frame would grow
+/// too large.
 package struct PeerLinks: Sendable {
     private let own: NodeID
     /// All nodes of the cluster.
@@ -34,9 +36,10 @@ package struct PeerLinks: Sendable {
             frameBytesMaximum: frameBytesMaximum, deferralMaximum: Self.linkDeferral(among: nodes))
     }
 
-    /// How long a deferrable message may wait for the next frame: 0.75 ms times the number of
-    /// nodes. So such messages cause at most 1,333 frames a second with up to 200 nodes. The upper
-    /// limit is half of the time for which a subscriber waits for a leader's answer.
+    /// How long a deferrable message, such as a typing indicator, may wait to share the next frame:
+    /// 0.75 ms times the number of nodes. So such messages cause at most 1,333 frames a second with
+    /// up to 200 nodes. The upper limit is half of the time for which a subscriber waits for a
+    /// leader's answer.
     private static func linkDeferral(among nodes: [NodeID]) -> Duration {
         .microseconds(750 * min(max(nodes.count, 1), 200))
     }
@@ -64,8 +67,9 @@ package struct PeerLinks: Sendable {
         instance.isOpen(node, channel)
     }
 
-    /// How long the node has sent nothing; nil if it is connected and lively. The connections to a
-    /// process that hangs stay open, but a node sends something every second.
+    /// How long the peer has been silent: zero if it is not connected, and nil if it is connected
+    /// and has sent something recently. The connections to a process that hangs stay open, but a
+    /// healthy node sends something every second.
     func silence(of node: NodeID, at now: Instant) -> Duration? {
         guard isOpen(node, .consensus), isOpen(node, .bulk) else { return .zero }
         let silence = now - (clocks.read { $0.lastReceived(from: node) } ?? now)
@@ -80,8 +84,8 @@ package struct PeerLinks: Sendable {
 
     var clusterID: ClusterID { instance.clusterID }
 
-    /// Takes the parts of the cluster id that this node lacks. `identified` follows if there were
-    /// any.
+    /// Takes the parts of the cluster id that this node lacks. The directive `identified` follows
+    /// if there were any.
     mutating func adopt(_ id: ClusterID, at moment: Moment) {
         instance.adopt(id, at: moment, into: &directives.waiting)
     }
@@ -94,6 +98,8 @@ package struct PeerLinks: Sendable {
         instance.setPeers(nodes, at: now, into: &directives.waiting)
     }
 
+    /// In a large cluster, names the peers whose delays matter to this node: the voters of its
+    /// groups and of the coordination group.
     mutating func setPartners(_ nodes: Set<NodeID>) { instance.partners = nodes }
 
     // MARK: Calls, with which a node asks to join or finds a peer
@@ -128,7 +134,8 @@ package struct PeerLinks: Sendable {
         instance.confirm(node, at: moment, into: &directives.waiting)
     }
 
-    /// A peer says which processes it is connected to.
+    /// Takes a peer's word on which process of each node is running. Other processes of those nodes
+    /// are refused.
     mutating func trust(
         _ running: SortedMap<NodeID, Incarnation>, at moment: Moment
     ) {
@@ -137,6 +144,7 @@ package struct PeerLinks: Sendable {
 
     // MARK: Events
 
+    /// The bytes that wait to be sent on each peer's bulk connection.
     @inline(never) var bulkBacklogs: SortedMap<NodeID, Int> { instance.bulkBacklogs }
 
     package mutating func handle(_ event: NodeEvent, at moment: Moment) {
@@ -221,7 +229,8 @@ package struct PeerLinks: Sendable {
 
     /// Sends the frames that are due.
     ///
-    /// - Parameter durableFrame: how far the log is durable.
+    /// - Parameter durableFrame: how far this node's write-ahead log is durable. Each frame tells
+    ///   the peer, so that it can notice a later rollback of this disk.
     package mutating func flush(durableFrame: UInt64, at moment: Moment) {
         instance.durableFrame = durableFrame
         outgoing.flush(through: &instance, at: moment, into: &directives.waiting)
@@ -254,12 +263,12 @@ package struct PeerLinks: Sendable {
         clocks.value.received(wall, from: node, at: moment)
     }
 
-    /// See `PeerClocks.follow`.
+    /// Recomputes the time on which the nodes' clocks agree: see `PeerClocks.follow`.
     mutating func followClocks(logTime: WallTime?, at moment: Moment) {
         clocks.value.follow(nodes, own: own, logTime: logTime, at: moment)
     }
 
-    /// See `PeerClocks.wasOwnClockSet`.
+    /// Whether this node's wall clock has jumped: see `PeerClocks.wasOwnClockSet`.
     func wasOwnClockSet(at moment: Moment) -> Bool {
         clocks.read { $0.wasOwnClockSet(at: moment) }
     }
@@ -278,7 +287,8 @@ package struct PeerLinks: Sendable {
         return GroupClock(time: times.stamp, majority: times.majority)
     }
 
-    /// The time up to which a purge may destroy: the clocks of most nodes have reached it.
+    /// The time up to which a purge may destroy expired messages: the clocks of most nodes have
+    /// reached it.
     func reachedTime(at moment: Moment) -> WallTime? {
         clocks.read { $0.reachedTime(of: nodes, own: own, at: moment) }
     }

@@ -12,19 +12,28 @@ struct PendingWork: Sendable {
     enum Purpose: Sendable {
         case gateway(RequestID)
         case snapshot(ReplicaGroupID, ReplicaID, SnapshotPurpose)
+        /// The decoding of a snapshot that a replica has received.
         case restoration(ReplicaGroupID, ReplicaID, SnapshotPosition)
         /// The making of a successor's state, with the parent group and the id of its replica.
         case successor(of: ReplicaGroupID, ReplicaID)
+        /// The split of a copy of a group's state, to measure what a real split would gain.
         case splitTrial
+        /// The decoding of the answers that were collected from all nodes.
         case gathering
+        /// The making of a rebuilt group's first state, with the id of the rebuild.
         case rebuild(UInt64)
+        /// The freeing of a large value.
         case release
-        /// A request to the bucket, or the reading of a part for it.
+        /// A request to the S3 bucket, or the reading of an attachment part to upload there.
         case maintenance(BucketMaintenance.Ticket)
+        /// A query that needs data from history files.
         case reading(ReplicaGroupID, any HistoryReading, for: Requester)
         /// A part of an attachment for this node's gateway.
         case download(RequestID, ReplicaGroupID, MessageQuery)
+        /// Bytes of an attachment part that is only in the bucket.
         indirect case coldBytes(for: RequestPurpose)
+        /// A read of history files that a command needs before its leader can propose it. The
+        /// chat's commands are held back meanwhile.
         case lookup(ReplicaGroupID, ReplicaID, RequestID, any HistoryReading)
         case history(HistoryJob)
         case backup(BackupWork)
@@ -34,8 +43,8 @@ struct PendingWork: Sendable {
         case mailTest(ConnectionID)
     }
 
-    /// A read that no longer waits for a disk that hangs. Queries are not among these: their
-    /// routers send them to the next leader, or end them.
+    /// A read that is given up because the disk hangs. Queries are not among these: their routers
+    /// send them to the next leader, or end them.
     enum LateReading: Sendable {
         /// Ask the group's leader instead. The local read's result will be ignored.
         case download(RequestID, ClusterRequest)
@@ -44,19 +53,20 @@ struct PendingWork: Sendable {
         case lookup(WorkID, refusal: Bytes)
     }
 
-    /// After this time another voter has taken over the leadership, if one can. The held commands
-    /// then go to it.
+    /// A lookup is given up after this time. By then another voter has taken over the leadership,
+    /// if one can, and the held commands go to it.
     private static let lookupTimeoutSeconds = 8
 
     private var purposes: SortedMap<WorkID, Purpose> = SortedMap()
+    /// The id of the newest job.
     private var last: UInt64 = 0
     /// The value of `last` in each of the past seconds, the oldest first. It tells the age of a
     /// job.
     private var earlierLasts = [UInt64](repeating: 0, count: lookupTimeoutSeconds)
 
-    /// Whether further reads of history are refused. Each read holds entries in memory, and counts
-    /// twice in `purposes`.
-    var isCrowded: Bool { purposes.count >= 4_096 }
+    /// Whether further reads of history are refused. Each read holds entries in memory. It counts
+    /// twice in `purposes`: once for its caller, and once for the worker's job.
+    var isFull: Bool { purposes.count >= 4_096 }
 
     mutating func begin(for purpose: Purpose) -> WorkID {
         last += 1
@@ -67,7 +77,7 @@ struct PendingWork: Sendable {
 
     mutating func end(_ work: WorkID) -> Purpose? { purposes.removeValue(forKey: work) }
 
-    /// Call it once a second.
+    /// Returns the reads to give up because the disk hangs. Call it once a second.
     mutating func takeLateReadings(_ disk: DiskWatch) -> [LateReading] {
         let lastLate = earlierLasts.removeFirst()
         earlierLasts.append(last)
@@ -87,5 +97,5 @@ struct PendingWork: Sendable {
     }
 
     /// Whether so many reads hang that even lookups and peers' reads are refused.
-    func isChoked(_ disk: DiskWatch) -> Bool { isCrowded && disk.isStalled(.reading) }
+    func isFullAndStalled(_ disk: DiskWatch) -> Bool { isFull && disk.isStalled(.reading) }
 }

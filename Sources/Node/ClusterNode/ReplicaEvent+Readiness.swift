@@ -1,8 +1,9 @@
 import Replication
 
 extension ReplicaEvent {
-    /// Whether a replica may get this event before the node is ready. Until the recovered log is
-    /// durable again, a replica must neither vote nor answer.
+    /// Whether a replica may get this event before the node is ready. A starting node syncs the
+    /// write-ahead log that it has read, and checks that its disk was not rolled back. Until then,
+    /// a replica must neither vote nor answer.
     var isAllowedBeforeReady: Bool {
         switch self {
         case .recordsPersisted, .snapshotEncoded, .snapshotRestored, .snapshotSaved,

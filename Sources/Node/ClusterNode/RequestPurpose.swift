@@ -6,14 +6,17 @@ import Replication
 
 /// Who waits for the response to a request of this node. Each caller has its own case.
 enum RequestPurpose: Sendable {
+    /// A request of the gateway, which serves the chat clients.
     case gateway(RequestID)
     /// A request of the gateway that may wait to share a frame, such as for typing or a read
     /// receipt.
     case deferrable(RequestID)
     /// A message that a client sends. Its answer must not name those who have blocked the sender.
     case post(RequestID, sender: UserID)
-    /// A hold or a claim of the gateway on an attachment. A backup delays its response.
+    /// A command with which the gateway reserves an attachment that a client's call is about to
+    /// use. A backup delays its response.
     case attachmentHold(RequestID)
+    /// A request of the `HookDispatcher`.
     case hook(RequestID)
     /// A subrequest of one of the `MergedQueries`.
     case subrequest(of: RequestID, ReplicaGroupID)
@@ -21,11 +24,12 @@ enum RequestPurpose: Sendable {
     case step(AccountStepID)
     /// A batch or a removal of the `CrossPartitionDispatcher`.
     case crossPartition(RequestID)
-    /// The query of `BlockChecks` about the users of this group.
+    /// The query of `BlockChecks`, which asks which users of this group hide their presence from a
+    /// sender.
     case blocks(ReplicaGroupID)
     /// The query for the partitions that have a user's chats, with which a chat list begins.
     case list(RequestID)
-    /// A subrequest of a chat list.
+    /// The query of a chat list for the user's chats in one message group.
     case heads(RequestID, ReplicaGroupID)
     /// Collected marks. They go to the successors if the group was split.
     case marks([CollectedMark], ReplicaGroupID)
@@ -45,10 +49,12 @@ enum RequestPurpose: Sendable {
     indirect case treeRead(ConnectionID, TreeSubject)
     /// The read before a group's state is captured for a backup.
     case backup(UInt64, ReplicaGroupID)
+    /// How far the coordination tree must be applied before the reads of ZooKeeper's clients are
+    /// answered.
     case barrier(CoordinationBarrier)
-    /// One of the `SessionRenewals`.
+    /// A read that confirms this node's registration: see `SessionRenewals`.
     case renewal(sentAt: Instant, epoch: Int)
-    /// A question of the `AttachmentSweep`.
+    /// A question of the `AttachmentSweep`, which looks for unused attachments.
     case sweep
     /// The command that ends a batch of the `BucketMaintenance`.
     indirect case maintenance(BucketMaintenance.Ticket)

@@ -2,6 +2,7 @@ import Gateway
 import Hooks
 
 extension WorkRequest {
+    /// Translates a job of the gateway into the node's type for the jobs of worker threads.
     init(_ work: GatewayWork) {
         switch work {
         case .hash(let password): self = .hash(password: password)
@@ -16,6 +17,7 @@ extension WorkRequest {
 }
 
 extension GatewayWorkResult {
+    /// Translates a worker's result back for the gateway.
     init(_ result: WorkResult) {
         switch result {
         case .hashed(let bytes): self = .hashed(bytes)

@@ -2,8 +2,10 @@ import Admin
 import AdminWire
 import Base
 
-/// The table of all operations.
+/// The table of all routes of the admin port, each with the operation that serves it.
 extension AdminOperations {
+    /// Most routes are wrapped in `AwaitFormat`, which refuses them while the cluster's format is
+    /// too old for this program to serve.
     static let all: [ServedRoute] =
         (monitoring + cluster + growth + storage + chats + users + [.operation(MakeResetLink.self)]
         + apps + rebuilds + bucket + bucketChecks).map { route in

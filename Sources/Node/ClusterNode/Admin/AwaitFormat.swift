@@ -2,10 +2,12 @@ import Admin
 import AdminWire
 import Base
 
-/// Refuses an operation while the cluster waits for its upgrade. A node that has just started does
-/// not know the format yet, so there the operation first waits for the tables.
+/// Refuses an admin operation while the cluster waits for its upgrade, because its format is too
+/// old for this program to serve (`isServed` is false). A node that has just started does not know
+/// the format yet, so there the operation first waits for the tables.
 struct AwaitFormat: AdminSteps {
-    /// Shorter than the 5 s after which `clusterctl` gives up, so that it learns of the refusal.
+    /// The longest wait for the tables. It is shorter than the 5 s after which `clusterctl` gives
+    /// up, so that `clusterctl` gets the refusal.
     private static let waitMaximum: Duration = .seconds(3)
 
     private let operation: any AdminSteps

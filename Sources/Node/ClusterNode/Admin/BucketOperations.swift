@@ -12,7 +12,8 @@ import Placement
 import Settings
 
 extension AdminOperations {
-    /// The bucket for old attachments. Each operation may be interrupted and repeated.
+    /// The routes about the S3 bucket for old attachments. Each operation may be interrupted and
+    /// repeated.
     static let bucket: [ServedRoute] = [
         .passing(AdminRoutes.bucket) { input, _ in
             [.run(SurveyBucket(to: .show, dueBy: input.dueBy))]
@@ -25,6 +26,9 @@ extension AdminOperations {
 
 /// Tests whether this node can reach the bucket with its own access key. The key must be able to
 /// delete, or erased files would stay in the bucket.
+///
+/// `start` runs three times. It first reads the object `owner`, which names the cluster that owns
+/// the bucket's prefix. It then tries a deletion, and at last responds.
 struct TestBucket: AdminOperation, ResumedSteps {
     static let route = AdminRoutes.testBucket
     /// Nothing ever writes this object, so its deletion loses nothing.
@@ -32,7 +36,7 @@ struct TestBucket: AdminOperation, ResumedSteps {
 
     let input: BucketOrder
     var result: AwaitedResult?
-    /// Nil until the owner has been read.
+    /// What the test has found so far. Nil until the object `owner` has been read.
     private var access: BucketAccess?
 
     init(input: BucketOrder) { self.input = input }
@@ -61,6 +65,7 @@ struct TestBucket: AdminOperation, ResumedSteps {
 /// Asks one message group after the other about its bucket, and then shows the result or turns the
 /// bucket on or off.
 private struct SurveyBucket: AdminSteps {
+    /// What to do once all groups have answered.
     enum Aim {
         case show
         case turnOn(BucketOrder)
@@ -68,8 +73,10 @@ private struct SurveyBucket: AdminSteps {
     }
 
     private let aim: Aim
+    /// Attachments from before this time are old enough to move to the bucket.
     private var dueBy: WallTime?
     private var groups: [ReplicaGroupID] = []
+    /// The answers so far, in the order of `groups`.
     private var found: [BucketStatus.Group] = []
 
     init(to aim: Aim, dueBy: WallTime? = nil) { (self.aim, self.dueBy) = (aim, dueBy) }
@@ -123,8 +130,8 @@ private struct SurveyBucket: AdminSteps {
     }
 
     /// A refusal if some voter has no room for the attachments that it must fetch back from the
-    /// bucket. Groups that are already leaving do not count: an earlier order has found room for
-    /// them, and their files may have taken it by now.
+    /// bucket. Groups that are already leaving the bucket do not count: an earlier order has found
+    /// room for them, and their files may have taken it by now.
     private func lackOfRoom(on node: borrowing NodeInstance) -> AdminDirective? {
         var needed = SortedMap<NodeID, UInt64>()
         for group in found where !group.isLeaving {

@@ -4,18 +4,27 @@ import Base
 import CrossGroup
 import MessageWire
 
-/// Makes this cluster the owner of a prefix, and then gives the address to all groups.
+/// Makes this cluster the owner of a key prefix in an S3 bucket, and then gives the address to all
+/// message groups.
+///
+/// Only one cluster may change the objects under a prefix. The object `owner` under the prefix has
+/// that cluster's id. `start` runs again with the bucket's answer to each request.
 struct ClaimPrefix: ResumedSteps {
     enum Phase {
+        /// Reads the prefix's object `owner`.
         case reading
         /// Checks that no enclosing prefix belongs to a cluster. Its operator might one day delete
         /// it, and this prefix with it.
         case readingOuter(String)
+        /// Checks that the prefix is empty. `wasUsed` says that this cluster has used it before.
         case listing(wasUsed: Bool)
+        /// Creates the object `owner`. `OwnerClaim` has the steps, which let at most one of two
+        /// competing clusters win.
         case claiming(OwnerClaim)
     }
 
     let order: BucketOrder
+    /// Whether some message group already uses the prefix.
     let isInUse: Bool
     var phase = Phase.reading
     var result: AwaitedResult?
@@ -41,13 +50,13 @@ struct ClaimPrefix: ResumedSteps {
         // This cluster has used the prefix before, so it must be empty. The operator may still be
         // deleting its objects, and would delete the new ones too.
         case (.reading, .bytes(own)): return go(to: .listing(wasUsed: true), .list(token: nil))
-        // Once groups use the prefix, a missing owner means a wrong server or lost objects.
+        // Once groups use the prefix, a missing `owner` means a wrong server or lost objects.
         case (.reading, .missing) where !isInUse: return readOwner(above: address)
         case (.reading, _):
             return [AdminDirective(wrongOwner: found, of: address, expecting: id)]
         case (.listing(let wasUsed), .page(let objects, let next)):
-            // The objects of a claim are allowed: an interrupted order may have written them since
-            // the read.
+            // The objects that `OwnerClaim` writes are allowed: an interrupted order may have
+            // written them since `owner` was read.
             guard objects.allSatisfy({ OwnerClaim.writes($0.key) }) else {
                 let reuse =
                     wasUsed ? ". If nothing is deleting its objects, you can add --reuse" : ""

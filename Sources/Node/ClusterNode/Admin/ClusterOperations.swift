@@ -5,7 +5,8 @@ import ClusterRequests
 import MembershipWire
 
 extension AdminOperations {
-    /// Nodes, groups, tables and the coordination tree.
+    /// The routes about nodes, groups, tables and the coordination tree. A route made with
+    /// `passing` only returns directives, and the node does the rest.
     static let cluster: [ServedRoute] = [
         .passing(AdminRoutes.status) { _, _ in [.report] },
         .passing(AdminRoutes.changeGroup) { input, _ in [.changeGroup(input.subject, input.body)] },
@@ -27,6 +28,8 @@ struct ListNodes: AdminOperation {
     }
 }
 
+/// Lists this node's replicas. On request each gets a digest, which is a hash of its whole state,
+/// so that operators can compare replicas.
 struct ListGroups: AdminOperation {
     static let route = AdminRoutes.groups
     let input: GroupsQuery
@@ -64,6 +67,7 @@ struct ShowRing: AdminOperation {
     }
 }
 
+/// Tells a user's home node. If the user is given by name, the account is looked up first.
 struct ShowRingOwner: AdminOperation {
     static let route = AdminRoutes.ringOwner
     let input: UserQuery
@@ -123,6 +127,8 @@ struct ChangeSetting: AdminOperation {
     let input: SettingsStatus.Setting
 
     func start(on node: borrowing NodeInstance, at moment: Moment) -> [AdminDirective] {
+        // The number of replicas must fit the nodes, so its change needs a report from each (a
+        // survey).
         guard input.key == SettingsStatus.replicasKey else { return [.changeSetting(input)] }
         return [.survey(GiveOrder(.replicas(input.value), at: moment))]
     }

@@ -4,7 +4,9 @@ import Base
 import ZooKeeperWire
 
 extension AdminOperations {
-    /// The node list, and the orders that change it or the groups.
+    /// The routes that show the node list, add and remove nodes, move replicas and split groups.
+    /// The directive `survey` collects a status report from every node, and then starts the given
+    /// steps.
     static let growth: [ServedRoute] = [
         .passing(AdminRoutes.addNode) { input, moment in
             [.survey(GiveOrder(.add(input), at: moment))]
@@ -34,6 +36,8 @@ struct ShowRoster: AdminOperation {
     }
 }
 
+/// Shows the node list with what each running change still waits for. That takes the reports of all
+/// nodes.
 struct ShowProgress: AdminOperation, ResumedSteps {
     static let route = AdminRoutes.progress
     var result: AwaitedResult?
@@ -79,7 +83,7 @@ struct GiveOrder: ResumedSteps {
             case .written(let error?): throw Self.refusal(for: error)
             }
         } catch {
-            if error.mayPass, moment.monotonic < deadline { return [.runSoon(self)] }
+            if error.isTemporary, moment.monotonic < deadline { return [.runSoon(self)] }
             return [.refuse(error.status, error.error)]
         }
     }
@@ -92,6 +96,6 @@ struct GiveOrder: ResumedSteps {
     private static func refusal(for error: ZooKeeperError) -> GrowthOrder.Refusal {
         let message = "the order may not have been written (\(error)): give it again"
         // Orders are idempotent, so a retry is safe even if this write has succeeded after all.
-        return GrowthOrder.Refusal("timeout", message, status: 503).forNow
+        return GrowthOrder.Refusal("timeout", message, status: 503).temporary
     }
 }

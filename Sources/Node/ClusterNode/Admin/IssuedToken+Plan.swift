@@ -4,6 +4,8 @@ import Credentials
 import Settings
 
 extension IssuedToken {
+    /// Signs a new access token for an operator's request, with the key and the lifetime of the
+    /// node's configuration (`plan`).
     init(
         for user: UserID, on device: DeviceID, in epoch: TokenEpoch, by plan: NodePlan,
         at now: WallTime,
@@ -20,7 +22,8 @@ extension IssuedToken {
 }
 
 extension NodeSecrets {
-    /// Signs with one key and accepts the tokens of all.
+    /// Signs with the key `tokens`, and also accepts tokens that were signed with one of
+    /// `otherTokens`. All keys can have the same id, because the signer tries each of them.
     var signer: TokenSigner {
         otherTokens.reduce(TokenSigner(key: tokens, keyID: 1)) { signer, key in
             signer.accepting(key: key, keyID: 1)

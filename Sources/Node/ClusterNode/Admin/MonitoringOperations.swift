@@ -3,7 +3,8 @@ import AdminWire
 import Base
 
 extension AdminOperations {
-    /// Probes, and reads that one node collects from all.
+    /// The routes for health and readiness probes and for metrics, and those for which this node
+    /// gathers data from all nodes.
     static let monitoring: [ServedRoute] = [
         .passing(AdminRoutes.health) { _, _ in
             [.respond(AdminAnswer(status: 200, body: "{\"status\":\"alive\"}"))]
@@ -17,6 +18,11 @@ extension AdminOperations {
     ]
 }
 
+/// Answers a readiness probe.
+///
+/// The probe may also ask for *whole* replicas: since its start, the node must have caught up as a
+/// voter, with all history files, in each of its groups. Only leaders know how far a follower is
+/// behind, so that takes a survey, which collects the reports of all nodes.
 struct CheckReadiness: AdminOperation, ResumedSteps {
     static let route = AdminRoutes.readiness
     private let query: ReadinessQuery

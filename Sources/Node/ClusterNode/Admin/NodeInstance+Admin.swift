@@ -8,8 +8,11 @@ import HistoryStorage
 import Monitoring
 import NodeReplicas
 
-/// What the operations of the admin port want from the rest of the node.
+/// Runs the operations of the admin port, and carries out their directives. An operation consists
+/// of *steps* (`AdminSteps`), which return directives and go on when a response arrives.
 extension NodeInstance {
+    /// Sends the waiting responses, starts the work that operations have asked for, and starts the
+    /// next operation.
     mutating func serveAdmins(at moment: Moment, into directives: inout [NodeDirective]) {
         let answerer = Answerer(plan.node, of: peers.clusterID)
         var output: [AdminServer.Directive] = []
@@ -46,6 +49,7 @@ extension NodeInstance {
         carryOut(wanted, of: steps, for: connection, at: moment)
     }
 
+    /// Gives a replica group's response to the operation of `connection`, which waits for it.
     mutating func continueOperation(
         of connection: ConnectionID, with response: ClusterResponse, at moment: Moment
     ) {
@@ -70,7 +74,8 @@ extension NodeInstance {
         carryOut(kept, of: steps, for: connection, at: moment)
     }
 
-    /// What the steps read. The module `Admin` cannot name the node's type, so its steps get facts.
+    /// The argument through which the steps read the node. Steps of this module get the node
+    /// itself. The module `Admin` cannot name the node's type, so its steps get `AdminFacts`.
     private func view<Steps: AdminSteps>(for steps: Steps, at moment: Moment) -> Steps.Node {
         guard let view = self as? Steps.Node ?? adminFacts(at: moment) as? Steps.Node else {
             unreachable("\(Steps.self) reads neither the node nor its facts")
@@ -163,6 +168,7 @@ extension NodeInstance {
         carryOutOrder(order, at: moment)
     }
 
+    /// Records an operator's change for the audit log.
     private mutating func record(_ change: AuditedChange.Request?, _ result: AuditedChange.Result) {
         if let change { observations.append(.audit(AuditedChange(change, result))) }
     }
@@ -197,7 +203,8 @@ extension NodeInstance {
         history.isMergingPaused = backup.isOpen
     }
 
-    /// Gives the response to its caller, as soon as no backup holds it.
+    /// Gives the response to its caller. While a backup captures the groups' states, the response
+    /// is held back until the capture is over: see `BackupSource`.
     mutating func passOn(_ response: BackupSource.HeldResponse, at moment: Moment) {
         if !backup.holds(response) { resume(response, at: moment) }
     }

@@ -16,7 +16,8 @@ extension AdminOperations {
 }
 
 /// Decides whether the group may be rebuilt, and orders its recovery. `GroupRebuilder` does the
-/// rest. An upload takes time in which a node may return, so all nodes are asked before and after.
+/// rest. The upload of a backup takes time, in which a node with a replica may return. So all nodes
+/// are asked for their reports (`survey`) both before and after the upload.
 struct RebuildGroup: AdminOperation, ResumedSteps {
     static let route = AdminRoutes.rebuildGroup
     private let group: ReplicaGroupID
@@ -48,6 +49,7 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
         .group(group, action: isFromBackup ? "recover from a backup on" : "recover empty on", node)
     }
 
+    /// - Parameter saved: what the backup has of the group; nil if the group begins empty.
     private func begin(
         with saved: SavedGroup?, on node: borrowing NodeInstance, at moment: Moment
     ) -> AdminDirective {
@@ -75,6 +77,8 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
         return .rebuild(.begin(plan))
     }
 
+    /// Writes the recovery into the coordination tree, and then has the replica installed. It runs
+    /// again after each result that it waits for.
     private mutating func finish(on node: borrowing NodeInstance) -> [AdminDirective] {
         if case .written(let error) = result {
             guard let error else { return [.audit, .rebuild(.install(request.rebuild, era))] }
@@ -94,7 +98,7 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
         return [.write([node.tables.writing(recovery, to: RookeryPaths.recovery(of: group))], self)]
     }
 
-    /// Nil if the group may be rebuilt here.
+    /// Why the group must not be rebuilt on this node; nil if it may.
     private func refusal(
         on node: borrowing NodeInstance, _ reports: [StatusReport]
     ) -> AdminDirective? {
@@ -138,6 +142,7 @@ struct JudgeBackupOrigin: AdminOperation {
     }
 
     private func origin(by replicas: ReplicaSet) -> BackupOrigin {
+        // `unnamed` stands for the time before timelines had ids, so it proves nothing.
         let named = input.timelines.filter { $0 != .unnamed }
         var origin = BackupOrigin.unknown
         for group in replicas.groups where group != GroupNumbers.coordination {
@@ -145,10 +150,11 @@ struct JudgeBackupOrigin: AdminOperation {
             if named.contains(where: { timelines.contain(.zero, of: $0, at: .zero) }) {
                 return .thisCluster
             }
-            // A group that was recovered may have begun empty, and so have forgotten its past.
-            let isWhole =
+            // A mismatch counts only if the group remembers all its timelines. A group that was
+            // recovered may have begun empty, and so have forgotten its past.
+            let remembersAll =
                 timelines.current?.era == .first && timelines.count <= Timelines.keptMaximum
-            if isWhole, !named.isEmpty, named.count == input.timelines.count {
+            if remembersAll, !named.isEmpty, named.count == input.timelines.count {
                 origin = .otherCluster
             }
         }

@@ -9,7 +9,8 @@ import Placement
 import Settings
 
 extension AdminOperations {
-    /// This node's chats, files and backups.
+    /// The routes about this node's chats, files and backups. With `acceptTime`, an operator
+    /// confirms that log time is right although it has jumped.
     static let storage: [ServedRoute] = [
         .passing(AdminRoutes.scrub) { input, _ in [.beginScrub, .run(ShowStorage(input: input))] },
         .passing(AdminRoutes.backup) { input, _ in [.backup(input)] },
@@ -25,7 +26,7 @@ extension AdminOperations {
 struct ShowChat: AdminOperation {
     static let route = AdminRoutes.chat
     let input: ChatID
-    private var isRepeat = false
+    private var isRetry = false
 
     init(input: ChatID) { self.input = input }
 
@@ -36,9 +37,9 @@ struct ShowChat: AdminOperation {
         else {
             // Try once more: a follower learns of a commit a moment after the client has got its
             // answer.
-            if !isRepeat, node.replicas.hasReplica(of: group), !node.replicas.isLeader(of: group) {
+            if !isRetry, node.replicas.hasReplica(of: group), !node.replicas.isLeader(of: group) {
                 var again = self
-                again.isRepeat = true
+                again.isRetry = true
                 return [.runSoon(again)]
             }
             return [
@@ -75,6 +76,8 @@ struct ShowChat: AdminOperation {
 struct ShowStorage: AdminOperation {
     static let route = AdminRoutes.storage
     let input: NoInput
+    /// Set in the answer to a purge that has kept expired messages, because this node knows too few
+    /// clocks to be sure of the time.
     fileprivate var lacksClocks = false
 
     init(input: NoInput) { self.input = input }
@@ -88,9 +91,12 @@ struct ShowStorage: AdminOperation {
     }
 }
 
+/// Orders all message groups to purge. Expired messages are destroyed only up to the time that the
+/// clocks of most nodes have reached, so that one wrong clock cannot destroy them early.
 struct Purge: AdminOperation {
     static let route = AdminRoutes.purge
     let input: NoInput
+    /// How many more times the operation waits for a group to adopt the current retention.
     private var waitsLeft = 10
 
     init(input: NoInput) { self.input = input }

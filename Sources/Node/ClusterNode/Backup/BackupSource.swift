@@ -13,31 +13,33 @@ import Placement
 import Replication
 import Settings
 
-/// This node's share of a backup: the states that it has captured, until `clusterctl` has read
-/// them.
+/// This node's part in a backup. It *captures* the groups that it leads, which means that it keeps
+/// their states as of one log index, until `clusterctl` has read them.
 ///
 ///     begin ──▶ message groups captured ──▶ membership groups captured ──▶ pieces are read ──▶ end
 ///       └───────────────────── the hold ─────────────────────┘
 ///
 /// The groups are captured at different moments, but their states must fit together. So during the
-/// hold, the node delays three things:
+/// captures the node delays three things. That time is called the *hold*.
 ///
 /// - Membership changes still reach their message groups, but are not removed from the outbox. So a
 ///   change that a captured message group lacks is in the captured outbox.
 /// - Cross-partition commands are neither sent nor removed. So a receiver has only commands that
 ///   were queued before the hold, and one that it lacks is still in the sender's queue, even if it
 ///   was on its way.
-/// - An attachment and its claims are in the uploader's group, and a message that uses it is often
-///   in another. A call may use an attachment only after the response to its `AttachmentHold`, and
-///   the sweep releases a claim only after the response that the claim is unused. Both responses
-///   are held back. So the claim of each captured use was made before all captures, and is released
-///   after them.
+/// - A *claim* records a use of an attachment, and keeps it from being deleted. An attachment and
+///   its claims are in the uploader's group, and a message that uses it is often in another. A call
+///   may use an attachment only after the response to its `AttachmentHold`, and the periodic
+///   clean-up (the sweep) releases a claim only after the response that the claim is unused. Both
+///   responses are held back. So the claim of each captured use was made before all captures, and
+///   is released after them.
 package struct BackupSource: Sendable {
     package enum Directive: Sendable {
         /// Make a linearizable read of the group, and report to `confirmed`.
         case confirm(ReplicaGroupID, backup: UInt64)
+        /// A backup has begun. Record that in the audit log.
         case began
-        /// Write the time into the tables, and answer.
+        /// Write the time of the completed backup into the tables, and answer.
         case recordCompletion(for: ConnectionID)
         /// Answer with the `captures` and these history files.
         case respond(to: ConnectionID, runs: [BackupStatus.File] = [])
@@ -53,10 +55,12 @@ package struct BackupSource: Sendable {
         case resume(HeldResponse)
         /// Have a worker encode the state, and report to `completed`.
         case encode(any MachineRestoration, ReplicaGroupID, backup: UInt64)
+        /// Have a worker free this memory, which would take too long on the event loop.
         case release(any Sendable)
     }
 
-    /// A change that its message group has applied at `seq`.
+    /// A membership change that its message group has applied at `seq`, and that stays in the
+    /// outbox during the hold.
     package struct HeldChange: Hashable, Sendable {
         package let chat: ChatID
         package let version: UInt64
@@ -72,6 +76,7 @@ package struct BackupSource: Sendable {
     package enum HeldResponse: Sendable {
         /// For a call of the gateway that is about to use an attachment.
         case attachmentHold(RequestID, ClusterResponse)
+        /// For the sweep, which has asked whether a claim is still used.
         case sweep(ClusterResponse)
     }
 
@@ -91,6 +96,7 @@ package struct BackupSource: Sendable {
 
     private struct Capture: Sendable {
         let index: LogIndex
+        /// The last flush in the captured state.
         let flush: HistoryFlush
         var content: Content
         /// The history files of the state that were not on the disk at the capture. They are
@@ -107,6 +113,7 @@ package struct BackupSource: Sendable {
         }
 
         let state: CapturedState
+        /// The flushes of the state that have no history file on the disk yet.
         let unwritten: UnwrittenRuns
 
         func restore() -> any Sendable {
@@ -118,7 +125,9 @@ package struct BackupSource: Sendable {
     /// A backup that has sent no request for this long counts as abandoned.
     package static let silenceMaximum: Duration = .seconds(300)
 
+    /// The id of the backup in progress, and the time at which it counts as abandoned.
     @OnHeap private var open: (backup: UInt64, until: Instant)?
+    /// When the hold ends at the latest; nil while there is no hold.
     private var holdsUntil: Instant?
     /// The directives that are held back until the hold ends.
     private var held: [Directive] = []
@@ -365,7 +374,7 @@ package struct BackupSource: Sendable {
             groups[group] = Capture(index: state.index, flush: state.flush, content: content)
         }
         // With the one original membership group, this was the last capture. With several, the hold
-        // lasts until the step `keep` says that the other nodes have captured theirs too.
+        // lasts until the backup's step `keep` says that the other nodes have captured theirs too.
         if group == GroupNumbers.membership, state != nil { endHold() }
         request?.groups.removeAll { $0 == group }
         if request?.groups.isEmpty == true { endRequest() }
@@ -462,8 +471,8 @@ extension AdminAnswer {
 }
 
 extension AttachmentCommand {
-    /// Whether a call uses the attachment once this command is answered. A backup holds such
-    /// answers back.
+    /// Whether a client's call uses the attachment once this command is answered. A backup holds
+    /// the answers to these commands back.
     var precedesUse: Bool {
         switch self {
         case .hold, .claim: true

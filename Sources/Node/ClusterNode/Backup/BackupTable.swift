@@ -29,6 +29,7 @@ package struct BackupTable: Hashable, Sendable {
         } catch {
             throw .invalid(what: "JSON: \(error)", offset: 0)
         }
+        // The upper bound, over 4,000 years, keeps arithmetic on the time from overflowing.
         guard let milliseconds, (0..<1 << 47).contains(milliseconds) else {
             throw .invalid(what: "the time of a backup", offset: 0)
         }

@@ -6,10 +6,12 @@ import Placement
 import Raft
 import ZooKeeperWire
 
-/// What a change of the cluster's tables is for.
+/// What a change of the cluster's tables is for, and so who gets its result. A group's *assignment*
+/// is the table of the voters and the leader that it should have.
 package enum TableChange: Hashable, Sendable {
     case controller(ControllerChangeID)
-    /// A group's leader records the group's voters. After a failure, the next check tries again.
+    /// A write about a group, such as its leader's record of the voters. After a failure, the
+    /// periodic check of all groups tries again.
     case assignment(ReplicaGroupID)
     /// The assignment that an operator's change needs before Raft begins it.
     case groupChange(GroupChangeRequest, ConfigurationChange)
@@ -18,18 +20,18 @@ package enum TableChange: Hashable, Sendable {
     /// The recovery of a group from this node's replica, for an operator who waits on this
     /// connection.
     case recovery(ReplicaGroupID, for: ConnectionID)
-    /// The format in force, for an operator who waits on this connection.
+    /// Raises the cluster format, for an operator who waits on this connection.
     case format(ClusterFormat, for: ConnectionID)
     /// Raises the cluster format to the oldest that this program serves. Nobody waits, because the
-    /// next check tries again.
+    /// periodic check tries again.
     case automaticUpgrade
-    /// A limit of all groups, for an operator who waits on this connection.
+    /// Changes a limit that all groups follow, for an operator who waits on this connection.
     case setting(SettingsStatus.Setting, for: ConnectionID)
     /// The node-list record of a node that has asked to join. Nobody waits, because that node asks
     /// again.
     case record
-    /// Keeps a longer retention after the tree was recovered: see `RecoveredTree`. Nobody waits,
-    /// because the next check tries again.
+    /// Keeps a longer retention of messages after the tree was recovered: see `RecoveredTree`.
+    /// Nobody waits, because the periodic check tries again.
     case keptRetention
     /// A change of the node list or the assignments, for an operator who waits on this connection.
     case order(for: ConnectionID)
@@ -43,8 +45,8 @@ package enum TableChange: Hashable, Sendable {
 /// The registration is the ephemeral znode `/rookery/nodes/<id>`, with the node's addresses and its
 /// incarnation. The session uses this node's own service like a client with a socket. So the node
 /// stays registered exactly as long as it can reach the leader of the coordination group: every
-/// request is a write or a read behind a barrier, and an answer proves that a leader existed after
-/// the request.
+/// request is a write or a linearizable read, and an answer proves that a leader existed after the
+/// request.
 ///
 ///     away ──connect──▶ greeting ──session──▶ registering ──znode exists──▶ registered
 ///      ▲                   │                       │                             │    │
@@ -67,7 +69,9 @@ package struct ClusterSession: Sendable {
     }
 
     enum Stage: Hashable, Sendable {
+        /// Not connected to the service.
         case away
+        /// Waits for the answer to ZooKeeper's handshake.
         case greeting
         case registering
         case registered
@@ -79,6 +83,8 @@ package struct ClusterSession: Sendable {
 
     /// A request of the session itself. Its answer proves that a leader existed after `sentAt`.
     private struct PendingRequest {
+        /// An inspection reads the registration's znode, and a creation creates it. An announcement
+        /// writes into it that the node is about to stop.
         enum Kind { case inspection, creation, announcement, closing }
         var xid: Xid
         var kind: Kind
@@ -107,12 +113,13 @@ package struct ClusterSession: Sendable {
     private var decoder = ZooKeeperReplyDecoder()
     private var lastXid: Int32 = 0
     private var pending: PendingRequest?
+    /// The leader's answers to `renew`. They confirm the registration while `pending` is delayed.
     private var renewals = SessionRenewals()
     /// When this connection asked for the session. The leader's timeout began later.
     private var connectedAt: Instant?
     /// Changes without an answer, by xid.
     private var changes: SortedMap<Int32, TableChange> = SortedMap()
-    /// Until then the registration is certain; nil if it is not confirmed at all.
+    /// The registration is certain until this time; nil if it is not confirmed at all.
     package private(set) var confirmedUntil: Instant?
     /// When the service last sent something on this connection.
     private var lastReceivedAt: Instant
@@ -129,9 +136,11 @@ package struct ClusterSession: Sendable {
     }
 
     /// This bit in a connection id marks a node's own session. All nodes use the same bit.
-    private static let mark: UInt64 = 1 << 62
+    private static let ownConnectionBit: UInt64 = 1 << 62
 
-    static func isOwn(_ connection: ConnectionID) -> Bool { connection.rawValue & mark != 0 }
+    static func isOwn(_ connection: ConnectionID) -> Bool {
+        connection.rawValue & ownConnectionBit != 0
+    }
 
     var nextDeadline: Instant? {
         switch stage {
@@ -197,7 +206,7 @@ package struct ClusterSession: Sendable {
         return .send(bytes)
     }
 
-    /// Whether such a change has no answer yet.
+    /// Whether this change was sent and has no answer yet.
     func isChanging(_ change: TableChange) -> Bool { changes.values.contains(change) }
 
     /// Announces that the node is about to stop, so that the controller gives its ranges of the
@@ -230,8 +239,8 @@ package struct ClusterSession: Sendable {
 
     private mutating func connect(at now: Instant) -> [Directive] {
         connectionsCount += 1
-        // The mark keeps the id above those of all sockets.
-        let id = ConnectionID(Self.mark | connectionsCount)
+        // The bit keeps the id above those of all sockets.
+        let id = ConnectionID(Self.ownConnectionBit | connectionsCount)
         (connection, connectedAt) = (id, now)
         stage = .greeting
         decoder = ZooKeeperReplyDecoder()
@@ -248,7 +257,7 @@ package struct ClusterSession: Sendable {
 
     // MARK: What the service sends
 
-    /// The service closed the connection.
+    /// The service has closed the connection. Changes without an answer have an unknown outcome.
     mutating func closed(at now: Instant) -> [Directive] {
         connection = nil
         pending = nil
@@ -260,7 +269,8 @@ package struct ClusterSession: Sendable {
         return lost.map { .finished($0, .connectionLoss) }
     }
 
-    /// Anything that does not decode ends the connection and the session.
+    /// Handles bytes from the service. Anything that does not decode ends the connection and the
+    /// session.
     package mutating func received(_ bytes: Bytes, at now: Instant) -> [Directive] {
         guard let last = connection else { return [] }
         decoder.append(bytes)
@@ -349,8 +359,8 @@ package struct ClusterSession: Sendable {
     }
 
     /// Whether the leader may have proposed the session's expiry. A read does not show that before
-    /// it is committed, which takes seconds on slow disks. So the node attaches the session again:
-    /// that is a write, and the log orders it with the expiry.
+    /// it is committed, which takes seconds on slow disks. So the node reconnects with the same
+    /// session: that is a write, and the log orders it with the expiry.
     private func mayBeExpiring(at now: Instant) -> Bool {
         guard let connectedAt else { return false }
         let known = max(connectedAt + Self.fenceDelay, confirmedUntil ?? connectedAt)
@@ -364,6 +374,7 @@ package struct ClusterSession: Sendable {
         confirmedUntil = max(until, confirmedUntil ?? until)
     }
 
+    /// Whether the znode in the reply to an inspection belongs to this session.
     private func isOwn(_ reply: ZooKeeperReply) -> Bool {
         do throws(DecodeFailure) {
             guard case .stat(let stat) = try reply.body(answering: .exists) else { return false }

@@ -4,16 +4,20 @@ import CoordinationService
 
 /// What `CoordinationServer` wants from the rest of the node. The caller carries it out at once.
 ///
-/// What the service itself wants waits in a queue, see `CoordinationServer.takeDirectives`.
+/// The directives of the ZooKeeper service inside that server are of another type, and wait in a
+/// queue: see `CoordinationServer.takeDirectives`.
 enum CoordinationDirective: Sendable {
-    /// Send the message over the bulk connection.
+    /// Send the message over the bulk connection, which keeps messages in order.
     case send(CoordinationMessage, to: NodeID)
-    /// This node should be the leader. Call `admit` with the state of its log.
+    /// A command has reached the node that its sender takes for the leader. Call
+    /// `CoordinationServer.admit` to decide whether it goes into the log.
     case offer(Proposal)
     /// Give the command to this node's replica.
     case append(Proposal)
-    /// Call `refuse`: a command of this proposer does not reach the log here.
+    /// Call `CoordinationServer.refuse`: a command of this proposer does not reach the log here.
     case refuse(Proposer, CommandFailure)
-    /// Assign these voters, and change to them. Call `votersChanged` with the outcome.
+    /// Write these voters into the group's assignment in the tables, and have Raft change to them.
+    /// Call `CoordinationServer.votersChanged` with the outcome. `toPublish` is the new content of
+    /// `/zookeeper/config`.
     case changeVoters([NodeID], toPublish: ServerList, for: CoordinationRequester)
 }

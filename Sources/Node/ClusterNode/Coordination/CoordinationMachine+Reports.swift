@@ -27,7 +27,7 @@ extension CoordinationMachine {
 
     // MARK: For operators
 
-    /// Operators may see everything.
+    /// ZooKeeper's superuser, because operators may read every znode.
     private static var operatorsIdentities: [AccessIdentity] {
         [AccessIdentity(scheme: "super", id: "")]
     }
@@ -51,6 +51,8 @@ extension CoordinationMachine {
         return status
     }
 
+    /// The first names in sorted order that fit into one answer. Each takes 3 more bytes in JSON,
+    /// for its quotes and a comma.
     private static func limited(_ names: [Bytes]) -> [String] {
         var left = childrenBytesMaximum
         return names.sorted().prefix(ZnodeStatus.childrenMaximum).prefix { name in

@@ -7,8 +7,9 @@ import ZooKeeperWire
 
 /// What the coordination servers of two nodes tell each other.
 enum CoordinationMessage: Sendable {
-    /// A client's command for the leader, and the one term in which it may reach the log. The
-    /// stream stands for the client's connection, whose commands must reach the log in order.
+    /// A client's command for the leader, and the one term in which it may reach the log (nil for
+    /// any). The stream stands for the client's connection, whose commands must reach the log in
+    /// order.
     case proposal(Bytes, CoordinationStream, Term?)
     /// The receiver's command has failed. The sender now refuses all later commands of that stream
     /// too, because they would reach the log without the failed one.
@@ -110,7 +111,7 @@ enum CoordinationMessage: Sendable {
 }
 
 extension CommandFailure {
-    /// The number that stands for it between nodes.
+    /// The number that stands for the failure in messages between nodes.
     fileprivate var code: UInt8 {
         switch self {
         case .noLeader: 1

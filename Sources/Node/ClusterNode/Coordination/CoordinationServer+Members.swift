@@ -9,7 +9,8 @@ import Replication
 import Settings
 import ZooKeeperWire
 
-/// The members of the coordination group, as ZooKeeper's clients see and change them.
+/// The members of the coordination group, as ZooKeeper's clients see them in `/zookeeper/config`
+/// and change them with `reconfig`. ZooKeeper calls a voter a participant.
 extension CoordinationServer {
     /// The inputs from which the list of servers was last computed. Comparing them is much cheaper
     /// than parsing a list of hundreds of servers each second.
@@ -19,7 +20,8 @@ extension CoordinationServer {
         let nodes: [NodeDescription]
     }
 
-    /// The leader writes the members into the tree whenever they differ from it.
+    /// On the leader, proposes a new `/zookeeper/config` if the group's members differ from that
+    /// list.
     mutating func publishServers(nodes: [NodeDescription], replicas: ReplicaSet)
         -> CoordinationDirective?
     {
@@ -44,6 +46,7 @@ extension CoordinationServer {
         _ wanted: CoordinationReconfiguration, nodes: [NodeDescription], replicas: ReplicaSet,
         peers: PeerLinks
     ) -> CoordinationDirective? {
+        // Only ZooKeeper's superuser may change the members.
         guard wanted.identities.contains(where: { $0.scheme == "super" }) else {
             let machine = replicas.tree
             // As in ZooKeeper, wrong arguments are reported before the missing permission.
@@ -112,7 +115,7 @@ extension CoordinationServer {
     // MARK: Learners
 
     /// The nodes that this one, as the leader, asks to create a replica of the tree. Every node has
-    /// one: as a voter where the plan says so, and otherwise as a learner.
+    /// one: as a voter where the controller has assigned that, and otherwise as a learner.
     static func nodesWithoutReplica(
         nodes: [NodeDescription], replicas: ReplicaSet, format: ClusterFormat
     ) -> [NodeID] {

@@ -12,8 +12,9 @@ import ZooKeeperWire
 /// service with what the replica of the coordination tree has applied.
 ///
 /// In the methods, `machine` is the current tree. It is nil without a replica, and the service is
-/// then not called. The methods that take all `replicas` in every iteration of the event loop are
-/// not inlined, because inlined code may work on a copy: see `PassedByAddress`.
+/// then not called. The methods that get `replicas` in every iteration of the event loop are marked
+/// `@inline(never)`, because inlined code may work on a copy of a large struct: see
+/// `PassedByAddress`.
 struct CoordinationServer: Sendable {
     /// What the replica has applied, and the service does not know yet.
     enum Lag: Sendable { case nothing, entries, snapshot }
@@ -30,9 +31,11 @@ struct CoordinationServer: Sendable {
     private(set) var appliedThrough = LogIndex.zero
     /// The newest leader's term of which the replica has applied an entry, as the service knows it.
     private var settledTerm = Term.zero
+    /// How many snapshots the replica has installed, as the service knows it.
     private var installationsCount = 0
     /// The node to which this one has transferred the leadership. It is kept until that node has
-    /// been told which sessions are silent.
+    /// been told from which sessions this one has heard nothing, so that their timeouts do not
+    /// start anew.
     private var nextLeader: NodeID?
     private var connections: Set<ConnectionID> = []
     /// The inputs with which `publishServers` last found nothing to write.
@@ -70,6 +73,7 @@ struct CoordinationServer: Sendable {
         service.value.connected(connection, address: address, at: moment, into: &directives.waiting)
     }
 
+    /// Closes a client's new connection without serving it.
     mutating func reject(_ connection: ConnectionID) {
         connections.insert(connection)
         directives.append(.close(connection))
@@ -119,9 +123,12 @@ struct CoordinationServer: Sendable {
 
     // MARK: Reads
 
+    /// Returns the read barrier that clients' reads wait for, if there is a new one. The node asks
+    /// the leader for a read index, and passes that to `barrierEnded`.
     mutating func takeBarrier() -> CoordinationBarrier? { service.value.takeBarrier() }
 
-    /// - Parameter index: what the reads have to wait for; nil if no leader named it.
+    /// - Parameter index: the log index that this node must have applied before it answers the
+    ///   reads; nil if no leader has named one.
     mutating func barrierEnded(
         _ barrier: CoordinationBarrier, index: LogIndex?, machine: CoordinationMachine?,
         at moment: Moment
@@ -141,6 +148,7 @@ struct CoordinationServer: Sendable {
     }
 
     mutating func connectSession(_ connection: ConnectionID, at moment: Moment) {
+        // The session has no socket, so it gets a made-up address.
         service.value.connected(
             connection, address: "127.0.0.1:0", identities: [ClusterSession.identity], at: moment,
             into: &directives.waiting)
@@ -160,10 +168,14 @@ struct CoordinationServer: Sendable {
         return nil
     }
 
+    /// Takes the leader's answer to a renewal, which confirms this node's registration: see
+    /// `SessionRenewals`.
+    ///
     /// - Parameter epoch: `leadershipEpoch` when the renewal was sent.
     mutating func renewalAnswered(sentAt: Instant, epoch: Int, index: LogIndex?, at now: Instant) {
-        // A renewal is a touch followed by a read. If the leader or the link has changed in
-        // between, the read's answer does not prove that the touch arrived.
+        // A renewal is a touch, which says that the session is active, followed by a read. If the
+        // leader or the link has changed in between, the read's answer does not prove that the
+        // touch arrived.
         guard let index, let term = leadership.term, epoch == leadershipEpoch else { return }
         session.renewalAnswered(sentAt: sentAt, in: term, index: index, at: now)
     }
@@ -188,6 +200,7 @@ struct CoordinationServer: Sendable {
         session.change(operations, for: change)
     }
 
+    /// Announces in this node's registration that the node is about to stop.
     mutating func drainSession(at now: Instant) -> [ClusterSession.Directive] {
         session.drain(at: now)
     }
@@ -298,12 +311,16 @@ struct CoordinationServer: Sendable {
 
     // MARK: Proposals
 
+    /// Whether the request id belongs to a command for the coordination tree.
     static func isProposal(_ request: RequestID) -> Bool {
         request.rawValue & CoordinationStream.requestMark != 0
     }
 
     var refusedProposersCount: Int { proposals.refusedCount }
 
+    /// Sends a command towards the leader. A *stream* is the commands of one client's connection,
+    /// which must reach the log in order.
+    ///
     /// - Parameter term: the one term in which the command may reach the log; nil for any.
     @inline(__always) func propose(
         _ command: Bytes, of stream: CoordinationStream, in term: Term? = nil
@@ -319,7 +336,8 @@ struct CoordinationServer: Sendable {
         proposals.admit(proposal, to: intake)
     }
 
-    /// Stops the proposer's stream, here or on its node.
+    /// Refuses a command and all later ones of its stream. The stream is stopped here, or the
+    /// proposer's node is told to stop it.
     mutating func refuse(
         _ proposer: Proposer, _ failure: CommandFailure, peers: PeerLinks,
         machine: CoordinationMachine?, at moment: Moment

@@ -18,6 +18,7 @@ extension CoordinationVitals {
         if raft.isLeader {
             mode = configuration.voters.count == 1 ? .standalone : .leader
             let others = raft.followers.filter { peers.isOpen($0.node, .consensus) }
+            // In ZooKeeper's terms, both followers and observers are learners.
             learnersCount = others.count
             syncedFollowersCount = others.count { $0.isVoter && $0.mode == .replicate }
             syncedObserversCount = others.count { !$0.isVoter && $0.mode == .replicate }

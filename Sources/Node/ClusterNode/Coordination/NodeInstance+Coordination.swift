@@ -17,8 +17,9 @@ extension NodeInstance {
     mutating func coordinationConnected(
         _ connection: ConnectionID, from address: Bytes, at moment: Moment
     ) {
-        // Check the format on the disk, not that in the tables, so that a restarted node without a
-        // quorum still answers `ruok`.
+        // The node serves only from the cluster format `oldestServed` on. Check the format on the
+        // disk, not that in the tables, so that a restarted node without a quorum still answers
+        // ZooKeeper's health check `ruok`.
         if replicas.hasTree, stopping == nil, isReady, diskFormat >= .oldestServed {
             coordination?.accept(connection, from: address, at: moment)
         } else {
@@ -49,7 +50,8 @@ extension NodeInstance {
         tablesDidChange(at: moment)
     }
 
-    /// The replica may have applied entries, or follow another leader.
+    /// Updates the service, the tables and the controller, because the replica of the tree may have
+    /// applied entries or may follow another leader.
     mutating func followCoordination(at moment: Moment) {
         switch coordination?.lag(behind: replicas) {
         case .snapshot:
@@ -73,12 +75,15 @@ extension NodeInstance {
         carryOut(directive, at: moment)
     }
 
+    /// On the leader, brings the list of servers in `/zookeeper/config` up to date.
     mutating func publishServers(at moment: Moment) {
         let nodes = tables.nodes
         let directive = coordination?.publishServers(nodes: nodes, replicas: replicas)
         carryOut(directive, at: moment)
     }
 
+    /// Proposes the repairs that are due after a recovery of the coordination group: see
+    /// `RecoveredTree`.
     mutating func repairRecoveredTree(at moment: Moment) {
         if !isFenced,
             let kept = RecoveredTree.keptRetention(plan, tables: tables, replicas: replicas)
@@ -102,14 +107,15 @@ extension NodeInstance {
         for node in nodes { peers.send(ask, to: node, over: .consensus) }
     }
 
-    /// Adds a replica for which no operator waits.
+    /// Adds a learner that the tables call for, as opposed to one that an operator has ordered.
     mutating func addLearner(_ member: RaftMember, to group: ReplicaGroupID, at moment: Moment) {
         guard replicas.isLeader(of: group), let present = replicas.raft(of: group)?.configuration,
             !present.contains(member),
             group != GroupNumbers.coordination
                 || present.learners.count < CoordinationServer.learnersMaximum(in: storage.format)
         else { return }
-        // Raft refuses while another change is in progress. The next check tries again.
+        // Raft refuses while another change is in progress. The check of all groups, once a second,
+        // tries again.
         _ = change(group, .addLearner(member), at: moment)
     }
 
@@ -119,7 +125,8 @@ extension NodeInstance {
         _ section: PeerSection, from node: NodeID, at moment: Moment
     ) throws(DecodeFailure) {
         let message = try CoordinationMessage(section, from: node, to: plan.node)
-        // Reads may wait behind the refusal, and must not see entries before their watch events.
+        // The client's reads may be queued behind the refused `reconfig`, and run now. They must
+        // not see applied entries before the client has got the watch events of those entries.
         if case .reconfigurationRefused = message { followCoordination(at: moment) }
         let nodes = tables.nodes
         let directive = coordination?.receive(
@@ -155,11 +162,13 @@ extension NodeInstance {
         if let barrier = coordination?.takeBarrier() { askBarrier(barrier, at: moment) }
     }
 
+    /// Tells the leader that the ZooKeeper session is active.
     mutating func touch(_ session: CoordinationSessionID, at moment: Moment) {
         carryOut(coordination?.touch(session, at: moment), at: moment)
     }
 
-    /// See `SessionRenewals`.
+    /// Asks the leader for a read index, whose arrival confirms this node's registration: see
+    /// `SessionRenewals`.
     mutating func renewSession(at moment: Moment) {
         guard coordination?.leadership.term != nil, let epoch = coordination?.leadershipEpoch else {
             return
@@ -174,7 +183,8 @@ extension NodeInstance {
         submit(.treeIndex, for: .barrier(barrier), at: moment)
     }
 
-    /// - Parameter index: nil if no leader has named it.
+    /// - Parameter index: the log index that the barrier's reads wait for; nil if no leader has
+    ///   named one.
     mutating func barrierEnded(
         _ barrier: CoordinationBarrier, _ index: LogIndex?, at moment: Moment
     ) {
@@ -248,6 +258,8 @@ extension NodeInstance {
         }
     }
 
+    /// Begins the change of voters that a client's `reconfig` asks for. The voters must usually be
+    /// written into the group's assignment in the tables first: see `ManualChange`.
     private mutating func reconfigure(
         to voters: [NodeID], toPublish list: ServerList, for requester: CoordinationRequester,
         at moment: Moment
@@ -290,6 +302,7 @@ extension NodeInstance {
         carryOut(next, at: moment)
     }
 
+    /// What decides whether this node's log takes a command of the stream now.
     @inline(never) private func intake(of stream: CoordinationStream) -> ProposalRouter.Intake {
         ProposalRouter.Intake(
             term: replicas.readCoordination { $0.term } ?? .zero,

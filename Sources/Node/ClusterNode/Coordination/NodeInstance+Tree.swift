@@ -15,7 +15,8 @@ extension NodeInstance {
     /// Whether this incarnation of the node is registered, as far as it knows.
     public var isRegistered: Bool { coordination?.session.stage == .registered }
 
-    /// Whether the session is over, or was never there.
+    /// Whether this node has closed its own ZooKeeper session to stop. It is also true without a
+    /// replica of the tree, since the node then has no session.
     @inline(never) var hasLeft: Bool {
         coordination?.session.stage == .left || !replicas.hasReplica(of: GroupNumbers.coordination)
     }
@@ -50,6 +51,8 @@ extension NodeInstance {
 
     // MARK: Operators' reads
 
+    /// Begins an operator's read. The node first asks the leader for a read index (`treeIndex`), so
+    /// that the read is linearizable.
     mutating func readTree(
         _ subject: TreeSubject, for connection: ConnectionID, at moment: Moment
     ) {

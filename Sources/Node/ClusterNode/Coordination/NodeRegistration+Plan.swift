@@ -3,7 +3,8 @@ import Placement
 import Settings
 
 extension NodeRegistration {
-    /// The registration of a node that has not registered yet, from the configuration.
+    /// A registration from the configuration file's description of a node. The registration is the
+    /// content of the znode with which a running node announces itself.
     init(_ node: NodeDescription, version: String, incarnation: Incarnation) {
         self.init(host: node.host, zone: node.zone, incarnation: incarnation, roles: node.roles)
         clientURL = node.clientURL
@@ -13,7 +14,8 @@ extension NodeRegistration {
         self.version = version
     }
 
-    /// What this node writes into `/rookery/nodes/<id>`.
+    /// What this node writes into `/rookery/nodes/<id>`. `files` has hashes of the settings and
+    /// secrets that must be equal on all nodes.
     init(of plan: NodePlan, incarnation: Incarnation) {
         self =
             plan.nodes.first { $0.id == plan.node }.map {

@@ -73,7 +73,8 @@ struct PendingTreeReads: Sendable {
 
     // MARK: Answers
 
-    /// Why a read cannot begin; nil if it can.
+    /// Why a read cannot begin; nil if it can. `subject` is what the operator reads: a znode, or
+    /// the list of ZooKeeper sessions.
     static func refusal(
         of subject: TreeSubject, replicas: ReplicaSet, node: NodeID, voters: [NodeID]
     ) -> AdminAnswer? {

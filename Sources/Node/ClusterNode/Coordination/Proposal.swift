@@ -10,12 +10,13 @@ struct Proposal: Sendable {
     var term: Term?
 }
 
-/// A client's connection on some node, or the leader itself.
+/// Where a command comes from: a ZooKeeper client's connection on some node, or the leader itself.
 struct Proposer: Hashable, Sendable {
     var node: NodeID
+    /// The connection, or `housekeeping` for the leader's own commands.
     var stream: CoordinationStream
 
-    /// The name under which the replica reports a failed command.
+    /// The proposer in the form in which the replica names it when it reports a failed command.
     var requester: Requester { Requester(node: node, request: stream.request) }
 }
 

@@ -6,17 +6,20 @@ import Settings
 /// Takes the commands of ZooKeeper clients to the coordination group's leader, and admits them
 /// there.
 ///
-/// A command goes there directly, and at most once in a term. The client's node learns the result
-/// when its own replica applies the command, so the leader sends back only failures.
+/// The commands of one client's connection form a *stream*. A command goes to the leader directly,
+/// and at most once in a term. The client's node learns the result when its own replica applies the
+/// command, so the leader sends back only failures.
 struct ProposalRouter: Sendable {
     /// Whether this node's log takes a command now.
     struct Intake: Sendable {
+        /// Whether a stopping node leads a group that another voter can take over.
         enum Stop: Sendable { case withTransfer, withoutTransfer }
 
         var term: Term
-        /// The node is ready and leads the group, and no repair is due, see `RecoveredTree`.
+        /// The node is ready and leads the group, and the tree needs no repair after a recovery
+        /// (`RecoveredTree`).
         var isLeading: Bool
-        /// How the node stops; nil while it runs.
+        /// Nil unless the node is stopping.
         var stop: Stop?
         var hasSpace: Bool
     }
@@ -65,6 +68,7 @@ struct ProposalRouter: Sendable {
 
     // MARK: On the node that should be the leader
 
+    /// Decides whether the command goes into the log or is refused. Nil drops it.
     func admit(_ proposal: Proposal, to intake: Intake) -> CoordinationDirective? {
         let proposer = proposal.proposer
         let term = proposal.term ?? intake.term

@@ -10,16 +10,20 @@ import ZooKeeperWire
 /// entries that clients, nodes and other groups have already seen. The leader takes no other
 /// command before the repair.
 ///
-/// - The sessions of ZooKeeper's clients end, because the tree may have kept a session and lost its
-///   lock. The nodes keep theirs: each checks its own registration, and creates it again.
-/// - The ring's epoch and the revision of the settings jump ahead of all that were lost. Nodes,
-///   gateways and the logs of groups follow only higher numbers, so they all take these tables.
-/// - If a group has followed a lost change to a longer retention, it keeps that retention, and its
-///   leader writes it into the table. So the repair destroys no message.
+/// - The sessions of ZooKeeper's clients end, because the tree may have kept a session but lost the
+///   znode of a lock that it holds. The nodes keep their own sessions: each checks its own
+///   registration, and creates it again.
+/// - The ring's epoch and the revision of the settings jump ahead of all values that were lost.
+///   Nodes, gateways and the logs of groups follow only higher numbers, so they all take these
+///   tables.
+/// - The tree may have lost a change to a longer retention of messages. A group that has already
+///   adopted it keeps that retention, and its leader writes it into the table. So the repair
+///   destroys no message.
 ///
-/// The last command is an expiry in the new era, whose term the tree stores. So the replicated
-/// state and the term alone say that the repair is due, and after a crash the next leader repeats
-/// it. The commands exist in every format.
+/// The tree stores the term of the last command that expired sessions (`expiryTerm`). The repair
+/// ends with such a command in the new era. So the repair is due while `expiryTerm` is of an
+/// earlier era than the replica's term, and after a crash the next leader repeats it. The commands
+/// exist in every format.
 enum RecoveredTree {
     /// The requester of the repair's writes. It has no connection, and nobody waits for the
     /// replies.

@@ -3,7 +3,8 @@ import Raft
 import Settings
 import ZooKeeperWire
 
-/// How the list follows the group's configuration, and clients' requests.
+/// Computes the next list of servers for `/zookeeper/config`: from the Raft configuration of the
+/// coordination group, or from a client's `reconfig`.
 extension ServerList {
     /// A list of the group's current members, plus those servers of this list that are not nodes.
     func listing(_ configuration: RaftConfiguration, of nodes: [NodeDescription]) -> ServerList {
@@ -59,6 +60,7 @@ extension ServerList {
             guard let numbers = ServerList.numbers(text) else { throw .badArguments }
             leaving = numbers
         }
+        // As in ZooKeeper, -1 matches any version.
         guard request.currentConfigID == -1 || request.currentConfigID == Int64(list.version)
         else { throw .badVersion }
         for number in leaving { list.remove(number) }

@@ -71,7 +71,7 @@ package struct ServerList: Hashable, Sendable {
         return servers
     }
 
-    /// Reads `1,2,3`.
+    /// Parses a list of server numbers, such as `1,2,3`.
     static func numbers(_ text: Bytes) -> [UInt32]? {
         guard let text = text.text else { return nil }
         var numbers: [UInt32] = []

@@ -5,8 +5,8 @@ import Base
 /// A node is registered in the coordination group for as long as that session lasts.
 ///
 /// The node normally confirms its registration with a read. But a session's requests are answered
-/// in order, so that read waits for earlier writes and barriers. On slow disks or links this can
-/// take so long that the node fences itself. A renewal instead tells the leader that the session is
+/// in order, so that read waits for earlier writes and reads. On slow disks or links this can take
+/// so long that the node fences itself. A renewal instead tells the leader that the session is
 /// active, and then asks it for a read index over the same connection.
 ///
 /// A renewal counts only if it was answered while the registration was still confirmed. The leader

@@ -11,14 +11,15 @@ package struct DelayTable: Sendable {
 
     /// A time counts as slow if it exceeds the usual one by this much, and is also twice as long.
     package static let margin: Duration = .milliseconds(200)
-    /// A node whose round trip to the coordination group's leader is longer may get fenced.
+    /// A node whose round trip to the coordination group's leader is longer than this may fail to
+    /// confirm its registration in time, and get fenced.
     private static let confirmationRoundTripMaximum: Duration = .seconds(1)
 
     package let own: NodeID
     /// This node and the peers that it hears. A peer that sends no reports has nil.
     private let nodes: SortedMap<NodeID, NodeDelays?>
-    /// This node's longest round trips of the last seconds. Time-outs allow for them, or a delay
-    /// that comes and goes would depose the leader each time.
+    /// This node's longest round trip to each peer in the last seconds. Time-outs allow for these
+    /// peaks, or a delay that comes and goes would depose the leader each time.
     var peakRoundTrips = SortedMap<NodeID, Duration>()
 
     package init(own: NodeID, nodes: SortedMap<NodeID, NodeDelays?> = SortedMap()) {
@@ -55,9 +56,9 @@ package struct DelayTable: Sendable {
         var delays = RaftDelays()
         delays.quorum = quorumDelay(of: voters)
         delays.slowest = delay(ofFastest: voters.count, among: voters)
-        // `roundMaximum` makes a slow leader step down. A slow leader of the coordination group
-        // gets healthy nodes fenced, so its limit is short. Other leaders have time for a transfer,
-        // and a burst of writes should not depose them.
+        // A leader steps down if a quorum takes longer than `roundMaximum` to confirm a heartbeat.
+        // A slow leader of the coordination group gets healthy nodes fenced, so its limit is short.
+        // Other leaders have time for a transfer, and a burst of writes should not depose them.
         let isUrgent = group == GroupNumbers.coordination
         guard isUrgent || isSlow(own, among: voters) else { return delays }
         let limit = settings.quorumTimeout * (isUrgent ? 1 : 2)
@@ -89,7 +90,8 @@ package struct DelayTable: Sendable {
     }
 
     /// Each node confirms its registration with the leader of the coordination group. So in that
-    /// group a voter is also slow if one of its links is, while another voter has no such link.
+    /// group a voter is also slow if one of its links is slow, while another voter has no such
+    /// link.
     package func isSlow(_ node: NodeID, in group: ReplicaGroupID, among voters: [NodeID]) -> Bool {
         if isSlow(node, among: voters) { return true }
         guard group == GroupNumbers.coordination,
@@ -115,6 +117,7 @@ package struct DelayTable: Sendable {
         return Delay(sync: syncs[majority - 1], roundTrip: best)
     }
 
+    /// The round trip within which `node` reaches `count` of the voters; nil if fewer are measured.
     private func roundTrip(from node: NodeID, toFastest count: Int, among voters: [NodeID])
         -> Duration?
     {

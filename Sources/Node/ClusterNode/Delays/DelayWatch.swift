@@ -4,7 +4,8 @@ import Peering
 import Raft
 import Settings
 
-/// Keeps a `DelayTable` for each of the last seconds, and finds the slow disks and links to report.
+/// Keeps the measured sync times and round trips (a `DelayTable`) for each of the last seconds.
+/// From them it finds the slow disks and links, which it reports to operators as symptoms.
 package struct DelayWatch: Sendable {
     /// Elections and sends are sure to succeed while a sync and two round trips take no longer.
     private static let toleratedMaximum: Duration = .seconds(2)
@@ -12,7 +13,9 @@ package struct DelayWatch: Sendable {
     /// A delay counts as steady once this many readings in a row have shown it. One long sync, or
     /// one pause of the process, shows in fewer.
     private static let steadyReadingsCount = 4
+    /// The number of recent readings whose longest delays the time-outs allow for.
     private static let peakReadingsCount = 10
+    /// The number of readings that are kept. There is one for each second.
     private static let readingsCount = 20
 
     /// The oldest first.
@@ -28,7 +31,10 @@ package struct DelayWatch: Sendable {
     /// What this node has measured, the oldest first.
     private var readings: [NodeDelays] { tables.map { $0[$0.own] ?? NodeDelays() } }
 
-    /// - Parameter isCorrection: the table replaces the last one, so that each stands for a second.
+    /// Adds the newest table.
+    ///
+    /// - Parameter isCorrection: the table is an extra one between two regular readings. It
+    ///   replaces the last table, so that each table still stands for one second.
     package mutating func update(_ table: DelayTable, isCorrection: Bool = false) {
         var table = table
         for reading in readings.suffix(Self.peakReadingsCount) {
@@ -43,9 +49,9 @@ package struct DelayWatch: Sendable {
         }
     }
 
-    /// The delays for a group's Raft. The limit after which a slow leader steps down is the most
-    /// lenient of the last seconds, so it is short only if the other voters have been fast for that
-    /// long.
+    /// The delays for a group's Raft. `roundMaximum`, the limit after which a slow leader steps
+    /// down, is the most lenient of the last seconds, so it is short only if the other voters have
+    /// been fast for that long.
     package func raftDelays(of group: ReplicaGroupID, voters: [NodeID], _ settings: RaftSettings)
         -> RaftDelays
     {
@@ -68,6 +74,8 @@ package struct DelayWatch: Sendable {
     }
 
     /// One symptom for each node that this one blames for a slow link.
+    ///
+    /// - Parameter places: the nodes, for their zones.
     package func linkSymptoms(places: [NodeDescription]) -> [Symptom] {
         let readings = readings
         // A disk that exceeds the limit by itself has its own symptom, so it is not counted here.
@@ -86,8 +94,8 @@ package struct DelayWatch: Sendable {
             // Blame the end that has more slow links. With equal counts, each end blames itself. A
             // small difference counts as equal, because the peer's measurements arrive later.
             let excess = linksCount(of: peer, near: time) - linksCount(of: table.own, near: time)
-            let isPeers = excess >= Self.steadyReadingsCount
-            let (node, end) = isPeers ? (peer, table.own) : (table.own, peer)
+            let blamesPeer = excess >= Self.steadyReadingsCount
+            let (node, end) = blamesPeer ? (peer, table.own) : (table.own, peer)
             blamed[node, default: []].append((end, time, isCritical))
         }
         return blamed.map { node, links in
@@ -109,8 +117,8 @@ package struct DelayWatch: Sendable {
         func isSlow(_ time: Duration) -> Bool { DelayTable.isMuchLonger(time, than: usual) }
         if isSlow(steadyTime(in: times)) { return steadyTime(in: times) }
         let slow = times.filter(isSlow).sorted()
-        let spellsCount = zip([.zero] + times, times).count { !isSlow($0) && isSlow($1) }
-        guard spellsCount > 1, slow.count * 4 >= times.count else { return nil }
+        let periodsCount = zip([.zero] + times, times).count { !isSlow($0) && isSlow($1) }
+        guard periodsCount > 1, slow.count * 4 >= times.count else { return nil }
         return slow[slow.count / 2]
     }
 

@@ -8,13 +8,14 @@ import Base
 /// asks for probe reads until the disk counts as fast again.
 package struct SlowReads: Sendable {
     /// The most slow seconds that one read counts for. A pause of the process looks like one long
-    /// read, so this is too few for a verdict.
+    /// read, so one read alone must not be enough to make the disk count as slow.
     private static let countedSecondsMaximum: Int = 3
 
     package private(set) var verdict: SlowVerdict = SlowVerdict()
     /// How many of the next checks count as slow. A long read counts for several, because the next
     /// read may take as long, and is reported only when it ends.
     private var slowChecksCount: Int = 0
+    /// The duration of the last slow read.
     private var lastTime: Duration = .zero
     /// When the current slow period began.
     private var since: Instant = Instant(nanoseconds: 0)
@@ -25,15 +26,15 @@ package struct SlowReads: Sendable {
         lastTime = time
     }
 
-    /// Call it once a second.
+    /// Records whether the past second was slow. Call it once a second.
     mutating func check(at now: Instant) {
         if verdict.isClear { since = now }
         verdict.record(wasSlow: slowChecksCount > 0, at: now)
         slowChecksCount = max(slowChecksCount - 1, 0)
     }
 
-    /// Nil unless reads count as slow. They never make the symptom critical, since no election
-    /// waits for them.
+    /// The symptom to report to operators; nil unless reads count as slow. Slow reads never make
+    /// the symptom critical, since no election waits for them.
     package func symptom(on node: NodeID, at now: Instant) -> Symptom? {
         guard verdict.isSlow else { return nil }
         let milliseconds: UInt32 = UInt32(clamping: lastTime.nanoseconds / 1_000_000)

@@ -4,18 +4,21 @@ import Base
 /// its disk. It gets one measurement each second, but changes far less often, so that leadership
 /// does not flap.
 package struct SlowVerdict: Sendable {
-    /// A slow second adds this many points, and a fast one takes one away. So five slow seconds in
-    /// a row are enough, and so are short slow periods that keep recurring.
+    /// A slow second adds this many points, and a fast one takes one away. The node counts as slow
+    /// at `pointsMaximum`. So five slow seconds in a row are enough, and so are short slow periods
+    /// that keep recurring.
     private static let slowPoints = 4
     private static let pointsMaximum = 20
     /// The time without a slow second after which the node has recovered. It doubles with each
     /// relapse, since a node may be slow only while it has a leader's work.
     private static let recoveryMinimum: Duration = .seconds(20)
     private static let recoveryMaximum: Duration = .seconds(640)
+    /// Becoming slow again within this time after a recovery is a relapse.
     private static let relapseWindow: Duration = .seconds(60)
 
     package private(set) var isSlow = false
     private var points = 0
+    /// The time without a slow second that the next recovery takes.
     private var recovery = recoveryMinimum
     private var recoversAt: Instant?
 
@@ -23,7 +26,7 @@ package struct SlowVerdict: Sendable {
 
     /// Whether more than one recent second was slow. The node then keeps its leaderships, but asks
     /// for no others.
-    var isSuspect: Bool { isSlow || points > Self.slowPoints }
+    var mayBeSlow: Bool { isSlow || points > Self.slowPoints }
     /// No recent second was slow.
     var isClear: Bool { !isSlow && points == 0 }
 

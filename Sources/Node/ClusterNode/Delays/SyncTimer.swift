@@ -9,7 +9,7 @@ package struct SyncTimer: Sendable {
 
     private var beganAt: Instant?
     private var endedAt = Instant(nanoseconds: 0)
-    /// The times of the batches that have ended since the last reading.
+    /// The times of the batches that have ended since the last call of `read`.
     private var recent = (total: Duration.zero, count: 0)
     private var mean: Duration = .zero
 
@@ -32,7 +32,8 @@ package struct SyncTimer: Sendable {
 
     func isIdle(at now: Instant) -> Bool { beganAt == nil && now - endedAt >= Self.idleTime }
 
-    /// An idle slow disk gets an empty batch, to see if it is still slow.
+    /// Whether the log should write an empty batch. A slow disk that is idle needs one, to show
+    /// whether it is still slow.
     package func wantsProbe(at now: Instant) -> Bool {
         mean >= Self.timeMinimum && isIdle(at: now)
     }

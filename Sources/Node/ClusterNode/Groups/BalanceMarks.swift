@@ -9,8 +9,8 @@ import ZooKeeperWire
 
 /// Tells the controller what only this node knows: its free space, whether it has history, whether
 /// some of that is missing or lost, which of the groups that it leads share history files after a
-/// split, and which moves it has seen stall. Each fact is a znode (a mark) that exists while the
-/// fact holds.
+/// split, and which moves it has seen stall. Each fact is a znode, here called a mark. A mark for a
+/// yes-or-no fact exists while the fact holds.
 struct BalanceMarks {
     /// The writes that bring the marks in the tree up to date.
     private(set) var changes: [GroupDirective] = []
@@ -21,6 +21,7 @@ struct BalanceMarks {
         else { return }
         let disk = RookeryPaths.lowDisk(of: node.plan.node)
         set(disk, exists: node.storage.level > .ample, for: GroupNumbers.coordination, in: tree)
+        // Missing history files are reported only for groups that are ready to split (`isRipe`).
         let lacks = node.history.shortfalls.contains {
             tree.size(of: $0.group)?.isRipe == true
         }
@@ -50,12 +51,13 @@ struct BalanceMarks {
         let (id, group) = (node.plan.node, GroupNumbers.coordination)
         set(RookeryPaths.hasHistory(of: id), exists: node.history.hasFiles, for: group, in: tree)
         // Keep the mark while files are missing. After a restart, the node needs a moment to ask
-        // all replicas again and find the files lost.
+        // all replicas again and to find that none of them has the files.
         let lost = RookeryPaths.lostHistory(of: id)
         let stillLacks = !node.history.shortfalls.isEmpty && tree.has(lost)
         set(lost, exists: node.history.hasLostFiles || stillLacks, for: group, in: tree)
     }
 
+    /// Writes this node's free space, if it has changed enough since the last write (`supersedes`).
     private mutating func markSpace(of node: borrowing NodeInstance, in tree: CoordinationMachine) {
         guard let disk = node.storage.space else { return }
         let space = NodeSpace(
@@ -67,6 +69,7 @@ struct BalanceMarks {
         changes.append(.mark(write, for: GroupNumbers.coordination))
     }
 
+    /// Adds the write that creates or deletes a mark, unless the tree already agrees.
     private mutating func set(
         _ path: ZnodePath, exists: Bool, for group: ReplicaGroupID, in tree: CoordinationMachine
     ) {

@@ -6,11 +6,14 @@ import Settings
 /// Decides which nodes create a group, and when.
 ///
 /// The configuration file names initial voters for every group. It may have changed since the group
-/// was created, so it counts only as long as no node has data of the group. The coordination tree
-/// says whether that is so: the leader of a group writes down its voters. The coordination group
-/// itself comes first and asks the nodes that the file names.
+/// was created, so the file counts only as long as no node has data of the group. The coordination
+/// tree shows whether a group exists, because a group's first leader writes its voters there. The
+/// coordination group itself is created before there is a tree, so its creator asks the nodes that
+/// the file names instead.
 enum GroupBootstrap {
-    /// The initial voters that count before this node has read the coordination tree.
+    /// The initial voters that count before this node has read the coordination tree. Only the
+    /// coordination group has any. Even it has none if the cluster is known to exist: the node
+    /// joins through other nodes (`seeds`), or its disk shows later nodes or a cluster id.
     static func votersAtStart(of group: GroupPlan, in plan: NodePlan) -> [NodeID] {
         guard plan.seeds.isEmpty, !plan.isOutgrown, !plan.isFounded else { return [] }
         var counts = group.kind == .coordination
@@ -27,7 +30,7 @@ enum GroupBootstrap {
     ///
     /// Only an unfenced node decides this, because it has read everything that was in the tree when
     /// it registered. Successors are never created here, because they come from their parent's
-    /// state. Nor is a group that has been split created again.
+    /// state. Nor is a group that has been split (`isOutgrown`) created again.
     static func check(_ group: GroupFacts) -> [GroupDirective] {
         guard group.node.isRunning, !group.node.isFenced,
             !GroupNumbers.isSuccessor(group.id),

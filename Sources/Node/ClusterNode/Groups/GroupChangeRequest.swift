@@ -3,7 +3,8 @@ import AdminWire
 import Base
 import Raft
 
-/// An operator's change of a group, and the connection that waits for the reply.
+/// An operator's change of a group's voters, learners or leader, and the connection that waits for
+/// the reply.
 package struct GroupChangeRequest: Hashable, Sendable {
     let group: ReplicaGroupID
     let change: GroupChange

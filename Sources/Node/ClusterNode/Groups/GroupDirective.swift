@@ -4,7 +4,8 @@ import Raft
 import Replication
 import ZooKeeperWire
 
-/// What a decision about a group wants done. The node carries it out at once, in array order.
+/// What `GroupReconciler`, and the other code that decides about a group, wants done. The node
+/// carries it out at once, in array order.
 enum GroupDirective: Sendable {
     case send(GroupMessage)
     /// Hand the event to this node's replica.
@@ -17,27 +18,30 @@ enum GroupDirective: Sendable {
     case end(GroupShare, successors: [GroupShare])
     /// Send this node's requests to that leader.
     case route(ReplicaGroupID, to: NodeID)
-    /// Begin a change for which no operator waits. The next check retries it if Raft refuses.
+    /// Begin a change of the Raft configuration for which no operator waits. If Raft refuses it,
+    /// the check of all groups, once a second, tries again.
     case change(ReplicaGroupID, ConfigurationChange)
     /// Write or delete a znode that tells the controller a fact, such as a low disk: see
     /// `BalanceMarks`.
     case mark(MultiOperation, for: ReplicaGroupID)
-    /// Add a replica for which no operator waits.
+    /// Add a learner that the tables call for. No operator waits for it.
     case addLearner(ReplicaGroupID, RaftMember)
     /// Change the group's voters. Raft refuses while a new replica lags or another change runs, and
     /// the next check then tries again.
     case setVoters(ReplicaGroupID, [NodeID])
     /// Begin an operator's change (see `ManualChange`), and report to `PendingGroupChanges`.
     case propose(ConfigurationChange, for: GroupChangeRequest)
-    /// Begin an operator's transfer, and report the outcome to `GroupReconciler`.
+    /// Begin an operator's transfer of the leadership, and report the outcome to `GroupReconciler`.
     case transfer(for: GroupChangeRequest)
-    /// Write a znode with the group's voters, unless the last such write is still on its way.
+    /// As the group's leader, write one of the group's znodes, such as its voters or its
+    /// assignment. Skip it if this node's last write for the group has no answer yet.
     case writeVoters(ReplicaGroupID, Bytes, to: ZnodePath)
-    /// Write the assignment and the report of the group's voters in one transaction, unless the
-    /// last such write is still on its way.
+    /// Like `writeVoters`, but write two znodes in one transaction: the assignment, which has the
+    /// voters that the group should have, and the voters that it has now.
     case confirm(GroupAssignment, voters: [NodeID], of: ReplicaGroupID)
     /// Write a znode of the tables.
     case write(Bytes, to: ZnodePath, for: TableChange)
+    /// Answer an operator.
     case answer(ChangeReply)
     case observe(Observation)
 }

@@ -15,15 +15,18 @@ struct GroupFacts: Sendable {
     struct Node: Sendable {
         let id: NodeID
         let clusterNodes: [NodeDescription]
+        /// Whether the cluster has more nodes than the setting `smallClusterNodesMaximum`.
         let isClusterLarge: Bool
         let roster: SortedMap<NodeID, NodeRecord>
         /// Whether an operator has drained this node, or removes it.
         let isDrained: Bool
         /// The groups as the configuration file plans them.
-        let filedGroups: [GroupPlan]
+        let groupsInFile: [GroupPlan]
+        /// Whether the node may vote and acknowledge: see `NodeInstance.isReady`.
         let isReady: Bool
         let isStopping: Bool
         let isFenced: Bool
+        /// False while the cluster's format is too old for this program to serve, or not read yet.
         let isFormatServed: Bool
         let space: SpaceLevel
         /// Whether any work hangs on its disk.
@@ -42,7 +45,7 @@ struct GroupFacts: Sendable {
             clusterNodes = tables.nodes
             isClusterLarge = clusterNodes.count > plan.settings.peering.smallClusterNodesMaximum
             (roster, isDrained) = (tables.roster, tables.isDrained(plan.node))
-            filedGroups = plan.groups
+            groupsInFile = plan.groups
             self.isReady = isReady
             self.isStopping = isStopping
             self.isFenced = isFenced
@@ -54,7 +57,8 @@ struct GroupFacts: Sendable {
             diskIsSlowAfter = storage.oldestWait.map { $0 + slowWrite }
         }
 
-        /// Whether it may lead groups other than `g0`. A fenced node may not: see `LostMajority`.
+        /// Whether it may lead groups other than `g0`. A fenced node may not, because it may have
+        /// missed the group's recovery: see `LostMajority`.
         var mayLead: Bool { !isFenced && isFormatServed }
         /// Whether the node has finished starting and is not stopping.
         var isRunning: Bool { isReady && !isStopping }
@@ -76,17 +80,19 @@ struct GroupFacts: Sendable {
     /// The node to which this node sends its requests, also without a replica.
     let routedLeader: NodeID?
 
+    /// The voters and the leader that the group should have, according to the tables.
     let assignment: GroupAssignment?
     /// The voters that a leader of the group has written into the tables.
     let writtenVoters: [NodeID]?
     /// Whether the tree has `writtenVoters` now. A recovered tree may lack voters that this node
     /// has read before.
     let hasVotersZnode: Bool
+    /// The group's latest recovery that the tables have; nil if it was never recovered.
     let recovery: GroupRecovery?
     /// Whether the tree has that recovery only for the group's parent.
     let isRecoveryInherited: Bool
     private let wantedVoters: WantedVoters
-    /// Nil if the cluster has no such group.
+    /// The group's kind, planned voters and preferred leader. Nil if the cluster has no such group.
     let plan: GroupPlan?
     /// Whether the tree has the assignment now.
     let isAssigned: Bool
@@ -148,7 +154,7 @@ struct GroupFacts: Sendable {
     /// of each group without a leader many times a second.
     var wantedVotersCount: Int? {
         wantedVoters.count(of: id)
-            ?? (node.filedGroups.first { $0.id == id } ?? plan)?.voters.count
+            ?? (node.groupsInFile.first { $0.id == id } ?? plan)?.voters.count
     }
 
     var preferredLeader: NodeID? { plan?.preferredLeader }

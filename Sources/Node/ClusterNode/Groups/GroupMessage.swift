@@ -3,7 +3,9 @@ import Peering
 import Raft
 import Replication
 
-/// A message about a group for another node. All but announcements take the consensus channel.
+/// A message about a group's leader or replicas, for another node. It travels as one *section* of a
+/// frame, over the connection for Raft's messages (the consensus channel). Only a new leader's
+/// announcement of itself takes the other connection.
 struct GroupMessage: Sendable {
     let section: PeerSection
     let node: NodeID
@@ -14,6 +16,7 @@ struct GroupMessage: Sendable {
         self.node = node
     }
 
+    /// Tells `node` who leads the group.
     static func leader(_ leader: NodeID, of group: ReplicaGroupID, to node: NodeID) -> GroupMessage
     {
         var writer = ByteWriter(reserving: 2)
@@ -48,8 +51,8 @@ struct GroupMessage: Sendable {
     /// Normally the node reports that replica. But if the replica was a member before, the leader
     /// no longer counts it: it has been removed and will learn that soon. Its id must not become a
     /// learner again, so the node stays silent. The exception is a replica that leads or is
-    /// superseded, as when two replicas have recovered the group. It is reported, so that the later
-    /// era wins.
+    /// superseded by a later recovery, as when two replicas have recovered the group. It is
+    /// reported, so that the later era wins.
     static func existing(_ raft: RaftInstance, for requester: NodeID?) -> [GroupMessage] {
         guard let requester, !raft.isOrWasMember || raft.role == .leader || raft.isSuperseded
         else { return [] }

@@ -23,6 +23,7 @@ struct GroupRebuilder: Sendable {
         case requested(RebuildStep, by: ConnectionID)
         /// The result of `Directive.make`.
         case made(UInt64, RebuiltImage.Outcome)
+        /// `HistoryStore` reports how far it is with the uploaded files.
         case supplied(SupplyReport)
         /// The node has got a replica of the group in another way, or is getting one.
         case overtaken
@@ -31,22 +32,27 @@ struct GroupRebuilder: Sendable {
     enum Directive: Sendable {
         /// Have a worker build the group's first state, and report `made`.
         case make(any MachineRestoration, rebuild: UInt64)
+        /// Tell `HistoryStore` which uploaded files to expect, or give it a piece of one.
         case supply(SupplyOrder)
         /// Remove the node's replica if it has no data.
         case removeEmptyReplica(ReplicaGroupID)
-        /// Record the replica. Report to `takeReplica`, or `overtaken`.
+        /// Record the replica in the write-ahead log. Report to `takeReplica`, or with `overtaken`.
         case record(SuccessorImage, as: ReplicaID)
+        /// Have a worker free this memory.
         case release(any Sendable)
         case answer(AdminAnswer, to: ConnectionID)
     }
 
     private enum Stage: Sendable {
+        /// The group's state from the backup, which has this size, is being uploaded.
         case state(bytes: Int)
+        /// A worker builds the replica's first snapshot.
         case making
         /// Files are being uploaded. The payload is the piece that `HistoryStore` wants next; nil
         /// while it is busy.
         case files((file: FileName, range: Range<Int>)?)
         case ready
+        /// The replica is being saved, with a term of this era.
         case installing(Era)
         case done
         case failed(AdminAnswer)
@@ -59,7 +65,9 @@ struct GroupRebuilder: Sendable {
 
     @OnHeap private var plan: RebuildPlan?
     @OnHeap private var stage: Stage?
+    /// The replica's first snapshot, once the worker has built it.
     @OnHeap private var image: RebuiltImage?
+    /// The bytes of the backup's state that have arrived.
     private var state = ByteWriter()
     /// The request that waits while the node works.
     private var waiting: ConnectionID?
@@ -119,6 +127,8 @@ struct GroupRebuilder: Sendable {
 
     // MARK: Requests
 
+    /// Makes `next` the current rebuild, and ends any other. If a replica is being saved, this
+    /// refuses the request and returns false.
     private mutating func accepts(_ next: RebuildPlan, for connection: ConnectionID) -> Bool {
         if plan?.rebuild == next.rebuild, plan?.group == next.group { return true }
         if let installing {
@@ -156,6 +166,8 @@ struct GroupRebuilder: Sendable {
     }
 
     /// What the operator is told; nil after a failure.
+    ///
+    /// An empty file name asks for a piece of the state.
     private var progress: RebuildProgress? {
         switch stage {
         case .state(let bytes):

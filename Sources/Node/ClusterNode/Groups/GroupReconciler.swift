@@ -13,16 +13,19 @@ package struct GroupReconciler: Sendable {
     package var leaders = LeaderBalancer()
     package var voters = VoterReconciler()
     package var changes = PendingGroupChanges()
+    /// Finds moves of replicas that have stalled.
     var arrivals = ArrivalWatch()
+    /// Finds out what a split would gain for each large group.
     var trials = SplitTrials()
-    /// What the controller was last told: see `ControllerFacts.stalledNodes`.
+    /// The nodes that have stopped storing log entries, as the controller was last told: see
+    /// `ControllerFacts.stalledNodes`.
     var stalledNodes: [NodeID] = []
     /// The nodes whose replicas of the coordination tree lagged at the last check.
     var laggingNodes: [NodeID] = []
     /// An operator's recovery of the coordination group waits until this time, in case a leader
     /// appears.
     var coordinationRecoveryAt: Instant?
-    /// The last reason that the node has logged for waiting in an old format.
+    /// The last reason that the node has logged for waiting for an upgrade of the cluster format.
     var loggedUpgradeAdvice: String?
     package private(set) var nextCheck: Instant
 
@@ -35,7 +38,7 @@ package struct GroupReconciler: Sendable {
         return true
     }
 
-    /// Raft has begun or refused an operator's transfer.
+    /// Raft has begun or refused an operator's transfer of the leadership.
     mutating func transferWasTried(
         for request: GroupChangeRequest, _ outcome: TransferOutcome, at now: Instant
     ) -> [ChangeReply] {

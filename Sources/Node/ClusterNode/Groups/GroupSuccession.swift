@@ -13,8 +13,8 @@ import Settings
 /// 3. Each voter that has applied the end makes its replicas of the successors.
 /// 4. The controller publishes the new partition map when both successors have had a leader.
 /// 5. A successor's leader takes `parent` out of its assignment when all its voters have their
-///    replicas. If the parent has been recovered, the leader first stores that recovery for its own
-///    group.
+/// replicas. If the parent has been recovered, the leader first stores that recovery for its own
+/// group.
 /// 6. When no successor names the parent, the controller retires it: it deletes the parent's
 ///    assignment, and the nodes remove their replicas.
 ///
@@ -22,6 +22,9 @@ import Settings
 /// step follows from the tables and the local replica alone, so it goes on after any crash. If a
 /// recovery of the coordination group loses the plan after the end, the leaders write it again from
 /// their own rules.
+///
+/// A group's *assignment* is its znode with the wanted voters. It also names the group's successors
+/// or its parent during a split. A successor's `Descent`, in its rules, says where it comes from.
 enum GroupSuccession {
     static func check(_ group: GroupFacts) -> [GroupDirective] {
         guard group.id != GroupNumbers.coordination, group.node.isRunning, !group.node.isFenced,
@@ -66,6 +69,7 @@ enum GroupSuccession {
 
     // MARK: A tree that was recovered without the plan
 
+    /// Writes the successors into the assignment of a parent that has already ended.
     private static func mark(_ assignment: GroupAssignment, with end: GroupEnd) -> [GroupDirective]
     {
         let (group, successors) = (end.parent.group, end.successors.map(\.group))
@@ -75,6 +79,7 @@ enum GroupSuccession {
         return [.writeVoters(group, next.encoded(), to: RookeryPaths.group(group))]
     }
 
+    /// Writes a successor's missing assignment again, from its own rules and voters.
     private static func writeAgain(
         _ descent: Descent, of group: GroupFacts, _ raft: RaftInstance
     ) -> [GroupDirective] {

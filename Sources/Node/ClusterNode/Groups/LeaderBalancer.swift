@@ -20,8 +20,9 @@ package struct LeaderBalancer: Sendable {
     private static let firstTransferDelay: Duration = .seconds(1)
     /// How long the preferred leader leaves a group to the node that an operator chose.
     private static let orderedLeaderInterval: Duration = .seconds(600)
-    /// A leader that is deposed within this time is probably the cause itself.
+    /// A leader that is deposed within this time has probably caused that itself.
     private static let shortTenure: Duration = .seconds(30)
+    /// Limits the doubling of the pause in `becameFollower`.
     private static let shortTenuresMaximum = 7
     /// A node may lack this many entries and still become the leader.
     private static let transferLagMaximum = 1_024
@@ -35,11 +36,14 @@ package struct LeaderBalancer: Sendable {
 
     /// Whether this node's clock was far from the others at the last check.
     var isClockOff: Bool = false
+    /// The earliest time at which this node, as the leader, transfers each group again.
     private var restsUntil: SortedMap<ReplicaGroupID, Instant> = SortedMap()
+    /// The earliest time at which this node asks for the leadership of each group again.
     private var pausedUntil: SortedMap<ReplicaGroupID, Instant> = SortedMap()
 
-    /// Nil before the first measurement.
+    /// The sync times and round trips of the nodes. Nil before the first measurement.
     var delays: DelayTable?
+    /// Whether this node counts as slow, compared with the other voters of each group.
     private var verdicts: SortedMap<ReplicaGroupID, SlowVerdict> = SortedMap()
     /// Since when this node leads each group, and how often in a row it was deposed soon.
     private var tenures: SortedMap<ReplicaGroupID, (since: Instant?, shortCount: Int)> = SortedMap()
@@ -65,8 +69,8 @@ package struct LeaderBalancer: Sendable {
     /// Whether the node should not get the group, by the latest measurements.
     private func isSlow(_ node: NodeID, in group: GroupFacts) -> Bool {
         delays?.isSlow(node, in: group.id, among: group.voterNodes) == true
-            || node == group.node.id && verdicts[group.id]?.isSuspect == true
-            || node == group.node.id && group.readVerdict?.isSuspect == true
+            || node == group.node.id && verdicts[group.id]?.mayBeSlow == true
+            || node == group.node.id && group.readVerdict?.mayBeSlow == true
     }
 
     private func isWorthBalancing(_ group: GroupFacts) -> Bool {
@@ -132,8 +136,8 @@ package struct LeaderBalancer: Sendable {
 
     // MARK: Giving a leadership away
 
-    /// Call it once a second. A node that should not lead offers the leadership to the other
-    /// voters.
+    /// Offers the leadership to the other voters if this node should not lead. Call it once a
+    /// second.
     ///
     /// A stalled, slow or drained node also campaigns last. It may still win, because a slow leader
     /// is better than none.
@@ -153,6 +157,7 @@ package struct LeaderBalancer: Sendable {
             }
     }
 
+    /// Whether this node should give the group's leadership away.
     private func offers(_ group: GroupFacts) -> Bool {
         let node = group.node
         return isClockOff || node.isDrained || node.space > .ample || node.isStalled
@@ -172,8 +177,8 @@ package struct LeaderBalancer: Sendable {
             && follower.match.distance(to: raft.lastIndex) <= Self.transferLagMaximum
     }
 
-    /// The other voters of a group that this node leads. Those with most of the log come first, and
-    /// among them the preferred leader. Slow ones come last.
+    /// The voters that could take over a group that this node leads. Those with most of the log
+    /// come first, and among them the preferred leader. Slow ones come last.
     func successors(in group: GroupFacts) -> [NodeID] {
         guard let raft = group.raft, raft.role == .leader else { return [] }
         let preferred = group.preferredLeader

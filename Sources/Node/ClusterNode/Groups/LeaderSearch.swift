@@ -9,8 +9,9 @@ import Settings
 /// How a node finds the leader of a group that it does not hear from.
 ///
 /// Raft tells a group's voters and learners who leads, and a new leader announces itself to all
-/// nodes. A node that has missed both asks: one without a replica, or one that is not a member any
-/// more or not yet. A former member may know only nodes that have left the group like itself.
+/// nodes. A node that has missed both asks other nodes. That happens if it has no replica, or if
+/// its replica is no longer or not yet a member. A former member asks all nodes, because it may
+/// know only nodes that have left the group too.
 enum LeaderSearch {
     /// The announcements of a new leader. They go to the group's members too, because Raft may not
     /// reach one that has lost its replica.
@@ -58,8 +59,9 @@ enum LeaderSearch {
     }
 
     /// Handles `sender`'s word that `leader` leads the group. If that is wrong, the named node will
-    /// say so, or will not answer the subscription. A node that names itself is believed at once,
-    /// because the stream of the previous leader counts as silent only after seconds.
+    /// say so, or will not answer this node's subscription to the group's new entries. A node that
+    /// names itself is believed at once, because the stream of the previous leader counts as silent
+    /// only after seconds.
     ///
     /// - Parameter delivery: a stream that has fallen silent shows that the known leader is gone.
     static func follow(

@@ -32,6 +32,7 @@ enum LostMajority {
         guard group.node.isReady, let recovery = group.recovery, let raft = group.raft,
             recovery.era > raft.era
         else { return [] }
+        // Only the chosen replica goes on, and only if it has data. An empty one is passive.
         guard recovery.node == group.node.id, !raft.isPassive else {
             return [.drive(group.id, .groupRecovered(in: recovery.era))]
         }

@@ -15,6 +15,7 @@ enum ManualChange: Sendable {
     case assign(GroupAssignment)
     case refuse(ConfigurationChangeRefusal)
 
+    /// - Parameter unableToStore: the nodes whose disks are full or hang.
     init(
         _ change: ConfigurationChange, of group: GroupFacts, unableToStore: [NodeID],
         at now: Instant
@@ -41,11 +42,13 @@ enum ManualChange: Sendable {
         case .addLearner, .promote, .demote, .swap: break
         }
         guard wanted != Set(current.voters) else { return }
+        // A move or a split is still in progress.
         guard before == current.voters, current.successors.isEmpty else {
             self = .refuse(.changeRunning)
             return
         }
         var next = current.next(voters: after, leader: current.preferredLeader)
+        // This marks the voters as an operator's choice, which the controller does not balance.
         next.orderedEpoch = next.epoch
         self = .assign(next)
     }

@@ -4,13 +4,15 @@ import Peering
 import Raft
 import Replication
 
-/// Messages between the replicas of a group.
+/// Passes the Raft messages and snapshot pieces that peers send to this node's replicas. Each
+/// arrives as one *section* of a peer's frame.
 extension NodeInstance {
     mutating func handleConsensus(
         _ section: PeerSection, from node: NodeID, at moment: Moment
     ) throws(DecodeFailure) {
         let envelope = try ReplicaEnvelope<RaftMessage>(decoding: section.body)
-        // The group is new, and this node creates its replica a moment later.
+        // The sender wants to create a new group, and asks whether this node has data of it. Ignore
+        // that for now: this node creates its replica a moment later.
         if case .bootstrapProbe = envelope.content, !replicas.hasReplica(of: section.group) {
             return
         }
@@ -26,6 +28,7 @@ extension NodeInstance {
             }
             return
         }
+        // A full or hanging disk takes only a part of the message, or nothing.
         guard let message = fitting(envelope.content, from: node, in: section.group) else {
             return peers.drop(.diskFull)
         }

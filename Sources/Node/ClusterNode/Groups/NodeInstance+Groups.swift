@@ -11,9 +11,12 @@ import Replication
 import Settings
 import ZooKeeperWire
 
-/// Gives `GroupReconciler` the facts about groups, and carries out what it decides.
+/// Gives `GroupReconciler` the facts about replica groups, and carries out what it decides about
+/// their leaders and voters. This file also handles operators' changes of a group.
 extension NodeInstance {
     /// Brings the groups closer to the wanted voters and leaders, once a second.
+    ///
+    /// The node's other checks of the cluster that are due once a second run here too.
     mutating func reconcileGroups(at moment: Moment) {
         let now = moment.monotonic
         guard isReady, stopping == nil, reconciler.call({ $0.isCheckDue(at: now) }) else { return }
@@ -67,7 +70,8 @@ extension NodeInstance {
 
     func facts(of group: ReplicaGroupID) -> GroupFacts { GroupFacts(of: group, on: self) }
 
-    /// Carries out the decision about each group before it reads the facts of the next.
+    /// Applies `rule` to each group. It carries out one group's directives before it reads the
+    /// facts of the next.
     mutating func reconcile(
         _ groups: [ReplicaGroupID], by rule: (GroupFacts) -> [GroupDirective], at moment: Moment
     ) {
@@ -119,6 +123,8 @@ extension NodeInstance {
         }
     }
 
+    /// Writes znodes of a group that this node leads. It does nothing while an earlier write for
+    /// the group has no answer, or if the tree lacks the group's znode.
     private mutating func writeAsLeader(
         _ operations: [MultiOperation], of group: ReplicaGroupID, at moment: Moment
     ) {
@@ -139,8 +145,8 @@ extension NodeInstance {
         if let leader { delivery.leaderChanged(of: group, to: leader, at: now) }
     }
 
-    /// Tells the nodes that this one leads the group. It uses the bulk channel, because a node
-    /// ignores a leader to which that channel is not open yet.
+    /// Tells the nodes that this one leads the group. It uses the connection that also carries
+    /// requests (`bulk`), because a node ignores a leader to which that connection is not open yet.
     mutating func announceLeadership(of group: ReplicaGroupID, to nodes: [NodeID]) {
         for message in LeaderSearch.announce(facts(of: group), to: nodes) {
             peers.send(message.section, to: message.node, over: .bulk)
@@ -166,6 +172,8 @@ extension NodeInstance {
         carryOutGroups([directive], at: moment)
     }
 
+    /// Decides whether a change goes to Raft at once, or must first be written into the group's
+    /// assignment, which is the table of its wanted voters.
     func firstStep(of change: ConfigurationChange, in group: ReplicaGroupID, at now: Instant)
         -> ManualChange
     {

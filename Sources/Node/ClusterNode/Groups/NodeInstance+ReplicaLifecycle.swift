@@ -63,13 +63,13 @@ extension NodeInstance {
         }
         observations.append(.replicaCreated(group, replica))
         if let requester { sendToPeers([.created(replica, of: group, to: requester)]) }
-        // Check only this group. Another group's replica may be durable but not added yet, and
-        // would be created twice.
+        // Check only this group for a bootstrap. Another group's replica may be durable but not
+        // added yet, and would be created twice.
         reconcile([group], by: GroupBootstrap.check, at: moment)
     }
 
-    /// Adds the replica of a successor or of a rebuilt group, once the log has recorded it and its
-    /// first snapshot.
+    /// Adds the replica of a successor or of a rebuilt group, once the log has recorded the replica
+    /// and its first snapshot, which is `image`.
     mutating func addSuccessor(_ image: SuccessorImage, as replica: ReplicaID, at moment: Moment) {
         let group = image.material.group
         if isPlanted(.successorBegunTwice) { _ = replicas.remove(group) }
@@ -100,6 +100,7 @@ extension NodeInstance {
                 startWork(.restore(making), for: .rebuild(rebuild), into: &directives)
             case .supply(let order): history.handle(order)
             case .removeEmptyReplica(let group):
+                // A passive replica has no configuration, and so no data.
                 guard replicas.raft(of: group)?.isPassive == true else { continue }
                 removeReplica(of: group, at: moment, into: &directives)
             case .record(let image, let replica):

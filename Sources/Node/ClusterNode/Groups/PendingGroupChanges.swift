@@ -64,6 +64,7 @@ package struct PendingGroupChanges: Sendable {
         }
     }
 
+    /// A refusal if the change names a group or a node that does not exist.
     private static func unknownName(in change: GroupChange, of group: GroupFacts) -> GroupRefusal? {
         guard group.plan != nil else {
             return GroupRefusal("not_found", "there is no group \(group.id)")
@@ -97,7 +98,7 @@ package struct PendingGroupChanges: Sendable {
                 + " that with --fewer-replicas")
     }
 
-    /// The other node creates a replica, unless it has one, and sends its id.
+    /// Asks the future learner's node to create a replica, unless it has one, and to send its id.
     private mutating func addLearner(
         _ request: GroupChangeRequest, to group: GroupFacts, peers: PeerLinks, at now: Instant
     ) -> GroupDirective {
@@ -141,8 +142,9 @@ package struct PendingGroupChanges: Sendable {
         }
     }
 
-    /// The change's voters are assigned, and Raft has accepted or refused it. After a refusal, the
-    /// group's leader follows the assignment when it can.
+    /// The new voters have been written into the group's assignment in the tables, and Raft has
+    /// then accepted or refused the change. A refusal is not final, because the group's leader
+    /// follows the assignment when it can.
     mutating func wasAssigned(
         _ request: GroupChangeRequest, _ outcome: ConfigurationChangeOutcome, at now: Instant
     ) -> [ChangeReply] {

@@ -59,6 +59,8 @@ struct ReplicaBlueprint: Sendable {
         self.seed = seed
     }
 
+    /// A copy that knows how many message groups `node` stores. These groups share one memory
+    /// budget for their unflushed entries.
     func sharingMemory(with groups: [GroupPlan], on node: NodeID) -> ReplicaBlueprint {
         var sharing = self
         sharing.messageGroupsCount = groups.count {
@@ -67,6 +69,7 @@ struct ReplicaBlueprint: Sendable {
         return sharing
     }
 
+    /// A random replica id. It is never 0, which stands for no replica.
     static func newID(_ random: inout SeededRandom) -> ReplicaID {
         ReplicaID(max(1, random.next()))
     }
@@ -78,6 +81,8 @@ struct ReplicaBlueprint: Sendable {
         return try ReplicaInstance<Machine>(
             identity: RaftIdentity(group: group.id, member: member), initialVoters: initialVoters,
             limits: plan.settings.limits, recovery: recovery, settings: settings(in: plan),
+            // Each group gets its own random numbers. The node's components use streams below
+            // 1,000.
             random: SeededRandom(seed: seed).stream(1_000 + UInt64(group.id.rawValue)), at: now)
     }
 

@@ -10,7 +10,7 @@ import Settings
 /// The content of a snapshot file that the log names.
 struct SnapshotImage: Sendable {
     var configuration: RaftConfiguration
-    /// The log's time, then the state machine's bytes.
+    /// The encoded log time, followed by the encoded state machine.
     var body: Bytes
     /// The state machine that was decoded from `body`.
     var restored: (any Sendable)?
@@ -29,6 +29,8 @@ extension GroupPlan {
 extension SortedMap<ReplicaGroupID, SnapshotImage> {
     /// Decodes all snapshots. The largest come first, so that threads which share the work end at
     /// about the same time.
+    ///
+    /// - Parameter restoreAll: runs the decoding jobs, and returns their results in the same order.
     mutating func restore(
         _ groups: [GroupPlan], by restoreAll: ([any MachineRestoration]) -> [any Sendable]
     ) {

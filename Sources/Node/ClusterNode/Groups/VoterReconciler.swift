@@ -10,15 +10,16 @@ import Replication
 /// Only the group's leader does this. It also records the actual voters in the tree once they are
 /// committed.
 package struct VoterReconciler: Sendable {
-    /// The nodes that the assignment has wanted as new voters, as this leader has seen them. If
-    /// such a move is cancelled, its target must not stay a learner. Learners that an operator has
-    /// added do stay.
+    /// The targets of moves that this leader has seen: nodes that the assignment has wanted as new
+    /// voters. A target first becomes a learner. If its move is cancelled, it must not stay one.
+    /// Learners that an operator has added do stay.
     private struct Newcomers {
         let term: Term
         /// Whether this leader has begun a write to the tree, and whether its own replica of the
         /// tree has applied one.
         var (hasBegunWrite, hasWritten): (Bool, Bool) = (false, false)
         var nodes: Set<NodeID> = []
+        /// The targets of cancelled moves, as the assignment listed them last.
         private var avoided: [NodeID] = []
 
         init(in term: Term) { self.term = term }
@@ -94,14 +95,16 @@ package struct VoterReconciler: Sendable {
 
     mutating func writeBegan(for group: ReplicaGroupID) { newcomers[group]?.hasBegunWrite = true }
 
-    /// The tree has taken a write of this node for the group. It may be of an earlier term.
+    /// The tree has taken a write of this node for the group. The write may have begun in an
+    /// earlier term, and then does not count.
     mutating func writeSucceeded(for group: ReplicaGroupID) {
         if newcomers[group]?.hasBegunWrite == true { newcomers[group]?.hasWritten = true }
     }
 
-    /// The write that removes the nodes which no longer vote from the assignment's former voters.
-    /// It waits until this leader has committed an entry of its own, because until then an earlier
-    /// leader's change could still take effect.
+    /// An assignment lists the nodes of earlier assignments that may still vote (`formerVoters`).
+    /// This returns the write that removes those which no longer vote from that list. It waits
+    /// until this leader has committed an entry of its own, because until then an earlier leader's
+    /// change could still take effect.
     private static func confirmation(of voters: [NodeID], in group: GroupFacts) -> GroupDirective? {
         guard group.isCaughtUpLeader, let current = group.assignment,
             !current.formerVoters.allSatisfy(voters.contains)
@@ -111,8 +114,9 @@ package struct VoterReconciler: Sendable {
         return .confirm(next, voters: voters, of: group.id)
     }
 
-    /// Whether a learner must be removed because its node leaves the cluster. A leaving node counts
-    /// as gone only once it has given up its history, also as a learner.
+    /// Whether a learner must be removed because its node leaves the cluster. In a message group
+    /// that begins while the node is still leaving, because the node counts as gone only once it
+    /// has given up its history files.
     private static func isDeparting(_ learner: NodeID, from group: GroupFacts) -> Bool {
         let state = group.node.roster[learner]?.state
         return state == .gone || state == .leaving && GroupNumbers.storesMessages(group.id)
@@ -146,6 +150,8 @@ package struct VoterReconciler: Sendable {
         return missing.map { .change(group, .swap(voter: going, learner: $0)) }
     }
 
+    /// The next steps for a membership or message group: asks the new nodes to create replicas, and
+    /// then changes the voters.
     private static func move(
         _ group: GroupFacts, from configuration: RaftConfiguration, to assigned: [NodeID]
     ) -> [GroupDirective] {
@@ -185,6 +191,6 @@ package struct VoterReconciler: Sendable {
 }
 
 extension RaftConfiguration {
-    /// Ascending, as the tables have them.
+    /// The voters' nodes in ascending order, as the tables list them.
     var voterNodes: [NodeID] { voters.map(\.node).sorted() }
 }

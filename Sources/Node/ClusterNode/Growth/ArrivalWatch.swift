@@ -9,7 +9,8 @@ import Raft
 struct IncomingReplica: Equatable, Sendable {
     let group: ReplicaGroupID
     let target: NodeID
-    /// The epoch of the assignment that names the target.
+    /// The epoch (version) of the group's assignment, the table of wanted voters that names the
+    /// target.
     let epoch: UInt64
     /// Counters that change whenever data has arrived for the replica.
     let progress: [UInt64]

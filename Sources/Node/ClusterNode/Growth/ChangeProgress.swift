@@ -6,7 +6,8 @@ import Settings
 
 /// Says what drains, removals, moves and splits still need: the bytes left, or the obstacle.
 ///
-/// The sentences change when the work advances. Without the nodes' reports they have no bytes.
+/// The sentences are for operators, and change when the work advances. They name numbers of bytes
+/// only if `facts` has the nodes' status reports.
 struct ChangeProgress: Sendable {
     private let facts: GrowthFacts
     private var tables: ClusterTables { facts.tables }
@@ -70,20 +71,22 @@ struct ChangeProgress: Sendable {
         ]
     }
 
+    /// The sentences about the arcs of the ring and the leaderships that the node still has to give
+    /// away.
     private func duties(of node: NodeID) -> [String] {
         let arcs = tables.ring.shares[node] ?? 0
         let led = tables.groups.map(\.id).filter { facts.leader(of: $0) == node }
         return (arcs > 0 ? ["\(arcs) arcs have to move to other nodes"] : [])
             + led.map { group in
-                let heirs = facts.voters(of: group).filter {
+                let candidates = facts.voters(of: group).filter {
                     facts.state(of: $0) == .active && facts.answers($0)
                 }
                 return "\(group) needs another leader"
-                    + (heirs.isEmpty ? ", and no other voter is active and answers" : "")
+                    + (candidates.isEmpty ? ", and no other voter is active and answers" : "")
             }
     }
 
-    /// Why the controller has not moved a voter of the group to one of these nodes yet.
+    /// Why the controller has not moved a voter of the group to one of `takers` yet.
     func obstacle(in group: ReplicaGroupID, _ takers: [NodeID]) -> String {
         if let lost = lackOfQuorum(in: group) { return lost }
         let assignment = tables.assignments[group]
@@ -93,11 +96,11 @@ struct ChangeProgress: Sendable {
         let voters = assignment?.voters ?? []
         let others = takers.filter { !voters.contains($0) }
         if others.isEmpty { return "every active node that could take it has it already" }
-        let awake = others.filter(facts.answers)
-        if awake.isEmpty { return "\(others.names) could take it, but did not answer" }
-        if awake.allSatisfy(facts.isDiskLow) { return "the disk is low on \(awake.names)" }
-        let reasons = awake.compactMap { obstacle(on: $0, for: group) }
-        return reasons.count == awake.count
+        let answering = others.filter(facts.answers)
+        if answering.isEmpty { return "\(others.names) could take it, but did not answer" }
+        if answering.allSatisfy(facts.isDiskLow) { return "the disk is low on \(answering.names)" }
+        let reasons = answering.compactMap { obstacle(on: $0, for: group) }
+        return reasons.count == answering.count
             ? reasons.prefix(3).joined(separator: "; ") : "it waits for its turn"
     }
 
@@ -123,7 +126,8 @@ struct ChangeProgress: Sendable {
         return successors.isEmpty ? move(of: group) : split(of: group, into: successors)
     }
 
-    /// One sentence, or none if the voters are the assigned ones.
+    /// One sentence about the group's move, or none if it already has the voters that the tables
+    /// assign to it.
     private func move(of group: ReplicaGroupID) -> [String] {
         let voters = facts.voters(of: group)
         guard let assigned = tables.assignments[group]?.voters, !voters.isEmpty, voters != assigned
@@ -159,7 +163,7 @@ struct ChangeProgress: Sendable {
         }
     }
 
-    /// What the node's replica lacks; nil if nothing is known.
+    /// What the node's replica lacks; nil if it has caught up, or if nothing is known.
     private func lack(of group: ReplicaGroupID, on node: NodeID) -> String? {
         guard facts.answers(node) else { return "\(node) does not answer" }
         guard facts.reports != nil else { return nil }
@@ -181,7 +185,8 @@ struct ChangeProgress: Sendable {
 }
 
 extension RosterStatus {
-    /// `waits_for` is filled only if the facts have the nodes' reports.
+    /// The node list and the groups, as operators see them. `waitsFor` is filled only if the facts
+    /// have the nodes' reports.
     init(_ facts: GrowthFacts) {
         let tables = facts.tables
         self.init(node: facts.node, isFenced: facts.isFenced, format: tables.format)

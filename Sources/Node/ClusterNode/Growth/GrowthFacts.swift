@@ -10,8 +10,9 @@ import Replication
 import Settings
 import ZooKeeperWire
 
-/// The inputs for planning operators' orders and reporting their progress: one node's tables, and
-/// the reports of all nodes.
+/// The inputs for planning operators' orders that add or remove nodes, move replicas or split
+/// groups, and for reporting their progress. They are one node's tables and the status reports of
+/// all nodes.
 struct GrowthFacts: Sendable {
     /// The node that decides.
     let node: NodeID
@@ -26,6 +27,7 @@ struct GrowthFacts: Sendable {
     /// Ascending by node. Nil if the nodes were not asked.
     var reports: [StatusReport]?
     private let tree: CoordinationMachine?
+    /// The leaders to which this node sends its requests.
     private let routedLeaders: SortedMap<ReplicaGroupID, NodeID>
 
     /// - Parameter reports: without them, nothing is known of replicas and disks.
@@ -61,6 +63,8 @@ struct GrowthFacts: Sendable {
 
     func report(of node: NodeID) -> StatusReport? { reports?.first { $0.node.node == node } }
 
+    /// Whether the tree has this znode. Some znodes, such as that for a low disk, state a fact just
+    /// by existing.
     func has(_ mark: ZnodePath) -> Bool { tree?.has(mark) == true }
 
     func isDiskLow(on node: NodeID) -> Bool {
@@ -97,11 +101,13 @@ struct GrowthFacts: Sendable {
         report(of: node)?.groups.first { $0.group == group }
     }
 
+    /// What the node's replica of the group has on its disk, according to the node's report.
     func holding(of group: ReplicaGroupID, on node: NodeID) -> NodeHoldings.Replica? {
         report(of: node)?.holdings?.replicas.first { $0.group == group }
     }
 
-    /// The leader's own report.
+    /// The group's status as its leader reports it. If several nodes claim to lead, the highest
+    /// term counts.
     func leading(_ group: ReplicaGroupID) -> GroupStatus? {
         reports?.compactMap { $0.groups.first { $0.group == group && $0.role == .leader } }
             .max { $0.term < $1.term }

@@ -5,40 +5,44 @@ import Controller
 import Placement
 import Settings
 
-/// The orders that move a replica, cancel a move, or split a group.
+/// The orders that move a replica, cancel a move, or split a group. They change a group's
+/// *assignment*, which is the table of the voters that it should have. A move or a cancellation
+/// also sets its `orderedEpoch`, so that the controller does not undo the operator's choice of
+/// voters.
 extension GrowthOrder {
     private static func assignment(
         of group: ReplicaGroupID, _ facts: GrowthFacts
     ) throws(Refusal) -> GroupAssignment {
         if let assignment = facts.tables.assignments[group] { return assignment }
-        let heirs = descendants(of: group, facts)
+        let successors = descendants(of: group, facts)
         let message =
-            heirs.isEmpty
+            successors.isEmpty
             ? "there is no group \(group): see \"clusterctl groups\""
-            : "\(group) has ended, and \(heirs.names) have its partitions"
+            : "\(group) has ended, and \(successors.names) have its partitions"
         let refusal = Refusal("not_found", message, status: 404)
         // The reports of the nodes may be ahead of this node's tables.
         let isReported = facts.reports?.contains { $0.groups.contains { $0.group == group } }
-        throw isReported == true && heirs.isEmpty ? refusal.forNow : refusal
+        throw isReported == true && successors.isEmpty ? refusal.temporary : refusal
     }
 
     /// The groups that have the partitions of a retired group, in their order.
     private static func descendants(
         of group: ReplicaGroupID, _ facts: GrowthFacts
     ) -> [ReplicaGroupID] {
-        let heirs = (facts.reports ?? []).flatMap { $0.holdings?.replicas ?? [] }
+        let successors = (facts.reports ?? []).flatMap { $0.holdings?.replicas ?? [] }
             .filter { $0.ancestors.contains(group) }.map(\.group)
         let tables = facts.tables
         let map =
             GroupNumbers.storesAccounts(group)
             ? tables.publishedAccounts : tables.publishedPartitions
-        return map?.shares.map(\.group).filter(heirs.contains) ?? []
+        return map?.shares.map(\.group).filter(successors.contains) ?? []
     }
 
     private static func splitRunning(_ group: ReplicaGroupID) -> Refusal {
         Refusal("change_running", "\(group) is being split: try again when it is retired")
     }
 
+    /// Refuses unless the group has a quorum and already has its assigned voters.
     private static func requireSettled(
         _ group: ReplicaGroupID, _ assignment: GroupAssignment, _ facts: GrowthFacts
     ) throws(Refusal) {
@@ -47,7 +51,7 @@ extension GrowthOrder {
         let message =
             "the voters of \(group) are changing: try again when \"clusterctl node list\" shows"
             + " that this is done"
-        throw Refusal("change_running", message).forNow
+        throw Refusal("change_running", message).temporary
     }
 
     private static func requireSpace(on node: NodeID, _ facts: GrowthFacts) throws(Refusal) {
@@ -66,6 +70,7 @@ extension GrowthOrder {
         guard current.successors.isEmpty else { throw splitRunning(group) }
         let (tables, path) = (facts.tables, RookeryPaths.group(group))
         var answer = ReplicaMoved(group: group, move: move, outcome: .begun)
+        // Whether the source and the target are among the assigned voters.
         switch (current.voters.contains(move.from), current.voters.contains(move.to)) {
         case (true, true):
             let message = "\(move.to) votes in \(group) already: choose a node that does not"
@@ -91,6 +96,7 @@ extension GrowthOrder {
             answer: answer.encoded(), result: .begun)
     }
 
+    /// Refuses unless the node can take a new replica of the group.
     private static func requireFit(
         _ node: NodeID, _ record: NodeRecord, for group: ReplicaGroupID, _ facts: GrowthFacts
     ) throws(Refusal) {
@@ -105,7 +111,7 @@ extension GrowthOrder {
                 "node_unfit", "\(node) lacks the role \(role.rawValue): choose another node")
         }
         guard facts.answers(node) else {
-            throw Refusal("unreachable", "\(node) does not answer: start it first").forNow
+            throw Refusal("unreachable", "\(node) does not answer: start it first").temporary
         }
         try requireSpace(on: node, facts)
         if let lack = facts.lackOfRoom(on: node, for: group) {
@@ -146,11 +152,11 @@ extension GrowthOrder {
 
     static func planSplit(of group: ReplicaGroupID, _ facts: GrowthFacts) throws(Refusal) -> Plan {
         let (tables, path) = (facts.tables, RookeryPaths.group(group))
-        let heirs = tables.assignments[group]?.successors ?? descendants(of: group, facts)
-        guard heirs.isEmpty else {
+        let successors = tables.assignments[group]?.successors ?? descendants(of: group, facts)
+        guard successors.isEmpty else {
             let isRetired = tables.assignments[group] == nil
             let answer = GroupSplit(
-                ended: [group], begun: heirs, outcome: isRetired ? .unchanged : .begun)
+                ended: [group], begun: successors, outcome: isRetired ? .unchanged : .begun)
             return Plan(operations: [], answer: answer.encoded(), result: .unchanged)
         }
         let parent = try assignment(of: group, facts)
@@ -177,7 +183,7 @@ extension GrowthOrder {
         }
         guard let partitions = facts.tables.share(of: group)?.partitions else {
             let message = "the controller has not written the partitions of \(group): try again"
-            throw Refusal("not_ready", message, status: 503).forNow
+            throw Refusal("not_ready", message, status: 503).temporary
         }
         guard partitions.count > 1 else {
             throw Refusal("one_partition", "\(group) has only one partition: split another group")
@@ -192,7 +198,7 @@ extension GrowthOrder {
         _ group: ReplicaGroupID, _ assignment: GroupAssignment, _ facts: GrowthFacts
     ) throws(Refusal) {
         for (other, assignment) in facts.tables.assignments where !assignment.successors.isEmpty {
-            throw splitRunning(other).forNow
+            throw splitRunning(other).temporary
         }
         try requireSettled(group, assignment, facts)
         // The successors are assigned to these voters, so they must be the real ones.
@@ -200,7 +206,7 @@ extension GrowthOrder {
             let message =
                 "the leader of \(group) has not confirmed its voters: try again when"
                 + " \"clusterctl status\" exits with 0"
-            throw Refusal("change_running", message).forNow
+            throw Refusal("change_running", message).temporary
         }
         for voter in assignment.voters { try requireSpace(on: voter, facts) }
         try requireAllFiles(of: group, on: assignment.voters, facts)
@@ -214,7 +220,7 @@ extension GrowthOrder {
         let what =
             leading == nil ? "\(group) has no leader" : "\(group) is not in step on \(late.names)"
         throw Refusal("lagging", "\(what): try again when \"clusterctl status\" exits with 0")
-            .forNow
+            .temporary
     }
 
     private static func requireAllFiles(

@@ -8,8 +8,9 @@ import Settings
 
 /// The order that adds a node: it reserves an id for an address.
 extension GrowthOrder {
-    /// The answer if a node already has this address. It needs no quorum, because that node may
-    /// have lost its disk and be the one that the coordination group waits for.
+    /// The plan for a repeated order, if a node already has this address; otherwise nil. It writes
+    /// nothing and so needs no quorum. That matters if the node has lost its disk, and the
+    /// coordination group has no majority until it returns.
     static func planRepeat(of addition: NodeAddition, _ facts: GrowthFacts) -> Plan? {
         let listed = facts.knownRoster.filter { $0.value.state != .gone }.map {
             NodeDescription($0, $1)

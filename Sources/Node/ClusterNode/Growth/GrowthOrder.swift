@@ -6,8 +6,9 @@ import Placement
 import Settings
 import ZooKeeperWire
 
-/// An operator's order that changes the node list or the groups' assignments. The order only writes
-/// the tables. The controller and the groups' leaders do the work.
+/// An operator's order that changes the node list or the groups' assignments, which say on which
+/// nodes each group should be. The order only writes the tables. The controller and the groups'
+/// leaders do the work.
 ///
 /// Planning is a pure function of `GrowthFacts`. It gives a refusal, or one ZooKeeper transaction
 /// that checks the versions of all znodes that it has relied on. So any node may write it, and two
@@ -18,6 +19,7 @@ enum GrowthOrder: Hashable, Sendable {
     case move(ReplicaGroupID, ReplicaMove)
     case cancel(ReplicaGroupID)
     case split(ReplicaGroupID)
+    /// Sets the number of replicas that each group should have.
     case replicas(Int64)
 
     /// An order that was not refused.
@@ -33,21 +35,23 @@ enum GrowthOrder: Hashable, Sendable {
     struct Refusal: Error, Sendable {
         var status = 409
         let error: AdminError
-        /// The cause may pass by itself in a moment, so the order is tried again before it fails.
-        var mayPass = false
+        /// The cause may go away by itself in a moment, so the order is tried again before it
+        /// fails.
+        var isTemporary = false
 
         init(_ code: String, _ message: String, status: Int = 409) {
             error = AdminError(code: code, message: message)
             self.status = status
         }
 
-        var forNow: Refusal {
+        var temporary: Refusal {
             var refusal = self
-            refusal.mayPass = true
+            refusal.isTemporary = true
             return refusal
         }
     }
 
+    /// The order as the audit log names it.
     var audited: AuditedChange.Request {
         switch self {
         case .add(let addition): .newNode(at: addition.peerAddress)
@@ -82,11 +86,11 @@ enum GrowthOrder: Hashable, Sendable {
         guard !facts.isFenced, tables.areComplete else {
             let message =
                 "\(facts.node) has no contact with the coordination group: see \"clusterctl status\""
-            throw Refusal("not_ready", message, status: 503).forNow
+            throw Refusal("not_ready", message, status: 503).temporary
         }
         guard !tables.roster.isEmpty, tables.settings?.replicas != nil else {
             let message = "the controller has not written the roster yet: try again"
-            throw Refusal("not_ready", message, status: 503).forNow
+            throw Refusal("not_ready", message, status: 503).temporary
         }
     }
 
@@ -96,7 +100,7 @@ enum GrowthOrder: Hashable, Sendable {
         if let record = facts.tables.roster[node] { return record }
         let message = "there is no node \(node): see \"clusterctl node list\""
         let refusal = Refusal("not_found", message, status: 404)
-        throw facts.alive.contains(node) ? refusal.forNow : refusal
+        throw facts.alive.contains(node) ? refusal.temporary : refusal
     }
 
     static func gone(_ node: NodeID) -> Refusal {
@@ -138,8 +142,9 @@ enum GrowthOrder: Hashable, Sendable {
             answer: row.encoded(), result: action == .undrain ? .done : .begun)
     }
 
-    /// Writes or deletes the mark of `--accept-loss`. It counts for one removal, so `undrain`
-    /// deletes it.
+    /// Creates or deletes the znode that records `--accept-loss`, with which the operator lets a
+    /// node go although it may have the last copy of some data. That counts for one removal, so
+    /// `undrain` deletes the znode.
     private static func acceptance(after change: NodeChange, of node: NodeID, _ facts: GrowthFacts)
         -> [MultiOperation]
     {
@@ -152,6 +157,7 @@ enum GrowthOrder: Hashable, Sendable {
         return [.create(CreateRequest(path: path, data: Bytes(), mode: .persistent))]
     }
 
+    /// Refuses unless another running node serves clients.
     private static func requireGateway(without node: NodeID, _ facts: GrowthFacts) throws(Refusal) {
         guard facts.tables.roster[node]?.has(.gateway) == true else { return }
         let others = facts.nodes(.active, with: .gateway).filter { $0 != node }
@@ -161,6 +167,7 @@ enum GrowthOrder: Hashable, Sendable {
             "no other active node serves clients: add, start or undrain one before \(node) goes")
     }
 
+    /// Refuses unless enough nodes remain for the replicas of all groups.
     private static func requireRoom(without node: NodeID, _ facts: GrowthFacts) throws(Refusal) {
         let stores = facts.nodes(.active, .draining, with: .storage)
         let wanted = facts.tables.settings?.replicas ?? 1
@@ -220,8 +227,9 @@ extension ClusterTables {
     /// The records of the nodes that are not gone.
     fileprivate var records: [ZnodePath] { nodes.map { RookeryPaths.record(of: $0.id) } }
 
-    /// The writes that end operators' manual choices of voters, so that all groups follow a new
-    /// `replicas`. The bound keeps the transaction near 50 KiB, and the controller ends the rest.
+    /// The writes that end operators' manual choices of voters (`orderedEpoch`), so that all groups
+    /// follow a new `replicas`. The limit of 256 keeps the transaction near 50 KiB, and the
+    /// controller ends the remaining choices.
     fileprivate var endingOrders: [MultiOperation] {
         let ordered = assignments.filter {
             $0.value.orderedEpoch != nil && $0.value.successors.isEmpty

@@ -4,10 +4,11 @@ import HistoryStorage
 import NodeReplicas
 import Settings
 
-/// Connects `SplitTrials` to the replicas and to a worker.
+/// Connects `SplitTrials` to the replicas and to a worker. A *trial* splits a copy of a large
+/// group's state, to find out whether a real split would make it smaller.
 extension NodeInstance {
-    /// Begins a trial for a group that this node leads and that is over a limit. Call it once a
-    /// second.
+    /// Begins a trial for a group that this node leads and whose size is over a limit. Call it once
+    /// a second.
     mutating func beginSplitTrialIfDue() {
         for group in ledGroups {
             let size = GroupSize(of: group, in: replicas, history: history)

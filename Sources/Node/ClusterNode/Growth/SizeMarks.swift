@@ -8,7 +8,8 @@ import Placement
 import Raft
 import Settings
 
-/// Tells the controller how large the groups are that this node leads, and which should split.
+/// Tells the controller how large the groups are that this node leads, and which are ready to split
+/// (`isRipe`). It writes that into a znode for each group.
 struct SizeMarks {
     /// The writes that bring the sizes in the tree up to date.
     private(set) var changes: [GroupDirective] = []
@@ -30,7 +31,7 @@ struct SizeMarks {
 
     /// Whether the group may split now: all voters have caught up, and it shares no history files.
     /// After a split, shared files count for both successors, so each looks too large until it has
-    /// trimmed them.
+    /// rewritten them without the other's chats.
     private static func isCalm(
         _ group: ReplicaGroupID, _ replicas: ReplicaSet, _ history: HistoryStore, at now: Instant
     ) -> Bool {
@@ -51,7 +52,8 @@ extension GroupSize {
 }
 
 extension ClusterTables {
-    /// Whether the group stores chats or accounts, and no split of it is planned.
+    /// Whether the group's size is reported: it stores chats or accounts, and no split of it is
+    /// planned.
     fileprivate func hasSize(_ group: ReplicaGroupID) -> Bool {
         group != GroupNumbers.coordination
             && assignments[group]?.successors.isEmpty == true

@@ -10,10 +10,12 @@ import Messages
 /// limit through such data would split again and again. The trial measures with the code that makes
 /// successors, so it also covers state that is added later.
 ///
-/// It is a `MachineRestoration` because that is how a worker gets any computation on a state.
+/// It is a `MachineRestoration` although it restores nothing, because workers run any job of that
+/// type and return its result.
 struct SplitTrial: MachineRestoration {
     enum State: Sendable {
         case accounts(MembershipMachine)
+        /// `runBytes` is the size of the group's history files.
         case messages(MessageMachine, runBytes: Int)
     }
 

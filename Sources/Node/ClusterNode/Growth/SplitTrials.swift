@@ -1,7 +1,8 @@
 import Base
 import Controller
 
-/// Decides when a group needs a `SplitTrial`, and remembers the results. One trial runs at a time.
+/// Decides when a group needs a `SplitTrial`, which splits a copy of its state to measure what a
+/// real split would gain. It remembers the results. One trial runs at a time.
 struct SplitTrials: Sendable {
     /// What the result of a trial depends on.
     struct Subject: Sendable {
@@ -20,7 +21,8 @@ struct SplitTrials: Sendable {
 
     var hasWork: Bool { !unsent.isEmpty }
 
-    /// Nil before the group's first trial on this node has ended.
+    /// By how much the larger successor would be smaller than the group. Nil before the group's
+    /// first trial on this node has ended.
     func gain(of group: ReplicaGroupID) -> GroupSize? { results[group]?.gain }
 
     func isDue(_ subject: Subject) -> Bool {

@@ -8,6 +8,8 @@ import Settings
 /// group is called an orphan. The parent of a split stays an orphan until its successors here have
 /// listed the files that they share.
 extension HistoryStore {
+    /// Begins to give up the files of each orphan that this node no longer needs.
+    ///
     /// - Parameter isFenced: the node is not registered, and may have lost some of its log.
     mutating func discardOrphans(
         of node: NodeID, tables: ClusterTables, replicas: ReplicaSet,
@@ -16,7 +18,7 @@ extension HistoryStore {
         // While the node is fenced or has set a damaged log aside, an orphan's files may be the
         // last copies. So the node keeps its orphans until that is over. The only exception is a
         // group that has not split, and whose replica the node has removed itself.
-        let isWhole = !isFenced && !storage.hasLeftFiles
+        let isSound = !isFenced && !storage.hasLeftFiles
         guard tables.isServed else { return }
         for group in orphans where !storage.isRemoving(group) {
             let assignment = tables.assignments[group]
@@ -28,19 +30,20 @@ extension HistoryStore {
                 !replicas.hasReplica(of: $0)
             }
             guard isRetired || assignment?.successors.isEmpty == false else {
-                if isWhole && isElsewhere || replicas.wasRemoved(group) {
+                if isSound && isElsewhere || replicas.wasRemoved(group) {
                     letGo(group, releasedBy: readers, at: now)
                 }
                 continue
             }
-            guard isWhole, isRetired || isElsewhere || replicas.wasRemoved(group) else { continue }
-            // A successor lists the files that it needs only once it has its first state.
+            guard isSound, isRetired || isElsewhere || replicas.wasRemoved(group) else { continue }
+            // Wait for the successors that this node has or will get. A successor lists the files
+            // that it needs only once it has its first state, and with it its `descent`.
             var isAwaited = false
             for (id, planned) in tables.assignments
             where id > group && GroupNumbers.isSuccessor(id) && GroupNumbers.storesMessages(id) {
-                let isHeir = (share?.partitions ?? .allPartitions)
+                let isRelated = (share?.partitions ?? .allPartitions)
                     .overlaps(planned.partitions ?? .allPartitions)
-                guard isHeir, scope(of: id).descent == nil else { continue }
+                guard isRelated, scope(of: id).descent == nil else { continue }
                 let isComing = planned.voters.contains(node) && storage.level == .ample
                 isAwaited =
                     isAwaited
@@ -52,7 +55,7 @@ extension HistoryStore {
     }
 
     /// Offers the orphan's files to the groups that may need them. The files are deleted once those
-    /// groups have released them.
+    /// groups have released them, that is, have answered that they do not need this copy.
     ///
     /// - Parameter readers: those groups; nil while they are not known.
     private mutating func letGo(
@@ -96,7 +99,7 @@ extension ClusterTables {
     }
 
     /// Whether newer groups have taken the place of this one. The group may never have been on this
-    /// node, because the files that a successor fetches have its ancestors' numbers.
+    /// node, because the files that a successor fetches are named after its ancestors.
     ///
     /// - Parameter share: nil if no replica on this node descends from the group. The group then
     ///   counts as retired if a higher number is published, since groups are published in the order

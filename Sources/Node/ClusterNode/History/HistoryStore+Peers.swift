@@ -26,9 +26,10 @@ extension HistoryStore {
 }
 
 extension ReplicaSet {
-    /// Whether this node may answer a former replica's offer of its history files. Only the leader
-    /// knows all that its group needs. A leader that still counts the offering node as a member may
-    /// have been deposed without knowing it.
+    /// Whether this node may answer the offer that a former replica makes of its history files
+    /// before it deletes them. Only the leader knows all that its group needs. A leader that still
+    /// counts the offering node as a member does not answer, because it may have been deposed
+    /// without knowing it.
     func mayAnswerOffer(of node: NodeID, in group: ReplicaGroupID) -> Bool {
         isLeader(of: group) && !runSources(of: group).contains { $0.node == node }
     }

@@ -5,12 +5,14 @@ import HistoryStorage
 import MessageWire
 import Settings
 
-/// Connects `BucketMaintenance` to the rest of the node.
+/// Connects `BucketMaintenance`, which moves old attachments to the S3 bucket and deletes them
+/// there, to the rest of the node.
 ///
-/// An open backup may still need the objects of attachments that were deleted after its capture, so
-/// no object is deleted meanwhile.
+/// A running backup may still need the objects of attachments that were deleted after it took the
+/// groups' states, so no object is deleted meanwhile.
 extension NodeInstance {
-    /// Call it about once a second.
+    /// Starts the work that is due, and continues to stop using a bucket that an operator has
+    /// turned off (`leave`). Call it about once a second.
     mutating func maintainBucket(at moment: Moment) {
         guard isReady, tables.isServed else { return }
         advanceBucket(at: moment)
@@ -23,6 +25,7 @@ extension NodeInstance {
         }
     }
 
+    /// Passes on the result of a directive. `ticket` identifies the work that it belongs to.
     mutating func continueBucket(
         _ ticket: BucketMaintenance.Ticket, with event: BucketMaintenance.Event, at moment: Moment
     ) {
@@ -33,6 +36,7 @@ extension NodeInstance {
         if bucketMaintenance.read({ $0.isIdle }) { advanceBucket(at: moment) }
     }
 
+    /// Starts the next work for the groups that this node leads.
     private mutating func advanceBucket(at moment: Moment) {
         let led = isFenced || stopping != nil ? [] : BucketMaintenance.led(among: replicas)
         guard !led.isEmpty || bucketMaintenance.read({ $0.hasGroups }),

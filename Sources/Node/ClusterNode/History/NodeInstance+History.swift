@@ -66,6 +66,7 @@ extension NodeInstance {
         history.reuse(taken.finish())
     }
 
+    /// Logs that a purge is complete, once its deletions on the disk and in the bucket are done.
     mutating func reportPurgeIfFinished() {
         guard purge.isWaiting else { return }
         let groups = replicas.groups.map { group in
@@ -76,15 +77,16 @@ extension NodeInstance {
 
     // MARK: Readings
 
-    /// Starts a read of history files. Unless this is inlined, the optimizer copies each reading,
-    /// which makes a search 2 % slower.
+    /// Starts a *reading*, which is a query that needs data from history files. `readingEnded` gets
+    /// the answer. Unless this is inlined, the optimizer copies each reading, which makes a search
+    /// 2 % slower.
     @inline(__always)
     mutating func read(
         _ reading: any HistoryReading, of group: ReplicaGroupID, for purpose: PendingWork.Purpose,
         at moment: Moment
     ) {
         let ticket = work.begin(for: purpose)
-        guard !work.isChoked(storage.watch) else {
+        guard !work.isFullAndStalled(storage.watch) else {
             return readingEnded(ticket, with: reading.refusal, isRefusal: true, at: moment)
         }
         history.read(reading, of: group, ticket: ticket.rawValue, at: moment.monotonic)
@@ -95,8 +97,8 @@ extension NodeInstance {
     mutating func readOwnPart(
         _ query: MessageQuery, of group: ReplicaGroupID, for request: RequestID, at moment: Moment
     ) -> Bool {
-        guard case .attachment(.bytes) = query, isReady, !work.isCrowded,
-            !storage.watch.areReadsSuspect,
+        guard case .attachment(.bytes) = query, isReady, !work.isFull,
+            !storage.watch.areReadsUnhealthy,
             case .reading(let reading)? = replicas.withMachine(
                 of: group, { $0.respond(to: query.encoded()) })
         else { return false }
@@ -104,12 +106,16 @@ extension NodeInstance {
         return true
     }
 
+    /// Reads bytes of an attachment part that is only in the bucket.
     mutating func readCold(_ range: ColdRange, for purpose: RequestPurpose, at moment: Moment) {
         let ticket = work.begin(for: .coldBytes(for: purpose)).rawValue
         let group = group(of: range.part.attachment.route)
         history.read(cold: range, of: group, ticket: ticket, at: moment.monotonic)
     }
 
+    /// Gives the encoded answer of a reading to whoever waits for it.
+    ///
+    /// - Parameter isRefusal: the files could not be read, and `bytes` is an answer that says so.
     mutating func readingEnded(
         _ ticket: WorkID, with bytes: Bytes, isRefusal: Bool, at moment: Moment
     ) {
@@ -156,7 +162,7 @@ extension NodeInstance {
         } else if replicas.replicaID(of: section.group) ?? ReplicaID.none != envelope.to {
             return peers.drop(.otherReplica)
         }
-        guard !work.isChoked(storage.watch) else { return peers.drop(.diskFull) }
+        guard !work.isFullAndStalled(storage.watch) else { return peers.drop(.diskFull) }
         history.receive(
             envelope.content, of: section.group, from: RunPeer(node: node, replica: envelope.from),
             at: moment.monotonic)
@@ -164,7 +170,9 @@ extension NodeInstance {
 
     // MARK: The disk
 
-    /// Call it about once a second.
+    /// Tells the store the free space, replaces log files that may contain erased or purged data
+    /// (`renewLog`), and gives up the files of groups that have no replica here. Call it about once
+    /// a second.
     mutating func maintainHistory(at now: Instant) {
         history.measured(freeBytes: storage.freeBytes, isAmple: storage.level == .ample, at: now)
         rebuilder.call { $0.timeDidAdvance(to: now) }
@@ -187,6 +195,8 @@ extension NodeInstance {
         }
     }
 
+    /// Reports the repairs of damaged files that have ended.
+    ///
     /// - Parameter rewritten: a file that has just been written under its old name.
     mutating func finishRepairs(rewritten: FileName? = nil) {
         for file in repairs.finish(rewritten: rewritten, storage: storage) {

@@ -4,20 +4,22 @@ import LogStorage
 /// Delays the report that a purge is complete until the old history files have left the disk, and
 /// the attachments that were deleted by then have left the bucket.
 ///
-/// For that, each group must have had no pending deletion at some moment. The moments may differ,
-/// because on a busy node the groups may never all be without one at the same time.
+/// For that, each group must have reached a moment at which none of its objects in the bucket
+/// waited to be deleted. The moments may differ, because on a busy node the groups may never all
+/// reach that at the same time.
 package struct PurgeCompletion: Sendable {
     /// The groups that have been without pending deletions since the purge; nil unless a report
     /// waits. A successor inherits its parent's deletions, so a new group counts as unfinished.
     private var finished: [ReplicaGroupID]?
-    /// The token that the disk completes after it has removed the old history files; nil after
-    /// that.
+    /// The token that the disk completes after it has removed the old history files; nil once it is
+    /// completed.
     private var removals: StorageToken?
 
     package init() {}
 
     package var isWaiting: Bool { finished != nil }
 
+    /// The history files have been rewritten, so the wait begins.
     package mutating func runsWerePurged(removals: StorageToken) {
         (finished, self.removals) = ([], removals)
     }
@@ -34,8 +36,8 @@ package struct PurgeCompletion: Sendable {
         -> Bool
     {
         guard let before = finished else { return false }
-        let now = groups.filter { $0.pendingDeletionCount == 0 || before.contains($0.id) }.map(\.id)
-        finished = now.count == groups.count && removals == nil ? nil : now
+        let ids = groups.filter { $0.pendingDeletionCount == 0 || before.contains($0.id) }.map(\.id)
+        finished = ids.count == groups.count && removals == nil ? nil : ids
         return finished == nil
     }
 }

@@ -3,17 +3,22 @@ import AdminWire
 import Base
 import Monitoring
 
-/// Runs on a worker thread when a `Gathering` has the answers of all nodes: it decodes them, finds
-/// the cluster's problems, and makes the response.
+/// Runs on a worker thread when a `Gathering`, which collects an answer from every node, has ended.
+/// It decodes the answers, finds the cluster's problems, and makes the response.
+///
+/// It is a `MachineRestoration` although it restores nothing, because workers run any job of that
+/// type and return its result.
 struct GatheringWork: MachineRestoration {
     enum Answer: Sendable {
         case response(AdminAnswer, ConnectionID)
+        /// The nodes' status reports, for the admin operation of this connection.
         case reports([StatusReport], ConnectionID)
         case metrics([MetricSample])
     }
 
     struct Outcome: Sendable {
         let answer: Answer
+        /// The nodes whose answers did not decode.
         let malformed: [(node: NodeID, failure: AdminFailure)]
     }
 

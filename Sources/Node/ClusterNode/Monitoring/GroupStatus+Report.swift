@@ -9,7 +9,7 @@ import Settings
 
 /// What a node reports about its replicas.
 extension GroupStatus {
-    /// One status for each group with a replica here, without the digest of its state.
+    /// One status for each group with a replica here, without the digest (hash) of its state.
     static func list(
         _ replicas: ReplicaSet, plan: NodePlan, tables: ClusterTables, at now: Instant
     ) -> [GroupStatus] {
@@ -48,7 +48,7 @@ extension GroupStatus {
         return status
     }
 
-    /// The voters and learners of the group, as this replica knows them.
+    /// Fills in the voters and learners of the group, as this replica knows them.
     private mutating func describe(
         _ raft: RaftInstance, preferred: NodeID, at now: Instant
     ) {

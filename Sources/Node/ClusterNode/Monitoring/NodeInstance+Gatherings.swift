@@ -9,8 +9,12 @@ import Raft
 import Replication
 import Settings
 
-/// Connects the monitor's gatherings, which collect an answer from every node, to peers, workers
+/// Connects the monitor's *gatherings*, which collect an answer from every node, to peers, workers
 /// and operators.
+///
+/// A *scrape* is a request for the metrics, and needs a gathering for those of the whole cluster.
+/// In a large cluster only the voters of the coordination group gather for scrapes, and the other
+/// nodes ask them for the result.
 extension NodeInstance {
     // MARK: Gatherings
 
@@ -36,6 +40,7 @@ extension NodeInstance {
         }
     }
 
+    /// Takes one node's answer, for a gathering or for a scrape.
     mutating func gathered(
         _ result: RequestResult, for request: RequestID, from node: NodeID, at moment: Moment
     ) {
@@ -98,6 +103,7 @@ extension NodeInstance {
             PeerSection(kind: .reply, group: Gathering.group, body: body), to: node, over: .bulk)
     }
 
+    /// This node's own answer to the question of a gathering.
     private mutating func partialAnswer(
         for question: RoutedRequest, to asker: NodeID, at moment: Moment
     ) -> RequestResult {
@@ -107,6 +113,7 @@ extension NodeInstance {
         }
         var report: StatusReport = report(at: moment)
         let applied: LogIndex = replicas.applied(of: GroupNumbers.coordination)
+        // The list of planned groups is most of a report, so send it only if the asker needs it.
         if asker != node, !Gathering.needsPlannedGroups(question, from: applied) {
             report.health?.planned = []
         }
@@ -127,7 +134,8 @@ extension NodeInstance {
         tables.nodes.count > plan.settings.peering.smallClusterNodesMaximum
     }
 
-    /// The voters of the coordination group that are not silent, or none if this node gathers.
+    /// The nodes to ask for the cluster's metrics: the voters of the coordination group that are
+    /// not silent. Empty if this node gathers by itself.
     private func metricsSources(at moment: Moment) -> [NodeID] {
         let voters = replicas.raft(of: GroupNumbers.coordination)?.configuration.voterNodes ?? []
         guard isLargeCluster, !voters.contains(plan.node) else { return [] }

@@ -5,8 +5,11 @@ import Monitoring
 import NodeReplicas
 import Settings
 
-/// What the monitor reads of the other components.
+/// Gives the monitor, which makes the metrics and finds signs of trouble, what it needs to know of
+/// the other components.
 extension NodeInstance {
+    /// Turns the monitor on. Call it before the event loop starts.
+    ///
     /// - Parameters:
     ///   - pages: the files of the operator's web page.
     ///   - replicasCount: `replicas` of the configuration file.
@@ -32,6 +35,8 @@ extension NodeInstance {
         monitor.call { $0.commits.end(group, applied: applied, at: now) }
     }
 
+    /// Has the monitor record the node's current measurements, with the lines that were logged
+    /// since the last sample.
     mutating func sample(logged: [(time: WallTime, line: LogLine)], at moment: Moment) {
         let readings = readings(at: moment)
         monitor.call { $0.sample(readings, logged: logged, registrations: \.registrations) }

@@ -10,6 +10,8 @@ import Replication
 import Settings
 
 extension NodeInstance {
+    /// Collects the node's current measurements and state for the monitor, which makes metrics and
+    /// symptoms (signs of trouble) from them.
     func readings(at moment: Moment) -> NodeReadings {
         let (status, now) = (NodeStatus(of: self, at: moment), moment.monotonic)
         let bucket: [BucketReport] = bucketMaintenance.read { $0.reports }
@@ -23,6 +25,7 @@ extension NodeInstance {
         (readings.isFenced, readings.requestsWaiting) = (isFenced, router.waitingCount)
         readDisk(into: &readings, at: now)
         readPeers(into: &readings, at: moment)
+        // If backups are expected and none was made yet, count from the cluster's creation.
         let began: WallTime? = isCurrent && plan.settings.expectsBackups ? tables.began : nil
         if let since = tables.lastBackup ?? began,
             BackupTable(completed: since).overdueAge(at: readings.agreedTime, plan.settings) != nil
@@ -38,6 +41,7 @@ extension NodeInstance {
             + peers.delays.linkSymptoms(places: tables.nodes)
             + roster.read { $0.otherClusters.recent(at: now) }.map { sighting -> Symptom in
                 var symptom = Symptom(.otherCluster, detail: "\(sighting)")
+                // With a `claim`, the other cluster says that nodes of this one belong to it.
                 symptom.isCritical = sighting.claim != nil
                 return symptom
             }

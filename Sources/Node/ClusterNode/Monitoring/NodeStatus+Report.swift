@@ -36,7 +36,9 @@ extension NodeStatus {
             + node.hooks.problems
     }
 
-    /// Why the node takes no part, or not in all groups, until an operator acts.
+    /// Sentences that say why the node does not take part in its groups, or not in all of them,
+    /// until an operator acts. Most come from `RollbackGuard`, which stops a node whose disk does
+    /// not fit its cluster.
     private static func obstacles(on node: borrowing NodeInstance) -> [String] {
         var obstacles: [String] = []
         if let secondCluster = node.rollback.secondCluster {

@@ -29,8 +29,9 @@ struct PlacementReview {
             let voterNodes = configuration.voterNodes
             let voters = tables.nodes.filter { voterNodes.contains($0.id) }
             let spread = VoterSpread(voters.map(PlacementNode.init))
-            // Skip a kind of which the cluster has only one, such as a single zone. `clusterctl
-            // status` already says that.
+            // The kinds of failure (node, host or zone) that the group would not survive. Skip a
+            // kind of which the cluster has only one, such as a single zone. `clusterctl status`
+            // already says that.
             let exposed = FailureDomain.Kind.allCases.filter {
                 !spread.survivesAny($0) && Self.domainsCount($0, of: tables.nodes) > 1
             }
@@ -42,6 +43,10 @@ struct PlacementReview {
         }
     }
 
+    /// Reports `badlyPlaced` if a better placement on the existing nodes would survive a failure,
+    /// and `singlePoint` if none would.
+    ///
+    /// - Parameter exposed: the kinds of failure that the group would not survive now.
     private mutating func review(
         _ group: ReplicaGroupID, _ voters: [PlacementNode], wanted: Int,
         _ exposed: [FailureDomain.Kind], on node: borrowing NodeInstance

@@ -8,6 +8,8 @@ import Raft
 import Settings
 
 extension ReplicaReadiness {
+    /// Sets `isWhole` once this node has caught up in all its groups, according to the status
+    /// reports of all nodes. A readiness probe can wait for that.
     mutating func judge(_ reports: [StatusReport], on node: borrowing NodeInstance) {
         // Wait for the tables: a node with an empty disk learns its groups there, and its
         // configuration file may name others.
@@ -35,8 +37,8 @@ package struct ReplicaDuty: Sendable {
     package var written: [NodeID]
     /// The configuration as the leader reports it; nil if no leader has answered.
     package var members: [GroupMember]?
-    /// The id of the node's replica, if the node knows that it is a committed voter and lacks no
-    /// history file or attachment part.
+    /// The id of the node's replica, if the replica is whole: the node knows that it is a committed
+    /// voter, and it lacks no history file or attachment part.
     package var wholeReplica: ReplicaID?
     /// Whether the controller may still give the group to this node, in place of a lost voter.
     package var mayBeSubstitute = false
@@ -45,6 +47,7 @@ package struct ReplicaDuty: Sendable {
         (self.node, self.assigned, self.written) = (node, assigned, written)
     }
 
+    /// Whether the group needs nothing more from this node.
     package var isMet: Bool {
         let voters = members?.filter { $0.standing != .learner } ?? []
         // After the loss of a disk, the voter on this node is a replica that no longer exists.
@@ -86,8 +89,8 @@ extension ReplicaDuty {
 }
 
 extension HistoryShortfall {
-    /// Whether no voter has what is missing here. To wait for such a file would keep all of them
-    /// out of service after a restart.
+    /// Whether no voter has the files that are missing here. To wait for such a file would keep all
+    /// voters out of service after a restart.
     fileprivate func isLostForGood(among voters: [NodeID], _ facts: GrowthFacts) -> Bool {
         let flushesCount = { (ranges: [ClosedRange<UInt64>]) in ranges.reduce(0) { $0 + $1.count } }
         return !isCatchingUp && unsuppliedParts.count == partsCount

@@ -7,6 +7,9 @@ import Placement
 
 extension RunningChange {
     /// The moves, node removals and splits in progress. This is cheap while there are none.
+    ///
+    /// Each change comes with the symptom to report if it gets stuck, and with numbers (`progress`)
+    /// that change as long as it advances.
     static func all(on node: borrowing NodeInstance) -> [RunningChange] {
         let tables = node.tables
         let leaving = tables.roster.filter { $0.value.state == .leaving }.map(\.key)
@@ -34,6 +37,7 @@ extension RunningChange {
         for (id, parent) in parents {
             let detail = "the split of \(id) is stuck" + summary(sentences.waitsFor(id))
             var symptom = Symptom(.changeStuck, group: id, detail: detail)
+            // The successors that have had a leader, and those that still need the parent.
             let begunCount = parent.successors.count { tables.voters[$0] != nil }
             let heldCount = parent.successors.count { tables.assignments[$0]?.parent != nil }
             symptom.isCritical =

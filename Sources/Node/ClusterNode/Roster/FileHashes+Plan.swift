@@ -20,7 +20,8 @@ extension FileHashes {
                 demand.values.map { JSONValue.array([.text(demand.claim), $0]).encoded() }
             }
             let texts = [issuer.identifier, "\(issuer.sharesUsers)"] + issuer.audiences.sorted()
-            // Defaults add nothing, so nodes of earlier releases get the same hash.
+            // Earlier releases lack these two settings. Their defaults add nothing, so that nodes
+            // of those releases get the same hash.
             let later = [issuer.subjectClaim, issuer.allowsAccessTokens ? "accessTokens" : nil]
             return (texts + later.compactMap { $0 }).map { Bytes($0) } + demands.sorted()
         }
@@ -33,8 +34,8 @@ extension FileHashes {
             tokens: Self.hash(tokens.map { [$0] }, keyedWith: secrets.cluster))
     }
 
-    /// The hash is keyed, because a URL may hold a password that could otherwise be guessed from
-    /// it.
+    /// Adds up the items' hashes, so that their order does not count. The hash is keyed, because a
+    /// URL may hold a password that could otherwise be guessed from the hash.
     private static func hash(_ items: [[Bytes]], keyedWith key: Bytes) -> UInt64 {
         let hmac = HMAC(key: key)
         return items.reduce(0) { (sum: UInt64, fields: [Bytes]) -> UInt64 in

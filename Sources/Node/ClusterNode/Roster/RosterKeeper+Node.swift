@@ -5,6 +5,9 @@ import Placement
 import Settings
 
 extension RosterKeeper {
+    /// Makes the component that keeps this node's copy of the node list.
+    ///
+    /// - Parameter saved: the node list that the disk has.
     package init(
         _ plan: NodePlan, incarnation: Incarnation, saved: Roster, clusterID: ClusterID,
         at now: Instant
@@ -17,6 +20,7 @@ extension RosterKeeper {
 }
 
 extension AdmissionFacts {
+    /// Collects what this node knows when `caller` asks to be admitted to the cluster.
     init(about caller: NodeID, on node: borrowing NodeInstance, at moment: Moment) {
         self.init(
             known: node.roster.read { $0.known }, format: node.format,

@@ -21,16 +21,18 @@ public struct DiskSpace: Hashable, Sendable {
     /// measurement.
     private static var inodesMinimum: Int { 32 }
 
-    /// What new files can take.
+    /// The bytes that new files can take; zero if too few inodes are left.
     public var usableBytes: Int { freeInodes ?? .max < Self.inodesMinimum ? 0 : freeBytes }
 
-    /// Whether an operator should make room: below a twentieth of the disk, at most 1 GiB, and at
-    /// least some segments of the log.
+    /// Whether the disk is low, so that an operator should make room. The limit is a twentieth of
+    /// the disk, but at most 1 GiB and at least four segments of the log.
+    ///
+    /// - Parameter level: the level so far.
     func lacksBytes(segmentBytes: Int, after level: SpaceLevel) -> Bool {
         Self.isBelow(freeBytes, lowBytes(segmentBytes), after: level)
     }
 
-    /// What new replicas can take without making the disk low, or keeping it so.
+    /// The bytes that new replicas can take without making the disk low, or keeping it so.
     func roomBytes(segmentBytes: Int) -> Int {
         max(0, usableBytes - lowBytes(segmentBytes) / 4 * 5)
     }
@@ -39,7 +41,8 @@ public struct DiskSpace: Hashable, Sendable {
         max(min(totalBytes / 20, 1 << 30), 4 * segmentBytes)
     }
 
-    /// Whether inodes are scarce: below a twentieth of them, at most 10,000, and at least 64.
+    /// Whether inodes are scarce. The limit is a twentieth of them, but at most 10,000 and at least
+    /// 64.
     func lacksInodes(after level: SpaceLevel) -> Bool {
         let limit = max(min(totalInodes / 20, 10_000), 2 * Self.inodesMinimum)
         return Self.isBelow(freeInodes ?? .max, limit, after: level)
@@ -57,8 +60,8 @@ public enum SpaceLevel: String, Hashable, Comparable, Sendable {
     case ample
     /// The node gives its leaderships away and takes no new replicas.
     case low
-    /// The node refuses commands for lack of space: the log's reserve is in use, or the history
-    /// files of a group cannot be written.
+    /// The node refuses commands for lack of space: the log has begun to use its reserve of spare
+    /// segments, or the history files of a group cannot be written.
     case full
 
     private var order: Int {

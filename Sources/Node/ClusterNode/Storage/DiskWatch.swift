@@ -1,8 +1,8 @@
 import Base
 import LogStorage
 
-/// Detects a hanging disk. It knows which jobs (pieces) wait for the disk, and since when they have
-/// made no progress.
+/// Detects a hanging disk. It knows which jobs wait for the disk, and since when they have made no
+/// progress.
 ///
 /// - Only the oldest job of each kind is judged. No other job stands before it, so a thread is at
 ///   work on it. A long queue is therefore no stall, but one reader that hangs among several is.
@@ -10,9 +10,12 @@ import LogStorage
 /// - The watch counts its checks, one a second, instead of comparing times. A process that was
 ///   paused has missed only one check, and does not blame its disk.
 package struct DiskWatch: Sendable {
+    /// One job.
     private enum Piece: Hashable, Sendable {
+        /// Storage directives, which end with this token.
         case steps(StorageToken)
         case work(WorkID)
+        /// The measurement of the disk's free space.
         case measurement
     }
 
@@ -45,8 +48,8 @@ package struct DiskWatch: Sendable {
     package func isStalled(_ kind: DiskWork) -> Bool { queues[kind.rawValue].isStalled }
 
     /// Whether reads hang, or have been slow for more than a second.
-    package var areReadsSuspect: Bool {
-        isStalled(.reading) || slowReads?.verdict.isSuspect == true
+    package var areReadsUnhealthy: Bool {
+        isStalled(.reading) || slowReads?.verdict.mayBeSlow == true
     }
 
     /// Whether the idle readers should get a probe read, to see if a disk that has been slow still
@@ -57,7 +60,8 @@ package struct DiskWatch: Sendable {
 
     // MARK: Work
 
-    /// Steps without a token are not watched: nothing waits for them but later steps.
+    /// Watches the storage directives, as one job for each completion token among them. Directives
+    /// without a token are not watched, because only later directives wait for them.
     package mutating func began(_ steps: [StorageDirective], on lane: StorageLane) {
         for case .complete(let token) in steps {
             queues[DiskWork(lane).rawValue].pieces.append(.steps(token))

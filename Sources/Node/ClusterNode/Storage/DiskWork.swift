@@ -4,12 +4,15 @@ public import HistoryStorage
 /// A kind of work that can hang on a disk. Each has threads of its own, so each can hang alone.
 public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvertible {
     case log
-    /// The bulk lane: snapshots, history files, attachment parts and spare segments.
+    /// Writing snapshots, history files, attachment parts and spare segments of the log. One
+    /// thread, the bulk lane, does that.
     case writing
+    /// Reading history files and attachment parts.
     case reading
     case flushingHistory
     /// Merges, purges and scrubs.
     case maintenance
+    /// Measuring the disk's free space.
     case measuring
 
     public init(_ lane: StorageLane) {
@@ -43,7 +46,7 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
         case .log: "writing the log"
         case .writing: "writing snapshots and runs"
         case .reading: "reading history"
-        case .flushingHistory: "sealing history"
+        case .flushingHistory: "flushing history"
         case .maintenance: "merging and checking history"
         case .measuring: "measuring the disk"
         }
@@ -52,9 +55,10 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
 
 /// A sign of life from work that has not ended yet.
 public enum DiskProgress: Hashable, Sendable {
+    /// The thread that carries out this lane's storage directives has advanced.
     case lane(StorageLane)
     case work(WorkID)
-    /// One read of a reader took this long, without any wait in a queue. See `ofRead`.
+    /// One read of a reader thread took this long, without any wait in a queue. See `ofRead`.
     case slowRead(Duration)
     /// The shell began to measure the disk, or does so again after an error.
     case measurementBegan
@@ -67,7 +71,7 @@ public struct DiskStall: Hashable, Sendable {
     public let since: Instant
 }
 
-/// The begin and the end of a stall, with how long the work has stood still.
+/// The beginning and the end of a stall, with how long the work has stood still.
 public enum DiskObservation: Hashable, Loggable {
     case stalled(DiskWork, Duration)
     case resumed(DiskWork, Duration)

@@ -5,6 +5,7 @@ import Replication
 /// Replicas that wait until the log is durable, in the order of its batches.
 struct DurabilityQueue: Sendable {
     private struct Wait: Sendable {
+        /// Identifies the batch of the write-ahead log that has the awaited records.
         var token: StorageToken
         var group: ReplicaGroupID
         var awaited: AwaitedRecords
@@ -12,6 +13,7 @@ struct DurabilityQueue: Sendable {
     }
 
     private var waiting: [Wait] = []
+    /// The index of the first element of `waiting` that has not been taken.
     private var head = 0
 
     mutating func wait(
@@ -29,7 +31,7 @@ struct DurabilityQueue: Sendable {
         waiting.append(Wait(token: token, group: group, awaited: awaited, since: since))
     }
 
-    /// When the oldest of them began to wait; nil if none waits.
+    /// When the oldest wait began; nil if none waits.
     var oldestWait: Instant? { head < waiting.count ? waiting[head].since : nil }
 
     /// The group's replica was removed.

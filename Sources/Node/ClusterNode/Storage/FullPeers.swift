@@ -14,7 +14,8 @@ struct FullPeers: Sendable {
         fullUntil[group, default: SortedMap()][node] = now + Self.validity
     }
 
-    /// Whether the voters that still have space are too few for a majority.
+    /// Whether the full followers block the group: the voters that still have space are too few for
+    /// a majority.
     func block(
         _ group: ReplicaGroupID, router: RequestRouter<RequestPurpose>, at now: Instant
     ) -> Bool {

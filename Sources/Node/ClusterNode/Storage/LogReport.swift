@@ -15,9 +15,11 @@ package struct LogReport: Equatable, Sendable {
     package var ofReceiver: ReportedMark?
     /// The processes of other nodes that the sender is connected to.
     package var running: SortedMap<NodeID, Incarnation>
-    /// The sender's disk was rolled back, and it keeps its log for these groups.
+    /// If the sender's disk was rolled back, the groups that may still need its log. The sender
+    /// keeps the log, without using it, until their leaders have released it.
     package var keptFor: [ReplicaGroupID] = []
-    /// Those of the receiver's `keptFor` that have a majority without it.
+    /// The groups in the receiver's `keptFor` that have a majority without the receiver, and so no
+    /// longer need its log.
     package var released: [ReplicaGroupID] = []
 
     package init(
@@ -62,6 +64,7 @@ extension LogReport: ByteCodable {
             writer.write(node.rawValue)
             writer.write(incarnation.rawValue)
         }
+        // The two lists are left out if both are empty.
         guard !keptFor.isEmpty || !released.isEmpty else { return }
         for groups in [keptFor, released] { writer.writeList(groups) { $0.write($1.rawValue) } }
     }

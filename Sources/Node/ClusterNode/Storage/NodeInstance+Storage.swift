@@ -12,7 +12,9 @@ import Raft
 import Replication
 import Settings
 
-/// What the node's storage and its `RollbackGuard` want from the rest of the node.
+/// Carries out the directives of `NodeStorage` and of `RollbackGuard`, which notices if the disk
+/// was rolled back to an older copy. This file also decides what a node refuses while disks are
+/// full or hang.
 extension NodeInstance {
     mutating func carryOutStorage(at moment: Moment, into directives: inout [NodeDirective]) {
         var taken = Drain(storage.takeDirectives())
@@ -54,6 +56,7 @@ extension NodeInstance {
         }
     }
 
+    /// If the durable records refer to a snapshot, lets the storage remove the older snapshot file.
     private mutating func snapshotRecorded(_ awaited: AwaitedRecords, of group: ReplicaGroupID) {
         switch awaited {
         case .write: break
@@ -134,7 +137,8 @@ extension NodeInstance {
         rollback.reuse(taken.finish())
     }
 
-    /// The node takes part from now on.
+    /// Lets the node begin to take part in its groups, once its log is durable and no peer
+    /// remembers a longer one.
     mutating func beginIfReady(at moment: Moment) {
         guard isReady else { return }
         history.begin(at: moment.monotonic)
@@ -144,6 +148,8 @@ extension NodeInstance {
 
     // MARK: Full and hanging disks
 
+    /// Checks once a second whether the disk hangs or is slow, and gives up reads that have waited
+    /// too long.
     mutating func watchDisk(at moment: Moment) {
         guard let changes = storage.watch.check(at: moment.monotonic) else { return }
         observations += changes.map(Observation.disk)
@@ -163,7 +169,7 @@ extension NodeInstance {
     }
 
     /// Why this node takes no commands for the group; nil if it does. Flushes that wait for the
-    /// disk hold memory, so they stop their group.
+    /// disk hold memory, so a group with too many of them takes no commands (`isBackedUp`).
     func refusalOfCommands(in group: ReplicaGroupID) -> RequestResult? {
         guard storage.takesCommands(in: group) else { return .diskFull }
         if isPlanted(.bucketFailureStopsUploads), history.bucketFailure != nil { return .diskFull }
@@ -180,8 +186,9 @@ extension NodeInstance {
         return isBlocked ? .diskFull : nil
     }
 
-    /// Deleting files or moving them into a bucket takes commands, a flush and a snapshot, so full
-    /// disks could never free themselves. Uploads therefore stop when no majority has ample space.
+    /// Whether the group takes no uploads, because no majority of its voters has ample space.
+    /// Deleting files or moving them into a bucket takes commands, a flush and a snapshot, so disks
+    /// that are completely full could never free themselves.
     private func refusesUploads(in group: ReplicaGroupID) -> Bool {
         let keepsSpace =
             !plan.settings.gateway.attachments.mayFillDisks
@@ -226,6 +233,8 @@ extension NodeInstance {
         return shortened.entries.isEmpty ? nil : .append(shortened)
     }
 
+    /// Offers this node's leaderships to other voters if it should not lead, for example because of
+    /// its disk.
     mutating func offerLeaderships(at moment: Moment) {
         let (leaders, now) = (reconciler.read { $0.leaders }, moment.monotonic)
         reconcile(replicas.groups, by: { leaders.stepBack(in: $0, at: now) }, at: moment)

@@ -10,7 +10,7 @@ import Replication
 /// A full disk takes no commands, neither from clients nor from leaders on other nodes. Terms,
 /// votes, configurations and rules are small and still written, so the node keeps its place in its
 /// groups, can lead them and serves reads. The coordination group keeps the nodes registered, so it
-/// goes on until the reserve is nearly used up.
+/// goes on until the log's reserve of spare segments is nearly used up.
 extension NodeStorage {
     /// Whether commands would only pile up in memory: the log's writes hang, or no snapshot can be
     /// written and the log has grown to twice its usual limit.
@@ -38,8 +38,9 @@ extension NodeStorage {
         !isLogFull || group == GroupNumbers.coordination && !isReserveSpent
     }
 
-    /// Whether the command of a client of the coordination service may go into the log. A node's
-    /// own session only registers it and writes the cluster's tables.
+    /// Whether a command for the coordination tree may go into the log. A full log takes only the
+    /// leader's own commands (`housekeeping`) and those of the nodes' own sessions, which just
+    /// register the nodes and write the cluster's tables.
     func takesCommand(of stream: CoordinationStream) -> Bool {
         guard isLogFull else { return true }
         guard !isReserveSpent else { return false }

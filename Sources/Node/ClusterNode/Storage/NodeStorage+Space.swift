@@ -3,13 +3,14 @@ import LogStorage
 import Replication
 import Settings
 
-/// A disk that fills up. The log has a reserve; everything else waits until there is space.
+/// Handles a disk that fills up. The write-ahead log goes on in its *reserve*, which is a few spare
+/// segments that were allocated in advance. All other writes wait until there is space.
 extension NodeStorage {
     /// After the disk has refused a write, it counts as full for this long, whatever free space it
     /// reports. That figure does not always include quotas.
     private static var refusalDelay: Duration { .seconds(10) }
 
-    /// Snapshots that had no space, each with its replica and bytes.
+    /// Snapshots that had no space, each with its replica and its size.
     typealias PostponedSnapshots = SortedMap<ReplicaGroupID, (replica: ReplicaID, bytes: Int)>
 
     /// The shell measured the disk.
@@ -45,7 +46,7 @@ extension NodeStorage {
         return log.isReserveInUse
     }
 
-    /// Nil unless the level has changed since the last call.
+    /// The observation of a new `level`; nil unless the level has changed since the last call.
     mutating func takeNewLevel() -> Observation? {
         guard level != reportedLevel else { return nil }
         reportedLevel = level

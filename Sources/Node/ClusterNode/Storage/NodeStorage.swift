@@ -11,9 +11,10 @@ import Settings
 ///
 /// - Each iteration of the event loop has at most one write and one sync of the log, in `flush`.
 ///   That method has nothing to do with a flush of history.
-/// - A replica's vote or acknowledgement leaves only after `durable`.
-/// - A snapshot file is removed only when a durable log no longer names it. Until then a power cut
-///   could bring back a log that needs it.
+/// - A replica's vote or acknowledgement leaves only after the directive `durable`.
+/// - The log *names* a snapshot file by a record that refers to it. A snapshot file is removed only
+///   when a durable log no longer names it. Until then a power cut could bring back a log that
+///   needs it.
 package struct NodeStorage: Sendable {
     /// What the storage wants done, or reports, in array order.
     package enum Directive: Sendable {
@@ -35,13 +36,14 @@ package struct NodeStorage: Sendable {
         case marksSaved
         /// The disk has no space for the `LogMarks`.
         case marksPostponed
-        /// The log has been set aside by renaming its files, so the next start finds an empty disk.
+        /// A rolled-back log has been set aside ("left") by renaming its files, so the next start
+        /// finds an empty disk.
         case logLeft
         /// The disk has no space for a snapshot.
         case snapshotPostponed(ReplicaGroupID, bytes: Int)
         /// There is space for the snapshot that had none.
         case snapshotPossible(ReplicaGroupID, ReplicaID)
-        /// A received snapshot had no space.
+        /// A snapshot that a leader has sent was dropped for lack of space.
         case arrivalDropped(ReplicaGroupID, ReplicaID, SnapshotPosition)
         /// Have a worker free the body of a snapshot, which would take too long on the event loop.
         case release(Bytes)
@@ -50,14 +52,17 @@ package struct NodeStorage: Sendable {
     /// What follows when a record about a replica is durable.
     private enum Continuation: Sendable {
         case create(ReplicaGroupID, ReplicaID, requester: NodeID?)
+        /// Reports that a successor's replica exists.
         case begin(ReplicaGroupID)
         /// Removes the files of the replica's snapshots.
         case remove(ReplicaGroupID, [FileName])
     }
 
+    /// How far the node is with setting a rolled-back log aside.
     private enum Leaving: Sendable {
         /// The log is about to be set aside, and waits until nothing writes to its files any more.
         case waits(number: UInt64)
+        /// The files are being renamed, and this token reports the end.
         case renames(StorageToken)
     }
 
@@ -67,13 +72,15 @@ package struct NodeStorage: Sendable {
     private static let renewalInterval = Duration.seconds(60)
 
     var log: WriteAheadLog
-    /// Whether an account was erased since the last renewal for that reason.
+    /// Whether an account was erased since the last renewal that erasures caused. The log's files
+    /// then still contain its name.
     private var hasErasedNames = false
     private var nextRenewal: Instant?
     /// The time that an ordinary purge gets to end, even if `purgeDelay` is very short.
     private static let purgeGrace: Duration = .seconds(15)
     /// When the log is renewed even though purges are still running; nil while none runs.
     private var purgeDeadline: Instant?
+    /// The hash of the cluster's name, which each snapshot file carries.
     private let cluster: UInt64
     let segmentBytes: Int
     private let segmentsMaximum: Int
@@ -82,9 +89,9 @@ package struct NodeStorage: Sendable {
         didSet { allSnapshotsBytes = snapshotBytes.values.reduce(0, +) }
     }
     private var allSnapshotsBytes = 0
-    /// The batch of the newest record.
+    /// The token of the log batch that has the newest record.
     private var lastRecord: StorageToken
-    /// The batch that makes the recovered log durable again.
+    /// The token of the first batch, which makes the log that was read at the start durable again.
     private var startToken: StorageToken
     package private(set) var isRecovered = false
     private var continuations: [(token: StorageToken, continuation: Continuation)] = []
@@ -106,6 +113,7 @@ package struct NodeStorage: Sendable {
     /// The files of an earlier log that was set aside. They are kept until this node has all its
     /// replicas again.
     private var leftFiles: [FileName] = []
+    /// The token of the running write of the file `marks`, which has the `LogMarks`.
     var savingMarks: StorageToken?
     /// Newer marks, which wait here while the disk hangs, so that writes do not pile up in its
     /// queue.
@@ -122,7 +130,7 @@ package struct NodeStorage: Sendable {
     /// Whether a group takes no commands because the disk has no space for its history files.
     var areHistoryFlushesRefused = false
     var reportedLevel = SpaceLevel.ample
-    /// Until then the disk counts as full, because it refused to write.
+    /// Until this time the disk counts as full, because it refused to write.
     var fullUntil: Instant?
     var postponed = PostponedSnapshots()
     var fullPeers = FullPeers()
@@ -161,8 +169,9 @@ package struct NodeStorage: Sendable {
 
     // MARK: Start
 
-    /// Everything that the disk held is restored. Replicas that begin during the start may send
-    /// messages when their ids are in the log.
+    /// Call it when all replicas on the disk have been restored. It extends `startToken` to the
+    /// records of the replicas that were created during the start, so that these send no message
+    /// before their ids are durable.
     package mutating func started(leftovers: [FileName], leftFiles: [FileName]) {
         startToken = max(startToken, lastRecord)
         self.leftovers = leftovers
@@ -170,6 +179,7 @@ package struct NodeStorage: Sendable {
         if isPlanted(.leftoversRemovedTooEarly) { removeLeftovers() }
     }
 
+    /// Records the snapshot file with which a replica was restored at the start.
     package mutating func restored(_ group: ReplicaGroupID, snapshot: FileName?, bytes: Int) {
         snapshotFiles[group] = snapshot
         snapshotBytes[group] = bytes
@@ -185,14 +195,15 @@ package struct NodeStorage: Sendable {
 
     package mutating func append(_ record: WriteAheadLogRecord) { lastRecord = log.append(record) }
 
-    /// `durable` follows when everything appended so far is durable.
+    /// The directive `durable` follows when everything appended so far is durable.
     package mutating func awaitDurability(
         of awaited: AwaitedRecords, in group: ReplicaGroupID, at now: Instant
     ) {
         durability.wait(group, awaited, until: lastRecord, at: now)
     }
 
-    /// `replicaCreated` follows, unless a replica of the group is being created already.
+    /// Records a new, empty replica. The directive `replicaCreated` follows, unless a replica of
+    /// the group is being created already.
     package mutating func createReplica(
         _ replica: ReplicaID, of group: ReplicaGroupID, requester: NodeID?
     ) {
@@ -305,8 +316,9 @@ package struct NodeStorage: Sendable {
     /// Writes an empty batch behind the last batch with records, once the log is idle.
     ///
     /// Only a later frame proves that a batch was synced. Without one, the start after a crash
-    /// would take damage in that batch for a torn write, and drop acknowledged records.
-    /// `confirm` would not do: no token follows its write, so the next batch could overtake it.
+    /// would take damage in that batch for a torn write, and drop acknowledged records. The method
+    /// `confirm` would not do here: nothing reports the end of its write, so the next batch could
+    /// overtake it.
     package mutating func confirmIfIdle(at now: Instant) {
         guard hasRecorded, log.durableToken == lastRecord, syncs.value.isIdle(at: now),
             leaving == nil, level != .full
@@ -317,7 +329,7 @@ package struct NodeStorage: Sendable {
     /// How long the log may get before the groups that need its oldest segments save snapshots.
     ///
     /// With a fixed length, each byte of the log would cause more bytes of snapshots as the states
-    /// grow. So the log may reach a quarter of the snapshots, while the disk has space.
+    /// grow. So the log may reach a quarter of the size of all snapshots, while the disk has space.
     package var segmentsAllowed: Int {
         max(segmentsMaximum, level == .ample ? allSnapshotsBytes / 4 / segmentBytes : 0)
     }
@@ -354,7 +366,7 @@ package struct NodeStorage: Sendable {
 
     // MARK: Snapshots
 
-    /// `snapshotSaved` follows.
+    /// Writes a snapshot file. The directive `snapshotSaved` follows, unless the disk has no space.
     package mutating func save(_ material: SnapshotMaterial, of replica: ReplicaID) {
         guard hasRoom(for: material.body.count) else { return postpone(material, of: replica) }
         let token = nextFileToken()
@@ -376,7 +388,7 @@ package struct NodeStorage: Sendable {
             body: [material.body], bodyChecksum: material.bodyChecksum)
     }
 
-    /// The replica was removed while its snapshot was saved.
+    /// Removes a snapshot file whose replica was removed while the file was being saved.
     package mutating func discard(_ file: FileName, of group: ReplicaGroupID) {
         unnamedFiles.removeAll { $0 == file }
         if snapshotFiles[group] != file { remove([file]) }
@@ -548,7 +560,8 @@ package struct NodeStorage: Sendable {
 
     private mutating func removeLeftovers() {
         guard !leftovers.isEmpty, leaving == nil else { return }
-        // After damage, any snapshot may be the best that is left of its group.
+        // After damage to the log (`keptThrough` is set), any snapshot may be the best that is left
+        // of its group. So snapshots are renamed instead of removed.
         let kept = log.keptThrough > 0 ? leftovers.filter { SnapshotFile.identify($0) != nil } : []
         let steps = leftovers.map { file -> StorageDirective in
             kept.contains(file) ? .rename(file, to: LeftFiles.name(keeping: file)) : .remove(file)

@@ -5,16 +5,20 @@ import Messages
 internal import NodeRoster
 import Settings
 
-/// A data directory as a start has read it, and the components that begin with it.
+/// A data directory as a starting node has read it. Its methods make the components that begin from
+/// that data.
 struct RecoveredDisk {
-    /// The plan, completed with what the disk says about the node's cluster.
+    /// The node's configuration, completed with what the disk says about the node's cluster.
     private(set) var plan: NodePlan
     /// The files as they will be once `directives` have been carried out.
     private(set) var files: StoredFiles
     private(set) var recovery: Recovery
+    /// The cluster id, the node list and the log positions that the disk has.
     let point: StartingPoint
+    /// The groups' snapshots.
     var images: SortedMap<ReplicaGroupID, SnapshotImage>
-    /// The steps that restore the log which an operator has named with `--keep-log`.
+    /// The steps that bring back a log which was set aside as rolled back, if an operator has named
+    /// it with `--keep-log`.
     private let renames: [StorageDirective]
     /// The steps that record that this start has found damage.
     private let marking: [StorageDirective]

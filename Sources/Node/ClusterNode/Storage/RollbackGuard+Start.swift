@@ -4,6 +4,7 @@ internal import NodeRoster
 
 /// What a node finds at its start about its place in the cluster.
 struct StartingPoint {
+    /// The file `marks`, which records how far this node's and its peers' logs have reached.
     let marks: LogMarks?
     let roster: Roster
     let clusterID: ClusterID
@@ -22,6 +23,7 @@ struct StartingPoint {
             directives.append(.observe(.damaged(LogMarks.damage(error))))
         }
         (marks, roster) = found
+        // A log that was used without a cluster id comes from a release before such ids (`legacy`).
         clusterID = recovery.log.clusterID.completed(by: marks?.clusterID ?? .unknown)
             .completed(by: recovery.hasActed ? .legacy : .unknown)
     }
@@ -32,8 +34,8 @@ extension RollbackGuard {
         _ recovery: Recovery, _ point: StartingPoint, _ roster: RosterKeeper, plan: NodePlan,
         at now: Instant
     ) {
-        // If the marks have a verdict and the log has no votes or entries, they describe the
-        // previous log, which was set aside.
+        // A verdict in the marks says that a log was found to be rolled back. If the present log
+        // has no votes or entries, such marks describe the previous log, which was set aside.
         let isNumbered = point.marks != nil && point.marks?.verdict == nil && !recovery.isNew
         let isUsed = recovery.hasActed || isNumbered
         var start = Circumstances()
@@ -54,8 +56,8 @@ extension RecoveredGroup {
 }
 
 extension Recovery {
-    /// Whether the log holds votes or entries. A log without them counts as new, because its
-    /// process may have ended before the log got its number.
+    /// Whether the log holds votes or entries. A log without them counts as new. Each new log gets
+    /// a number in the file `marks`, and its process may have ended before that was saved.
     var hasActed: Bool {
         groups.values.contains { $0.term > .zero || $0.hasData }
     }

@@ -7,12 +7,13 @@ import Settings
 /// disk returned after a new one.
 ///
 /// Such a node has forgotten votes and entries that it acknowledged, so it must not vote. Its peers
-/// remember how far its log reached, because every frame between nodes says so. They also save that
-/// in their file `marks`, so most of it survives their own restarts. For example, n2 starts from
-/// yesterday's disk image, whose log ends at frame 500. n1 remembers frame 900, and tells n2 so.
+/// remember how far its log reached, because every message between nodes says so. The log's length
+/// is counted in *frames*, its units of writing. They also save that in their file `marks`, so most
+/// of it survives their own restarts. For example, n2 starts from yesterday's disk image, whose log
+/// ends at frame 500. n1 remembers frame 900, and tells n2 so.
 ///
-/// - A node takes part only when its running peers have told what they remember, or after
-///   `answerTimeout`.
+/// - A node takes part, which means that it votes and acknowledges entries, only when its running
+///   peers have told what they remember, or after `answerTimeout`.
 /// - If one of them remembers more than the log has, the node sets its log aside ("leaves" it) and
 ///   starts again with an empty one. Its groups then give it new replicas.
 /// - That peer may be wrong, or most nodes may have been rolled back together. So from format 4 on
@@ -25,8 +26,9 @@ import Settings
 ///   takes no part: it may be the only one with what they forgot.
 package struct RollbackGuard: Sendable {
     package enum Phase: Hashable, Sendable {
+        /// The node waits for its peers to tell what they remember.
         case asking(until: Instant)
-        /// The number of a new log is being saved.
+        /// The number of a new log is being saved in the file `marks`.
         case numbering
         case takingPart
         /// This log was rolled back, and some groups may still need it.
@@ -41,12 +43,12 @@ package struct RollbackGuard: Sendable {
     package enum Directive: Equatable, Sendable {
         case save(LogMarks)
         case takePart
-        /// A peer remembers more of this node's log than it has.
+        /// Set the log aside, because a peer remembers more of it than it has.
         case leaveLog(RollbackVerdict)
         /// A peer remembers more of the log than it has, but the node keeps the log for now.
         case wait(RollbackVerdict)
-        /// The operator's order to use the log takes effect. The replicas of these groups must go
-        /// all the same: their leaders know that they had more.
+        /// The operator's order to use the log takes effect. This node's replicas of these groups
+        /// must still be removed, because their leaders know that they had more entries.
         case keepLog(except: [ReplicaGroupID])
         /// The node has saved that it takes no part, and must restart.
         case restart
@@ -77,19 +79,23 @@ package struct RollbackGuard: Sendable {
     /// seconds, do not look rolled back.
     private static let saveDelay: Duration = .seconds(10)
     static let reportInterval: Duration = .seconds(1)
-    /// Before a node uses a rolled-back log, the leaders get the time to release their groups.
+    /// Before a node uses a rolled-back log, the leaders get this time to say which groups no
+    /// longer need it.
     private static let keepDelay: Duration = reportInterval * 3
 
     package private(set) var phase: Phase
-    /// How far the log reached at the start. Its number is 0 until it has one.
+    /// The log's number and its last frame at the start. The number is 0 until a new log has got
+    /// one.
     package private(set) var began: LogMark
     /// When all peers are told again how far the log reaches.
     private(set) var nextReport: Instant
+    /// The content of the file `marks`, as it will be saved next.
     private var saved: LogMarks
     /// Whether the log was empty when this process began.
     private let isNew: Bool
     /// Whether the log has ids of replicas from an earlier process.
     private let hasReplicas: Bool
+    /// How far each peer's log has reached, as far as this node has heard.
     private var heard: SortedMap<NodeID, ReportedMark>
     /// What was known of a peer before a new process of it reported, as long as that process has
     /// not voted or stored anything. It may be a second process with the same id, whose reports
@@ -148,7 +154,8 @@ package struct RollbackGuard: Sendable {
         phase == .waiting && keepAt == nil ? saved.verdict.map { ($0, groups.needing) } : nil
     }
 
-    /// Why the node stands aside, if its cluster has given way to an older one.
+    /// Why the node stands aside, if it has founded a second cluster although it belongs to an
+    /// older one.
     var secondCluster: RollbackVerdict? { phase == .standingAside ? saved.verdict : nil }
 
     package var takesPart: Bool { phase == .takingPart }
@@ -184,13 +191,14 @@ package struct RollbackGuard: Sendable {
         decideIfAllAnswered()
     }
 
-    /// A member of the cluster has called this empty node, which now asks it for the node list.
+    /// A member of the cluster has connected to this empty node, which now asks it for the node
+    /// list.
     package mutating func awaitRoster() { if isAsking { isJoining = true } }
 
     /// The node has founded a cluster although it belongs to another one.
     ///
-    /// The verdict's number is the nonce of the new cluster's id, so one `--keep-log` fits all its
-    /// nodes.
+    /// An operator who wants to keep the new cluster names the verdict's number with `--keep-log`.
+    /// That number is the nonce of the new cluster's id, so it is the same on all its nodes.
     package mutating func standAside(nonce: UInt64, caller: NodeID) {
         guard phase != .standingAside else { return }
         saved.verdict = RollbackVerdict(number: nonce, witness: caller, remembered: began)
@@ -207,6 +215,8 @@ package struct RollbackGuard: Sendable {
         return true
     }
 
+    /// The report about both logs for `node`.
+    ///
     /// - Parameter running: the processes that this node is connected to.
     func report(
         to node: NodeID, durableFrame: UInt64, hasRecorded: Bool,
@@ -228,6 +238,9 @@ package struct RollbackGuard: Sendable {
         decideIfAllAnswered()
     }
 
+    /// Compares a peer's report with this node's log, and with what this node remembers of the
+    /// peer's log.
+    ///
     /// - Parameters:
     ///   - peer: the process that reports.
     ///   - own: this process.
@@ -270,6 +283,8 @@ package struct RollbackGuard: Sendable {
         decideIfAllAnswered()
     }
 
+    /// Maintains `beforeNewProcess`. If a process that has acted reports again after another
+    /// process of its node, what was known before that other process counts again.
     private mutating func recordProcess(_ peer: Incarnation, of node: NodeID, by report: LogReport)
     {
         let isAnother = heard[node]?.incarnation != peer
@@ -282,8 +297,8 @@ package struct RollbackGuard: Sendable {
         }
     }
 
-    /// Every frame of a peer says how far its log is durable. It counts once the peer's process has
-    /// reported the log's number.
+    /// Every message of a peer says up to which frame its log is durable. That counts once the
+    /// peer's process has reported the log's number.
     package mutating func peerReached(
         _ frame: UInt64, _ node: NodeID, _ peer: Incarnation, at now: Instant
     ) {
@@ -314,6 +329,7 @@ package struct RollbackGuard: Sendable {
         decide()
     }
 
+    /// Ends the asking, in which no peer has remembered more than the log has.
     private mutating func decide() {
         if isNew {
             phase = .numbering
@@ -338,9 +354,12 @@ package struct RollbackGuard: Sendable {
 
     // MARK: A log that was rolled back
 
+    /// Acts on the finding that this node's log was rolled back: keeps the log for the groups that
+    /// may need it, or sets it aside.
     private mutating func judge(_ verdict: RollbackVerdict) {
         if isPlanted(.oneWordLeavesLog) { return leave(after: verdict) }
-        // Set the log aside at once in an old format, whose leaders would never release it.
+        // Set the log aside at once if it is new. Do the same in an old format, which has no nonce
+        // in its cluster id, and whose leaders would never release the log.
         guard !isNew, saved.clusterID.nonce != nil else { return leave(after: verdict) }
         saved.verdict = verdict
         save()
@@ -353,6 +372,7 @@ package struct RollbackGuard: Sendable {
         directives.append(.wait(verdict))
     }
 
+    /// Records the groups that no longer need the log, and sets the log aside after the last one.
     private mutating func release(_ released: [ReplicaGroupID]) {
         groups.released += groups.needing.filter(released.contains)
         groups.needing.removeAll(where: released.contains)

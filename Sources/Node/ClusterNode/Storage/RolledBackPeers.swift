@@ -4,17 +4,21 @@ import Placement
 import Raft
 import Settings
 
-/// Tells peers that keep a rolled-back log when they may set it aside: see `RollbackGuard`.
+/// Tells peers whose disks were rolled back to an older copy when they may give up their logs. Such
+/// a peer keeps its log, without using it, until the leader of each of its groups has *released*
+/// it: see `RollbackGuard`.
 ///
 /// A group's leader releases such a log once a majority without that peer has answered the leader
-/// after the peer's first report. A node that keeps its log answers no leader. So a majority of a
-/// group never sets its logs aside, and an only copy is kept. Registrations could not show that a
-/// majority is there: they outlive their process, and do so for ever while the coordination group
-/// has no leader.
+/// after the peer's first report. A node that keeps its log answers no leader. So the logs of a
+/// majority are never given up, and neither is a group's only copy. The nodes' registrations in the
+/// coordination tree could not show that a majority is there: they outlive their process, and do so
+/// for ever while the coordination group has no leader.
 struct RolledBackPeers: Sendable {
     private struct Peer: Sendable {
         let process: Incarnation
+        /// When this process first reported that it keeps its log.
         let since: Instant
+        /// The groups for which the peer keeps its log.
         var groups: [ReplicaGroupID]
     }
 

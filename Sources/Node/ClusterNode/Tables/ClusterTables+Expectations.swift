@@ -7,6 +7,7 @@ import Settings
 struct WantedVoters: Sendable {
     private let roster: SortedMap<NodeID, NodeRecord>
     private let replicas: Int?
+    /// The assigned voters of the coordination group.
     private let coordinators: [NodeID]
 
     init(_ tables: ClusterTables) {
@@ -34,8 +35,8 @@ extension ClusterTables {
 
     func wantedVotersCount(of group: ReplicaGroupID) -> Int? { WantedVoters(self).count(of: group) }
 
-    /// The groups that should serve: no successor that has no partitions yet, and no parent that
-    /// has given its own away. Nil until the tables have a node list.
+    /// The groups that should serve: during a split that is the parent until the new partition map
+    /// is published, and the successors afterwards. Nil until the tables have a node list.
     var plannedGroups: [PlannedGroup]? {
         guard let stored = wantedVotersCount(of: GroupNumbers.membership),
             let coordinating = wantedVotersCount(of: GroupNumbers.coordination)

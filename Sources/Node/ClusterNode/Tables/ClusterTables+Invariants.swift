@@ -6,10 +6,13 @@ import Settings
 // Rules that hold between two iterations of the event loop:
 //
 // - The groups are in order, because they are found by binary search. No node is listed twice.
-// - The nodes include all of the node list that are not gone, and none that is.
-// - Each map routes to groups of its own kind.
-// - Once the map is published, each assigned group has a plan with the assigned voters.
-// - Reading the whole tree again changes nothing, so no `TableScope` was too narrow.
+// - `nodes` has every node of the node list that has not been removed (`gone`), and none that has.
+// - The partition map of chats names only message groups, and that of accounts only membership
+//   groups.
+// - Once the controller has published the partition map, each group with an assignment is in
+//   `groups`, with the assigned voters.
+// - Reading the whole tree again changes nothing, so the node has missed nothing by reading only
+//   the changed znodes (`TableScope`).
 extension ClusterTables {
     /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
     ///

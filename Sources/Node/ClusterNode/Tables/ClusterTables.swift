@@ -45,13 +45,14 @@ struct ClusterTables: Sendable {
     private(set) var groups: [GroupPlan]
     /// The node list. Empty in a format without `Feature.roster`.
     private(set) var roster = SortedMap<NodeID, NodeRecord>()
-    /// The nodes that are not gone, ascending. A node that only the configuration file names is
-    /// among them, because it needs a replica of the tree before it can get a record.
+    /// The nodes that have not been removed (`gone`), ascending. A node that only the configuration
+    /// file names is among them, because it needs a replica of the tree before it can get a record.
     private(set) var nodes: [NodeDescription]
+    /// The voters and the leader that each group should have.
     private(set) var assignments = SortedMap<ReplicaGroupID, GroupAssignment>()
-    /// The voters, as each group's leader has written them down.
+    /// The voters that each group has, as its leader has written them down.
     private(set) var voters = SortedMap<ReplicaGroupID, [NodeID]>()
-    /// Groups that lost their majority for good.
+    /// The latest recovery of each group that has lost its majority for good.
     private(set) var recoveries = SortedMap<ReplicaGroupID, GroupRecovery>()
     /// The successors whose recovery is stored only below their parent.
     private(set) var inheritedRecoveries: Set<ReplicaGroupID> = []
@@ -63,7 +64,8 @@ struct ClusterTables: Sendable {
     private(set) var undecodable: [String] = []
     /// The change that wrote the newest bytes of each path, and their version.
     private var seen = SortedMap<ZnodePath, (change: Zxid, version: Int32)>()
-    /// Limits of the configuration file that were reported because they do not count.
+    /// Limits of the configuration file that were reported as ignored, because the cluster has
+    /// another value.
     private var reportedLimits: Set<String> = []
 
     init(
@@ -94,7 +96,8 @@ struct ClusterTables: Sendable {
         return .setData(SetDataRequest(path: path, data: data, version: version))
     }
 
-    /// Replaces a group's assignment. Every change of its voters must be written with this.
+    /// Replaces a group's assignment. Every change of its voters must be written with this, because
+    /// it also records the former voters.
     func assigning(_ next: GroupAssignment, to group: ReplicaGroupID) -> MultiOperation {
         let stored = next.superseding(assignments[group], in: format)
         return writing(stored.encoded(), to: RookeryPaths.group(group))
@@ -262,8 +265,8 @@ struct ClusterTables: Sendable {
             guard let known = tables.publishedPartitions else {
                 tables.publishedPartitions = map
                 if isPlanted(.shardsTakenFromFile) { return }
-                // A replica may have told the router of a split that the map does not have yet.
-                // The router hands over only once, so those successors must stay.
+                // A replica may have told the router of a split that the map does not have yet. The
+                // router switches to a split's successors only once, so those successors must stay.
                 let routed = tables.partitions.shares.filter { GroupNumbers.isSuccessor($0.group) }
                 tables.partitions = routed.isEmpty ? map : map.succeeded(by: routed)
                 return
@@ -341,10 +344,11 @@ struct ClusterTables: Sendable {
         listGroups(after: groups)
     }
 
-    /// Forgets those of the `changed` groups that are retired, and makes `groups` anew.
+    /// Forgets those of the `changed` groups that are retired, which means split and no longer
+    /// needed, and makes `groups` anew.
     private mutating func listGroups(after changed: [ReplicaGroupID]) {
         guard let publishedPartitions, let publishedAccounts else { return }
-        // Only used for look-ups.
+        // This dictionary is never iterated, so its random order does not matter.
         var shards: [ReplicaGroupID: ShardID] = [:]
         for (place, group) in publishedPartitions.messageGroups.enumerated() {
             shards[group] = ShardID(UInt16(place))
@@ -380,6 +384,8 @@ struct ClusterTables: Sendable {
         }
     }
 
+    /// Calls `body` with the znode's data if that has changed since the last read. Data that does
+    /// not decode is reported in `changes`.
     private mutating func read(
         _ path: ZnodePath, _ machine: CoordinationMachine, _ changes: inout [Change],
         _ body: (inout ClusterTables, Bytes) throws(DecodeFailure) -> Void

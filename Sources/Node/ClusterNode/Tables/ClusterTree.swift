@@ -6,7 +6,8 @@ import Placement
 import Replication
 import ZooKeeperWire
 
-// What a node reads below `/rookery` when it needs it, and does not keep in `ClusterTables`.
+// Reads those znodes below `/rookery` that a node looks up when it needs them, and does not keep in
+// `ClusterTables`.
 
 extension ReplicaSet {
     /// The registered nodes; nil without a replica of the tree. Leaves out what does not decode.
@@ -56,6 +57,7 @@ extension ControllerFacts {
         rules = replicas.readCoordination { $0.loggedRules }
     }
 
+    /// Copies the znode and all that are below it into `znodes`.
     private mutating func collect(_ path: ZnodePath, from machine: CoordinationMachine) {
         do throws(ZooKeeperError) {
             let (data, stat) = try machine.data(at: path, for: ClusterTables.reader)
@@ -71,7 +73,8 @@ extension ControllerFacts {
 }
 
 extension CoordinationMachine {
-    /// Nil if the znode is missing. The value is nil if it does not decode.
+    /// The decoded data of a znode, and its version. Nil if the znode is missing. The value is nil
+    /// if the data does not decode.
     func table<Value>(
         at path: ZnodePath, _ decode: (Bytes) throws(DecodeFailure) -> Value
     ) -> (value: Value?, version: Int32)? {

@@ -13,7 +13,8 @@ import Replication
 import Settings
 import ZooKeeperWire
 
-/// Follows the cluster's tables on every node, and writes them through this node's session.
+/// Follows the cluster's tables on every node, and writes them through this node's own ZooKeeper
+/// session.
 extension NodeInstance {
     /// The format in force, as this node read it last.
     public var format: ClusterFormat { tables.format }
@@ -24,6 +25,7 @@ extension NodeInstance {
     /// The rules in a group's log; nil if it has none yet, or if no replica is here.
     public func rules(of group: ReplicaGroupID) -> MachineRules? { replicas.loggedRules(of: group) }
 
+    /// The voters and the leader that the group should have.
     public func assignment(of group: ReplicaGroupID) -> GroupAssignment? {
         tables.assignments[group]
     }
@@ -41,7 +43,7 @@ extension NodeInstance {
         let wasServed: Bool = tables.isServed
         for change in tables.read(machine, in: scope) { follow(change, at: moment) }
         // A node with tables belongs to a cluster, even if the tables are too old to have a cluster
-        // id.
+        // id. `legacy` then stands for it.
         if tables.areComplete { peers.adopt(tables.clusterID ?? .legacy, at: moment) }
         readRoster()
         router.follow(tables, replicas: replicas, at: moment.monotonic)
@@ -98,6 +100,7 @@ extension NodeInstance {
         gateway.call { $0.ringDidChange(ring, at: moment, into: &$1) }
     }
 
+    /// Tells the replicas the rules that the tables ask for, so that their leaders propose them.
     mutating func tellRules(to groups: [ReplicaGroupID], at moment: Moment) {
         for group in groups {
             guard let rules = tables.wantedRules(plan, replicas: replicas) else { return }
@@ -179,7 +182,8 @@ extension NodeInstance {
 
     // MARK: The controller
 
-    /// The controller runs on the leader of the coordination group, which may have changed.
+    /// Starts or stops the controller on this node. It runs on the leader of the coordination
+    /// group, which may have changed.
     mutating func updateController(at moment: Moment) {
         let leads = leadsCoordination()
         if leads, controller?.read({ $0.isLeading }) == false {
@@ -220,8 +224,9 @@ extension NodeInstance {
         controller?.call { $0.treeDidChange(facts, at: moment.monotonic, into: &$1) }
     }
 
-    /// Every node has a replica of the tree, so the leader of the coordination group sees which
-    /// nodes have stopped storing entries. Call it once a second.
+    /// Tells the controller which nodes have stalled. Every node has a replica of the tree, so the
+    /// leader of the coordination group sees which nodes have stopped storing entries. Call it once
+    /// a second.
     mutating func showStalledNodesToController(at moment: Moment) {
         let lagging =
             replicas.readCoordination { $0.raft.laggingMembers(at: moment.monotonic) } ?? []

@@ -23,8 +23,8 @@ extension NodeInstance {
         let problem: String =
             "the cluster writes format \(format.digits), and this program serves only from"
             + " format \(served) on. The cluster upgrades when all its nodes run this program"
-        // Only the leaders of this node's groups could release its rolled-back log, and none is
-        // elected before the upgrade.
+        // A node whose disk was rolled back takes no part until its groups' leaders say that they
+        // no longer need its log. But no leader is elected before the upgrade.
         guard rollback.waiting == nil else {
             return "\(problem). This node holds its log back and cannot register, so run"
                 + " \"clusterctl upgrade finish --without \(plan.node.digits)\""
@@ -43,7 +43,8 @@ extension NodeInstance {
         UpgradeStatus(plan, tables: tables, replicas: replicas, isFenced: isFenced)
     }
 
-    /// Call it once a second. The tree refuses the write if another node was quicker.
+    /// Raises the format if all nodes are ready for it, and otherwise logs why the node waits. Call
+    /// it once a second. The tree refuses the write if another node was quicker.
     mutating func upgradeIfDue(at moment: Moment) {
         guard !tables.isServed else { return }
         if !isFenced, tables.areComplete, upgradeStatus.obstacle() == nil {

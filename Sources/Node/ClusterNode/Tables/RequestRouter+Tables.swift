@@ -18,6 +18,8 @@ extension RequestRouter {
         forgetEnded(except: tables.groups.map(\.id) + routed)
     }
 
+    /// Tells the router of each group in `routed`, the map that it uses, that has been split
+    /// according to `published`, the controller's map.
     private mutating func follow(
         _ published: PartitionMap?, from routed: PartitionMap, at now: Instant
     ) {

@@ -7,11 +7,13 @@ import NodeReplicas
 import Placement
 import ZooKeeperWire
 
-/// What becomes of an operator's order to change the format, the settings or the last backup.
+/// What becomes of an operator's order to change one of the tables: the cluster format, the
+/// settings, or the time of the last backup.
 enum TableOrder: Sendable {
     /// Nothing has to be written.
     case answer(ChangeReply)
-    /// The reply comes when the write has finished, or at once if this node has no session.
+    /// The reply comes when the write has finished. If this node has no ZooKeeper session,
+    /// `withoutSession` is the reply at once.
     case write([MultiOperation], for: TableChange, withoutSession: ChangeReply)
 
     // MARK: The format
@@ -24,7 +26,8 @@ enum TableOrder: Sendable {
         let supported = plan.formats.upperBound
         let wanted = status.format < .oldestServed ? status.next : max(status.next, supported)
         let caller = Caller(connection, .upgrade(wanted))
-        // Right after its start, a node knows only the registrations of the earlier program.
+        // Right after its start, a node knows only the registrations that were made before it was
+        // upgraded, including its own.
         guard status.newest >= supported else {
             let message = "this node has not registered since its start: ask again"
             return .answer(caller.refusal(503, "not_ready", message))
@@ -41,12 +44,13 @@ enum TableOrder: Sendable {
     }
 
     /// Writes the next format into `/rookery/format`. The cluster's id stays in it, because a node
-    /// with an empty disk takes a table without one for that of an older cluster. If there is none
-    /// yet, the controller adds it.
+    /// with an empty disk would take a table without an id for that of a cluster from an older
+    /// release. If there is no id yet, the controller adds it.
     ///
     /// This node's replica of the tree may lag, so the write checks that no node's registration has
     /// changed. A restarted node's new registration has the same znode version as its old one. So
-    /// the write also checks the node's record, which changes with its formats.
+    /// the write also checks the node's record in the node list, which changes when the node
+    /// supports other formats.
     static func raising(
         _ status: UpgradeStatus, _ tables: ClusterTables, tree: CoordinationMachine?
     ) -> [MultiOperation] {

@@ -10,6 +10,8 @@ import Settings
 // While it is cut off the report says that it is fenced.
 
 extension RingStatus {
+    /// - Parameter withRuns: whether to list the whole ring, as runs of adjacent arcs that have the
+    ///   same owner.
     init(
         _ plan: NodePlan, tables: ClusterTables, replicas: ReplicaSet, isFenced: Bool,
         withRuns: Bool

@@ -3,8 +3,9 @@ import Controller
 import Coordination
 import ZooKeeperWire
 
-/// The groups and node records that a change of the tree may affect. A node reads only those again,
-/// so that a registration, or a leader's write of its voters, does not make it read all tables.
+/// The groups, and the records in the node list, that a change of the tree may affect. A node reads
+/// only those again, so that a registration, or a leader's write of its voters, does not make it
+/// read all tables.
 enum TableScope: Hashable, Sendable {
     case all
     /// Both lists are ascending, and may be empty.
@@ -39,6 +40,7 @@ enum TableScope: Hashable, Sendable {
         self = concernsAll ? .all : .only(groups: groups.sorted(), records: records.sorted())
     }
 
+    /// Those of `groups` that the change may affect.
     func select(_ groups: [ReplicaGroupID]) -> [ReplicaGroupID] {
         guard case .only(let changed, _) = self else { return groups }
         return groups.filter(Set(changed).contains)

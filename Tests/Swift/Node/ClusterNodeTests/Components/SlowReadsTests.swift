@@ -55,7 +55,7 @@ struct SlowReadsTests {
             pass(seconds: 1)
             #expect(!isSlow)
         }
-        #expect(!watch.areReadsSuspect && !watch.wantsReadProbe)
+        #expect(!watch.areReadsUnhealthy && !watch.wantsReadProbe)
     }
 
     @Test mutating func `takes a long queue of quick readings for no slow disk`() {
@@ -63,7 +63,7 @@ struct SlowReadsTests {
         for work in 1...30 as ClosedRange<UInt64> {
             pass(seconds: 1)
             watch.ended(WorkID(work))
-            #expect(!watch.areReadsSuspect && !watch.wantsReadProbe)
+            #expect(!watch.areReadsUnhealthy && !watch.wantsReadProbe)
         }
     }
 
@@ -74,9 +74,9 @@ struct SlowReadsTests {
         #expect(!watch.wantsReadProbe)
         watch.ended(WorkID(1))
         pass(seconds: 19)
-        #expect(isSlow && watch.areReadsSuspect && watch.wantsReadProbe)
+        #expect(isSlow && watch.areReadsUnhealthy && watch.wantsReadProbe)
         pass(seconds: 1)
-        #expect(!isSlow && !watch.areReadsSuspect && !watch.wantsReadProbe)
+        #expect(!isSlow && !watch.areReadsUnhealthy && !watch.wantsReadProbe)
     }
 
     @Test mutating func `shares its symptom with slow syncs, and is never critical`() throws {
