@@ -2,6 +2,8 @@ import Settings
 
 /// Reads the keys of the section `accounts` whose values are not numbers.
 enum AppSettingsReader {
+    /// The most names in `appKeys`. Each names a secret with which an app's server signs assertions
+    /// that log its users in.
     private static let keysMaximum = 8
 
     static func read(_ section: inout ObjectReader, into settings: inout NodeSettings) {
@@ -14,6 +16,7 @@ enum AppSettingsReader {
         where ObjectReader.isPlain(name) && !settings.appKeys.contains(name) {
             settings.appKeys.append(name)
         }
+        // The loop has skipped every name that is invalid or repeated.
         guard settings.appKeys.count < list.elements.count || list.elements.count > keysMaximum
         else { return }
         section.report(

@@ -1,5 +1,6 @@
-/// Reads the secret `bucket`, which has the `AWS_` variables with which a node reaches the bucket
-/// for attachments.
+/// Reads the secret `bucket`, which has the `AWS_` variables with which a node reaches the S3
+/// bucket for attachments. It may also have `ROOKERY_RENAMED_BUCKET`, for a bucket that was copied
+/// under another name.
 public enum BucketSecret {
     public static func path(in directory: String) -> String { Path.join(directory, "bucket") }
 
@@ -21,7 +22,8 @@ public enum BucketSecret {
         return variables
     }
 
-    /// Accepts `export` and quotation marks, so that a shell can read the same file.
+    /// Parses `NAME=value`. It accepts `export` and quotation marks, so that a shell can read the
+    /// same file.
     private static func assignment(in line: String) -> (name: String, value: String)? {
         let rest = line.dropFirst(line.hasPrefix("export ") ? "export ".count : 0)
         guard ["AWS_", "ROOKERY_RENAMED_BUCKET"].contains(where: rest.hasPrefix),

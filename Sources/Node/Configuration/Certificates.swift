@@ -2,7 +2,7 @@ import Base
 public import SystemIO
 
 /// The certificate that a node presents in TLS, and the authorities that it trusts. After a reload,
-/// open connections keep what they began with.
+/// open connections keep the certificates that they began with.
 public struct Certificates: Sendable {
     public let identity: TLSIdentity
     private let files: TLSConfiguration
@@ -20,7 +20,7 @@ public struct Certificates: Sendable {
         if files.required.contains(.peer) { _ = try authority.get() }
     }
 
-    /// Nil unless other nodes are dialled with TLS.
+    /// The authorities to trust when dialling other nodes. Nil unless they are dialled with TLS.
     public var trust: TLSTrust? {
         guard files.required.contains(.peer), case .success(let trust) = authority else {
             return nil
@@ -63,7 +63,8 @@ public struct Certificates: Sendable {
         return nil
     }
 
-    /// The kinds of TLS client. The node cannot know which its clients are, so it tests both.
+    /// The kinds of TLS client. The node cannot know of which kind its clients are, so it tests
+    /// both.
     private enum Client: CaseIterable {
         /// Has the certificate itself, and so checks only its names, dates and purpose.
         case pinning
@@ -71,6 +72,8 @@ public struct Certificates: Sendable {
         case verifying
     }
 
+    /// Why a client of this kind that connects to `host` would refuse the certificate; nil if it
+    /// would accept it. This runs a TLS handshake in memory.
     private func failure(as host: String, before client: Client) -> TLSFailure? {
         switch client {
         case .pinning:
@@ -93,8 +96,8 @@ public struct Certificates: Sendable {
         }
     }
 
-    /// The authorities above the node's certificate, without those in its own file. Of two that
-    /// have signed the same certificate, the one that ends later counts.
+    /// The authorities above the node's certificate, without those in its own file. If two have
+    /// signed the same certificate, the one that expires later counts.
     public func authorities(for node: NodeConfiguration) -> [TLSCertificate] {
         guard case .success(let trust) = authority else { return [] }
         let shown = identity.certificates

@@ -4,8 +4,9 @@ extension ClusterConfiguration {
     /// Reads a configuration file.
     ///
     /// Relative paths in the file start from the directory that contains it. If `path` is a
-    /// symbolic link, that is the directory of its target, unless the data is beside the link,
-    /// where earlier versions looked for it. `~` is the home directory, in `path` and in the file.
+    /// symbolic link, that is the directory of its target, unless the data or secret directories
+    /// exist beside the link, where earlier versions looked for them. `~` is the home directory, in
+    /// `path` and in the file.
     ///
     /// - Throws: all errors in the file at once. Start nothing then.
     public static func load(_ path: String) throws(ConfigurationFailure) -> ClusterConfiguration {

@@ -15,7 +15,8 @@ extension ClusterConfiguration {
 
     /// Makes a tool use TLS on the admin ports.
     ///
-    /// - Parameter authority: replaces the file's; with neither, the system's authorities count.
+    /// - Parameter authority: the path of the trusted certificate authority. It replaces that of
+    ///   the configuration file. With neither, the system's authorities are trusted.
     public mutating func requireAdminTLS(trusting authority: String?) {
         var changed = tls ?? TLSConfiguration()
         changed.required.insert(.admin)

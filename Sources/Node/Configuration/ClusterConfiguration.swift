@@ -15,7 +15,8 @@ public struct ClusterConfiguration: Sendable {
     public var secretDirectory: String
     /// Ascending by id.
     public var nodes: [NodeConfiguration]
-    /// Running nodes through which the only one of `nodes` joins; empty in the file of a cluster.
+    /// For a node that joins a running cluster, some of that cluster's nodes. `nodes` then has only
+    /// the joining node. Empty in a file that describes a whole cluster.
     public var seeds: [PeerEndpoint] = []
     /// The number of message groups of a new cluster.
     public var shardsCount: Int
@@ -46,7 +47,9 @@ public struct ClusterConfiguration: Sendable {
         return nodes.filter { !HostName.isLoopback($0.bindHost ?? $0.host) }.map(\.id)
     }
 
-    /// How long to wait for a node after SIGTERM, if it has as many clients as it may.
+    /// How long to wait for a node after SIGTERM, if it has the maximum number of clients. A
+    /// stopping node sends them away at a limited rate (`goawayPerSecondMaximum`), and transfers
+    /// its leaderships.
     public var stopSeconds: Int {
         let (node, gateway) = (settings.node, settings.node.gateway)
         let rate = gateway.goawayPerSecondMaximum
@@ -58,8 +61,8 @@ public struct ClusterConfiguration: Sendable {
 
     public func node(_ id: NodeID) -> NodeConfiguration? { nodes.first { $0.id == id } }
 
-    /// The nodes with this role. A node with seeds knows only itself, so it counts for every role
-    /// until it has read the cluster's tables.
+    /// The nodes with this role. The file of a joining node (`seeds`) names only that node. It
+    /// stands in for every role until it has read the cluster's tables.
     private func nodes(with role: NodeRole) -> [NodeConfiguration] {
         nodes.filter { $0.has(role) || !seeds.isEmpty }
     }
@@ -117,6 +120,7 @@ public struct ClusterConfiguration: Sendable {
         }
     }
 
+    /// The membership group and the message groups.
     private var storedGroups: [GroupPlan] {
         placement.groups.map { id, group in
             let shard = GroupNumbers.shard(of: id)

@@ -10,7 +10,7 @@ public struct ClusterSettings: Sendable {
     /// Sets keys as a configuration file does.
     ///
     /// - Precondition: each value is in the range of its key.
-    /// - Returns: why the values do not go together; nil if they do.
+    /// - Returns: why the values contradict each other; nil if they do not.
     public mutating func set(_ values: [(key: SettingKey, value: Int64)]) -> String? {
         for (key, value) in values { key.set(value, in: &self) }
         for section in SettingTable.sections {

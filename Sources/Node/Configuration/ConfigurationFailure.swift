@@ -1,4 +1,5 @@
-/// All errors of a configuration, in the order of their lines. Nothing may start with it.
+/// All errors of a configuration, in the order of their lines. No node may start with such a
+/// configuration.
 public struct ConfigurationFailure: Error, Hashable, Sendable, CustomStringConvertible {
     public struct Problem: Hashable, Sendable, CustomStringConvertible {
         /// The path as the operator wrote it.

@@ -3,7 +3,7 @@ import Settings
 
 /// Turns the bytes of a file into a configuration, or into a list of all its errors.
 ///
-/// Accesses no file: it only joins the paths in the configuration.
+/// It accesses no file. It only makes the paths in the configuration absolute.
 struct ConfigurationReader {
     private let file: String
     private let paths: PathResolver
@@ -72,6 +72,7 @@ struct ConfigurationReader {
         return configuration
     }
 
+    /// Reads `seeds`: the peer addresses of running nodes, through which a new node joins.
     private mutating func seeds() -> [PeerEndpoint] {
         guard let list = root.listIfAny("seeds") else { return [] }
         if !(1...NodeListReader.nodesMaximum).contains(list.elements.count) {
@@ -116,6 +117,8 @@ struct ConfigurationReader {
         }
     }
 
+    /// Reads `attachmentTypesAllowed`. A type has up to 127 printable ASCII characters, and may
+    /// have `*` only at its end.
     private static func mediaTypes(_ section: inout ObjectReader) -> [String] {
         guard let list = section.listIfAny("attachmentTypesAllowed") else { return [] }
         return list.elements.compactMap { element in
@@ -132,6 +135,7 @@ struct ConfigurationReader {
         }
     }
 
+    /// Reads which of ZooKeeper's four-letter words, such as `ruok`, the node answers.
     private static func readWords(
         _ section: inout ObjectReader, into settings: inout CoordinationServiceSettings
     ) {

@@ -20,7 +20,7 @@ public enum FileAccess {
         return String(cString: buffer)
     }
 
-    /// Nil if neither the environment nor the user's account names one.
+    /// The user's home directory; nil if neither the environment nor the user's account names one.
     static func homeFolder() -> String? {
         if let home = getenv("HOME"), home.pointee != 0 { return String(cString: home) }
         return getpwuid(geteuid()).map { String(cString: $0.pointee.pw_dir) }
@@ -73,8 +73,8 @@ public enum FileAccess {
         guard fsync(descriptor) == 0 else { throw .last("cannot be synced") }
     }
 
-    /// Like `createPrivate`. In a folder that root has opened to a group, that group may read the
-    /// file too, because the nodes run in it.
+    /// Like `createPrivate`. But if root creates the file in a folder that a Unix group may enter,
+    /// that group may read the file too, because the nodes run as members of that group.
     static func createSecret(_ path: String, _ text: String) throws(Failure) {
         try createPrivate(path, Array(text.utf8))
         let folder = try status(of: Path.folder(of: path))
@@ -120,8 +120,9 @@ public enum FileAccess {
     /// Throws unless `path` belongs to this user or to root, its group may at most read it, and
     /// others have no access.
     ///
-    /// Others may list a folder of root, and add to it if it is sticky: Kubernetes mounts secrets
-    /// so. Each file in it is checked on its own.
+    /// A folder that belongs to root is an exception, because of how Kubernetes mounts secrets.
+    /// Others may list it, and add to it if it has the sticky bit. Each file in it is checked on
+    /// its own.
     static func expectPrivate(_ path: String) throws(Failure) {
         let status = try status(of: path)
         let isRoots = status.st_uid == 0

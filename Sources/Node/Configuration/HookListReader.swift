@@ -1,6 +1,7 @@
 import Settings
 
-/// Reads the list of hooks.
+/// Reads the list `hooks`. A hook is an HTTP endpoint of the operator, to which the nodes post
+/// events.
 enum HookListReader {
     static func read(from root: inout ObjectReader) -> [HookSettings] {
         guard let list = root.listIfAny("hooks") else { return [] }
@@ -43,6 +44,7 @@ enum HookListReader {
         return hooks
     }
 
+    /// Reads the keys of a hook with the event `check`, which is the app's check of messages.
     private static func check(_ reader: inout ObjectReader) -> CheckSettings {
         var settings = CheckSettings()
         let range = 1...CheckSettings.timeoutMillisecondsMaximum
@@ -80,8 +82,9 @@ enum HookListReader {
                 "\"events\" in \"hooks\" must list some of \(HookSettings.kinds), or only \"check\""
             )
         }
-        // `added` needs `notify`: if a message follows at once when a user is added to a chat, the
-        // user is notified of that message instead of the addition.
+        // `added` notifies users who were added to a chat, and `notify` those who got a message.
+        // The first needs the second: if a message follows the addition at once, the user is
+        // notified of that message instead.
         if events.contains(HookSettings.added), !events.contains(HookSettings.notify) {
             reader.report(
                 list.line, "\"events\" in \"hooks\" must list \"notify\" beside \"added\"")

@@ -1,6 +1,7 @@
 import Glibc
 
-/// A machine in a configuration: a name, an IPv4 address, or an IPv6 address without brackets.
+/// Checks and formats the host of a machine in a configuration: a name, an IPv4 address, or an IPv6
+/// address without brackets.
 enum HostName {
     static func isValid(_ host: String) -> Bool {
         guard host.utf8.count <= 253, !host.utf8.contains(0) else { return false }

@@ -1,8 +1,10 @@
 import Base
 import Settings
 
-/// Reads `accounts.issuers`.
+/// Reads `accounts.issuers`: the identity providers, as with OpenID Connect, whose ID tokens log
+/// users in.
 enum IssuerListReader {
+    /// The most values in `aud`, and for each required claim.
     private static let valuesMaximum = 64
 
     static func read(from section: inout ObjectReader, paths: PathResolver) -> [IssuerSettings] {
@@ -76,6 +78,7 @@ enum IssuerListReader {
         return address("keys", &reader).map { .url($0) }
     }
 
+    /// Reads `claims`: the claims that a token must have, each with its accepted values.
     private static func demands(_ reader: inout ObjectReader) -> [IssuerSettings.Demand] {
         guard let member = reader.member("claims") else { return [] }
         if case .object(let claims) = member.value.content {
@@ -103,6 +106,7 @@ enum IssuerListReader {
         return values.count == elements.count && 1...valuesMaximum ~= values.count ? values : nil
     }
 
+    /// Reads `web`, which says how a browser gets an ID token from the issuer.
     private static func web(_ issuer: inout ObjectReader) -> IssuerSettings.Web? {
         guard var reader = issuer.object("web") else { return nil }
         let (title, scope) = (reader.text("title"), reader.textIfAny("scope") ?? "openid profile")

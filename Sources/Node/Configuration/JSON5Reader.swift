@@ -99,6 +99,7 @@ public struct JSON5Reader {
         return elements
     }
 
+    /// Consumes an opening bracket or brace, and limits the nesting.
     private mutating func descend() throws(JSON5Failure) {
         depth += 1
         guard depth <= Self.depthMaximum else {

@@ -5,7 +5,7 @@ struct JSON5Scanner {
     /// The line of the next byte, counted from 1.
     private(set) var line = 1
 
-    /// - Precondition: UTF-8.
+    /// - Precondition: `bytes` are valid UTF-8.
     init(_ bytes: [UInt8]) { self.bytes = bytes }
 
     var isAtEnd: Bool { offset == bytes.count }
@@ -13,7 +13,8 @@ struct JSON5Scanner {
     /// The next byte; zero at the end, since no value starts with it.
     var peek: UInt8 { offset < bytes.count ? bytes[offset] : 0 }
 
-    /// Deviates: JSON5 — U+2028 and U+2029 end no line, because few editors break lines there.
+    /// Deviates: JSON5 — U+2028 and U+2029 do not end a line here, because few editors break lines
+    /// there.
     private var isAtLineEnd: Bool { peek == UInt8(ascii: "\n") || peek == UInt8(ascii: "\r") }
 
     mutating func advance() {
@@ -110,6 +111,7 @@ struct JSON5Scanner {
         let start = offset
         while !isAtEnd {
             let isSign = peek == UInt8(ascii: "+") || peek == UInt8(ascii: "-")
+            // Setting the bit 0x20 makes an ASCII letter lower case.
             let followsExponent = offset > start && bytes[offset - 1] | 0x20 == UInt8(ascii: "e")
             guard
                 Self.isIdentifier(peek, isFirst: false) || peek == UInt8(ascii: ".")

@@ -2,12 +2,13 @@ import Base
 
 /// The configuration file of a node that joins a running cluster.
 ///
-/// The cluster refuses a node with other hooks or keys, so the file is a copy of a running node's
-/// file, with other `nodes`, and with `seeds` in place of `shards`. Comments are lost.
+/// The cluster refuses a node whose hooks or keys differ from its own, so the file is a copy of a
+/// running node's file. Its `nodes` has only the new node. It loses `shards`, and gets `seeds`: the
+/// addresses of running nodes through which to join. Comments are lost.
 public struct JoiningFile: Sendable {
     private static let columnsMaximum = 100
 
-    /// Nil if there is no file to begin with.
+    /// The top-level keys of the copied file; nil if there is no file to copy.
     private let members: [LocatedMember]?
 
     /// - Parameter path: a valid configuration file to copy. Without one, the text has only `nodes`
@@ -40,7 +41,7 @@ public struct JoiningFile: Sendable {
     ///   of a cluster.
     public func text(for node: NodeConfiguration, seeds: [String]) -> String {
         var kept = (members ?? []).filter { $0.key != "nodes" }
-        let entry = filedEntry(of: node).map { Self.lines($0, after: "", depth: 2) }
+        let entry = entryInFile(of: node).map { Self.lines($0, after: "", depth: 2) }
         var lines = ["  nodes: ["] + (entry ?? ["    \(Self.entry(of: node)),"]) + ["  ],"]
         if !seeds.isEmpty, !kept.contains(where: { $0.key == "seeds" }) {
             kept.removeAll { $0.key == "shards" }
@@ -54,7 +55,7 @@ public struct JoiningFile: Sendable {
 
     /// The node's entry, if the file already has one. It is kept with all its keys, such as the
     /// data directory.
-    private func filedEntry(of node: NodeConfiguration) -> LocatedValue? {
+    private func entryInFile(of node: NodeConfiguration) -> LocatedValue? {
         guard case .list(let entries)? = members?.first(where: { $0.key == "nodes" })?.value.content
         else { return nil }
         return entries.first { entry in

@@ -21,6 +21,7 @@ enum MailSettingsReader {
     private static func server(_ section: inout ObjectReader) -> (url: String, isLoopback: Bool)? {
         guard let url = section.text("url") else { return nil }
         let scheme = String(url.prefix { $0 != ":" })
+        // Parse the rest as an HTTP address, whose `target` is its path.
         guard ["smtp", "smtps"].contains(scheme),
             let address = HookAddress("http" + url.dropFirst(scheme.count)), address.target == "/",
             HostName.isValid(address.host)

@@ -1,12 +1,12 @@
 import Base
 import Settings
 
-/// The configuration file of a new cluster on machines with the installed package.
+/// The configuration file of a new cluster on machines that have Rookery's package installed.
 public struct NewCluster: Sendable {
     public static let fileName = "cluster.json5"
     /// Where the systemd unit looks for the file.
     public static let installedFolder = "/etc/rookery"
-    /// Where the packages, the image and the chart keep the nodes' data.
+    /// Where the packages, the container image and the Helm chart keep the nodes' data.
     public static let installedStateDirectory = "/var/lib/rookery"
     /// The limit of a node's client connections. The systemd unit's limits on stopping time and
     /// file descriptors allow this many.
@@ -61,7 +61,7 @@ public struct NewCluster: Sendable {
         configuration = try ClusterConfiguration.read(bytes, file: file, folder: folder)
     }
 
-    /// Never replaces a file.
+    /// Writes the file. It fails if the file exists.
     public func save() throws(ConfigurationFailure) {
         do throws(FileAccess.Failure) {
             try FileAccess.createFolder(Path.folder(of: file))
@@ -71,9 +71,10 @@ public struct NewCluster: Sendable {
         }
     }
 
-    /// The lines that divide the rate of history merges among the nodes of a machine. The rate is
-    /// written into the file, so that an operator whose nodes have a disk each can remove it. It
-    /// stays at a quarter of the default or more, because it also paces purges.
+    /// The lines that divide the rate at which history files are merged among the nodes of a
+    /// machine, which usually share a disk. The rate is written into the file, so that an operator
+    /// whose nodes have a disk each can remove it. It stays at a quarter of the default or more,
+    /// because it also paces purges.
     private static func mergeRate(sharedBy nodesCount: Int) -> String {
         guard nodesCount > 1 else { return "" }
         let rate = HistorySettings().mergeBytesPerSecondMaximum / min(nodesCount, 4)

@@ -1,7 +1,7 @@
 public import Base
 import Placement
 
-/// The ports of a node. In a file, each has its name followed by `Port`.
+/// The ports of a node. A port's key in the configuration file is its name followed by `Port`.
 public enum NodePort: String, CaseIterable, Sendable {
     case client, admin, coordination, peer
 }
@@ -25,7 +25,7 @@ public struct NodeConfiguration: Hashable, Sendable {
     public var adminHost: String
     /// Absolute path.
     public var dataDirectory: String
-    /// At least one, ascending by name.
+    /// The node's roles: at least one, ascending by name.
     public var roles: [NodeRole]
 
     /// What apps and browsers use instead of the host and the port, such as the address of a proxy.

@@ -3,8 +3,9 @@ import SystemIO
 
 /// The configuration file with which one node runs.
 ///
-/// All nodes of a machine start with the same path, so that one systemd unit serves them all. A
-/// node that has joined later is missing from that file, and has its own beside it: `n7.json5`.
+/// All nodes of a machine start with the same path, so that one systemd unit serves them all. That
+/// is the *common* file. A node that has joined later is missing from it, and has its own file
+/// beside it, such as `n7.json5`.
 public struct NodeFile: Sendable {
     private static let ending = ".json5"
 

@@ -5,10 +5,12 @@ struct NodeListReader {
     static let nodesMaximum = Limits.nodesMaximum
 
     let paths: PathResolver
+    /// The cluster's state directory, in which the data directories are by default.
     let state: String
     /// The line of the key `nodes`.
     let line: Int
-    /// False for a file with seeds, whose cluster has more nodes.
+    /// Whether some listed node must store groups, and some must serve clients. False in the file
+    /// of a joining node, which does not list the cluster's other nodes.
     var needsAllRoles = true
     private(set) var problems: [ObjectReader.LocatedProblem] = []
 

@@ -1,4 +1,7 @@
-/// Reads the members of one object and collects all errors.
+/// Reads the members of one object of a configuration file, and collects all errors.
+///
+/// A method such as `text` reports a missing key, and one such as `textIfAny` allows it. Both
+/// report an invalid value, and then return nil.
 public struct ObjectReader {
     private static let unknownKeysNamedMaximum = 20
 
@@ -7,7 +10,9 @@ public struct ObjectReader {
     public let line: Int
     private let members: [LocatedMember]
     public private(set) var problems: [LocatedProblem] = []
+    /// The keys that were asked for. `finish` reports all others, except for `aliases`.
     private var knownKeys: [String] = []
+    /// Former keys, which are accepted but never suggested.
     private var aliases: [String] = []
 
     public struct LocatedProblem {
@@ -29,6 +34,7 @@ public struct ObjectReader {
         problems.append(LocatedProblem(line: line, message: message))
     }
 
+    /// Takes over the errors of a nested object's reader.
     public mutating func adopt(_ other: ObjectReader) { problems += other.problems }
 
     // MARK: Members
@@ -44,6 +50,7 @@ public struct ObjectReader {
         return member
     }
 
+    /// Reports that the member's value has the wrong type.
     private mutating func wrong(_ member: LocatedMember, _ expected: String) {
         report(
             member.line,

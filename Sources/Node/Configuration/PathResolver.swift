@@ -9,7 +9,7 @@ public struct PathResolver: Sendable {
     public static var current: PathResolver { .starting(at: FileAccess.currentFolder()) }
 
     /// A resolver for paths that start at `folder`. If that folder has a directory named `~`, the
-    /// name is not expanded, because earlier versions stored data there.
+    /// name is not expanded. Earlier versions did not expand it, and so may have stored data there.
     static func starting(at folder: String) -> PathResolver {
         let isName = FileAccess.exists(Path.join(folder, "~"))
         return PathResolver(folder: folder, home: isName ? nil : FileAccess.homeFolder())

@@ -5,10 +5,10 @@ public import Settings
     import SystemIO
 #endif
 
-/// Switches on a deliberate bug (a planted fault) in a real process. `chaos --plant` uses these to
-/// show that its checkers find bugs.
+/// Switches on a deliberate bug (a planted fault) in a real process. The fault tests (`chaos
+/// --plant`) use such bugs to show that their checkers find bugs.
 extension PlantedFault {
-    /// Ends the line of `--version` in a build that can plant faults.
+    /// The text that ends the line of `--version` in a build that can plant faults.
     public static let versionMark: String = ", can plant faults"
 
     /// What the line of `--version` ends with in this build.

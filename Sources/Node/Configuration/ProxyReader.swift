@@ -2,7 +2,7 @@ import ChatTypes
 import Settings
 import SystemIO
 
-/// Reads the section `proxy`.
+/// Reads the section `proxy`, which names the HTTP proxy for a node's outgoing requests.
 enum ProxyReader {
     private static let userBytesMaximum = 255
     private static let directMaximum = 256
@@ -47,6 +47,7 @@ enum ProxyReader {
         return user
     }
 
+    /// Reads the hosts and domain suffixes that are reached without the proxy.
     private static func direct(_ section: inout ObjectReader) -> [String] {
         guard let list = section.listIfAny("direct") else { return [] }
         if list.elements.count > directMaximum {

@@ -3,11 +3,12 @@ import Settings
 
 /// Reads the section `push`.
 enum PushSettingsReader {
-    /// The contact in the files that this project writes. Its domain is reserved for examples, so
-    /// no stranger gets the mail. Unlike `localhost` it is in the public DNS, as Apple demands.
+    /// The Web Push contact in the configuration files that this project writes. Push services
+    /// write to the contact if something is wrong. Its domain is reserved for examples, so no
+    /// stranger gets the mail. Unlike `localhost` it is in the public DNS, as Apple demands.
     static let sampleContact = "mailto:ops@example.org"
 
-    /// The contact is part of a header of each request.
+    /// The contact is limited because it is part of a header of each request.
     private static let contactBytesMaximum = 256
     /// The length of Apple's ids of keys and teams.
     private static let appleIDBytes = 10
@@ -29,7 +30,10 @@ enum PushSettingsReader {
         return settings
     }
 
-    /// - Parameter settings: gets the keys that all services have.
+    /// Reads one service's section with `read`; nil if the section is missing.
+    ///
+    /// - Parameter settings: gets the value of `badges`, a key that every service's section may
+    ///   have.
     private static func read<Service>(
         _ provider: PushProvider, in section: inout ObjectReader,
         with read: (inout ObjectReader) -> Service, into settings: inout PushSettings
@@ -148,7 +152,7 @@ enum PushSettingsReader {
         character.isASCII && (character.isLetter || character.isNumber)
     }
 
-    private static func isOfName(_ character: Character) -> Bool {
+    private static func isInHostName(_ character: Character) -> Bool {
         isAlphanumeric(character) || character == "." || character == "-"
     }
 
@@ -172,13 +176,14 @@ enum PushSettingsReader {
         }
     }
 
-    /// The form that subscriptions are compared with: in lower case, and without the port 443.
+    /// The form of an allowed host that the URLs of Web Push subscriptions are compared with: in
+    /// lower case, and without the port 443.
     private static func hostPattern(_ text: String) -> String? {
         let parts = text.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
         let hasWildcard = parts[0].hasPrefix("*.")
         let name = String(parts[0].dropFirst(hasWildcard ? 2 : 0))
         let digits = parts.count == 2 ? parts[1] : "443"
-        guard name.allSatisfy(isOfName), HostName.isValid(name),
+        guard name.allSatisfy(isInHostName), HostName.isValid(name),
             digits.allSatisfy(\.isNumber), let port = UInt16(digits), port > 0
         else { return nil }
         return parts[0].lowercased() + (port == 443 ? "" : ":\(port)")

@@ -1,8 +1,8 @@
 import Base
 import Settings
 
-/// The reference of all keys. It is written from the table that also reads files, so it is always
-/// up to date.
+/// A commented configuration file with all keys. Its numeric settings come from `SettingTable`, by
+/// which files are also read, so they are always up to date.
 public enum ReferenceText {
     /// The text of `cluster-configs/reference.json5`.
     public static func text() -> String {
@@ -58,6 +58,7 @@ public enum ReferenceText {
         "  },",
     ]
 
+    /// The keys of the section `gateway` that are not numbers.
     private static let origins = [
         "    // Sites whose pages may use the API. With an empty list those of every site may send",
         "    // requests, but browsers do not show them the answers. Default: [].",
@@ -70,6 +71,7 @@ public enum ReferenceText {
         "    attachmentsMayFillDisks: false,",
     ]
 
+    /// The keys of the section `accounts` that are not numbers.
     private static let apps = [
         "    // Whether anybody may register. If not, accounts come from assertions, server keys",
         "    // and imports. Default: true.",
@@ -93,6 +95,7 @@ public enum ReferenceText {
         "    issuers: [],",
     ]
 
+    /// The key of the section `coordination` that is not a number.
     private static var words: [String] {
         let allowed = (CoordinationServiceSettings().wordsAllowed ?? ["*"]).sorted()
         let list = wrapped(allowed.map { "\"\($0)\"," }.joined(separator: " "))

@@ -32,7 +32,8 @@ struct SecretFile {
         }
     }
 
-    /// If the file is missing and the push service issues it, a failure that says where to get it.
+    /// A failure that says where to get a push service's secret, if this file is missing. Nil for
+    /// Web Push, whose key the cluster makes itself.
     func absence(for provider: PushProvider) -> SecretsFailure? {
         let source: String? =
             switch provider {
@@ -84,7 +85,7 @@ struct SecretFile {
         return try key(in: text())
     }
 
-    /// The same for content that has been read already.
+    /// Like `key()`, for content that has been read already.
     func key(in text: String) throws(SecretsFailure) -> Bytes {
         let lines = text.split(whereSeparator: \.isNewline).map(Self.trimmed).filter { !$0.isEmpty }
         guard lines.count == 1, let key = HexDigits.decode(lines[0]),
@@ -161,7 +162,7 @@ struct SecretFile {
         }
     }
 
-    /// The file must not exist yet.
+    /// Creates the file, which must not exist yet.
     func create(lines: [String]) throws(SecretsFailure) {
         try SecretsFailure.naming(path) { () throws(FileAccess.Failure) in
             try FileAccess.createSecret(path, lines.map { $0 + "\n" }.joined())

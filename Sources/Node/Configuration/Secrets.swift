@@ -25,9 +25,9 @@ public struct SecretsFailure: Error, Hashable, Sendable, CustomStringConvertible
 
 /// The secrets that all nodes of a cluster share: files in a directory.
 ///
-/// Each holds 32 random bytes as 64 hexadecimal digits. Two optional files configure the superuser
-/// and the SASL users of the coordination service. Those for FCM, APNs, mail and the proxy come
-/// from outside.
+/// Most of them hold 32 random bytes as 64 hexadecimal digits. Two optional files configure the
+/// superuser and the SASL users of the coordination service. The operator supplies the secrets for
+/// the push services FCM and APNs, for mail and for the proxy.
 ///
 /// Files that other users could read or change are rejected, as `sshd` does.
 public enum Secrets {
@@ -55,15 +55,17 @@ public enum Secrets {
     /// The second key for APNs, if the configuration has `sandboxKeyID`.
     public static let sandboxKeyFile = "push-apns-sandbox"
 
+    /// The secret that signs the requests to a hook, which is an HTTP endpoint of the operator.
     public static func file(ofHook name: String) -> String { "hook-" + name }
 
-    /// Optional: the secret that will replace a hook's. The name cannot clash, because no hook's
-    /// name has a dot.
+    /// Optional: the secret that will replace a hook's present one. The name cannot clash, because
+    /// no hook's name has a dot.
     static func nextFile(ofHook name: String) -> String { file(ofHook: name) + ".next" }
 
+    /// The secret with which an app's server signs the assertions that log its users in.
     public static func file(ofApp name: String) -> String { "app-" + name }
 
-    /// Optional: the client secret that the provider has issued.
+    /// Optional: the client secret that an identity provider has issued.
     public static func file(ofIssuer name: String) -> String { "issuer-" + name }
 
     public static func file(of provider: PushProvider) -> String { "push-" + provider.rawValue }
@@ -112,7 +114,8 @@ public enum Secrets {
         HexDigits.encode(try SecretFile(path: source).key(in: text))
     }
 
-    /// Creates `directory` and the secrets that are missing in it. A new `tokens` ends a rotation.
+    /// Creates `directory` and the secrets that are missing in it. If it creates the file `tokens`,
+    /// that ends any replacement of the key in progress (`rotateTokens`).
     ///
     /// - Returns: the names of the files created. Existing secrets stay unchanged.
     public static func create(

@@ -5,10 +5,11 @@ import Settings
 struct SecretsReading {
     private static let lineBytesMaximum = 1_024
 
-    /// Complete only if there is no failure.
+    /// The secrets that were read. They are complete only if `failures` is empty.
     private(set) var secrets = NodeSecrets(cluster: Bytes(), tokens: Bytes(), admin: Bytes())
     private(set) var mailPassword: String?
     private(set) var proxyPassword: String?
+    /// The key for the sandbox of APNs, which serves development builds of apps.
     private(set) var sandboxKey: Bytes?
     private(set) var failures: [SecretsFailure] = []
     private(set) var warnings: [String] = []
@@ -156,7 +157,7 @@ struct SecretsReading {
         return line
     }
 
-    /// Blanks inside the line stay, and those around it go.
+    /// The file's only line, without the blanks around it. `content` names it in failures.
     private static func onlyLine(of file: SecretFile, with content: String) throws(SecretsFailure)
         -> String
     {

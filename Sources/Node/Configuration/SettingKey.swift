@@ -12,7 +12,7 @@ public struct SettingKey: Sendable {
         case bytes(CountPath)
         /// A number of the named things.
         case count(CountPath, of: String)
-        /// A limit of all groups. The file's value counts only for a new cluster.
+        /// A limit that all replica groups follow. The file's value counts only for a new cluster.
         case limit(MachineLimit)
     }
 
@@ -39,7 +39,7 @@ public struct SettingKey: Sendable {
         self.effect = effect
     }
 
-    /// The key of a limit of all groups.
+    /// The key of a limit that all replica groups follow. Its name has the form section.key.
     init(_ limit: MachineLimit) {
         let parts = limit.name.split(separator: ".").map(String.init)
         self.init(

@@ -1,7 +1,7 @@
 import Base
 import Settings
 
-/// Checks relations between settings, as their types define them.
+/// Checks the settings that depend on each other, such as a minimum and its maximum.
 enum SettingRelations {
     /// The error in `section`; nil if there is none.
     static func problem(_ section: String, in settings: ClusterSettings) -> String? {
@@ -26,6 +26,8 @@ enum SettingRelations {
 
     /// Adapts defaults to the keys that a file has. So a file with one of two related keys stays
     /// valid, whatever the default of the other becomes.
+    ///
+    /// - Parameter given: the names of the section's keys that the file has.
     static func adapt(_ section: String, given: Set<String>, in settings: inout ClusterSettings) {
         if section == "backup" {
             settings.node.expectsBackups = given.contains("ageSecondsMaximum")
@@ -33,6 +35,8 @@ enum SettingRelations {
         if section == "delivery" { adapt(&settings.node.delivery, given: given) }
     }
 
+    /// Keeps the longest allowed silence at three progress intervals or more, by changing the one
+    /// of the two that the file does not set.
     private static func adapt(_ delivery: inout DeliverySettings, given: Set<String>) {
         let hasProgress = given.contains("progressIntervalMilliseconds")
         let hasSilence = given.contains("silenceMillisecondsMaximum")

@@ -1,6 +1,9 @@
 import Base
 import Settings
 
+/// The configuration keys about clients, accounts, the coordination service and the controller.
+/// Each has its section, name, setting, range, and the description for `reference.json5`. In the
+/// descriptions, a number such as 4001 is a WebSocket close code.
 extension SettingTable {
     static let clients: [SettingKey] = connections + requests + accounts + coordination + controller
 

@@ -1,8 +1,11 @@
 import Base
 import Settings
 
-/// All keys that change settings, section by section. A new setting needs one line here, a new
-/// limit of all groups one in `MachineLimits`.
+/// All numeric keys of the configuration file, section by section. Each has its section, name,
+/// setting, range, and the description for `reference.json5`.
+///
+/// A new setting needs one entry here. A new limit that all replica groups follow needs one in
+/// `MachineLimits` instead.
 public enum SettingTable {
     public static let keys: [SettingKey] =
         consensus + storage + bucket + links + clients + MachineLimits.all.map { SettingKey($0) }

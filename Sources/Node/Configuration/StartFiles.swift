@@ -15,10 +15,10 @@ public struct StartFiles: Sendable {
         public let isMissing: Bool
     }
 
-    /// Complete only if there is no failure.
+    /// The secrets that were read. They are complete only if `failures` is empty.
     public private(set) var secrets: NodeSecrets
     public private(set) var certificates: Certificates?
-    /// OpenSSL; nil unless a hook has an `https` address.
+    /// OpenSSL; nil unless a hook, which is an HTTP endpoint for events, has an `https` address.
     public private(set) var hookLibrary: OpenSSL?
     /// libcurl; nil unless a hook has the event `check`.
     public private(set) var checkLibrary: Curl?
@@ -28,6 +28,7 @@ public struct StartFiles: Sendable {
     public private(set) var mail: MailServer?
     /// Nil without the section `proxy`.
     public private(set) var proxy: HTTPProxy?
+    /// One for each identity provider through which users log in.
     public private(set) var issuers: [IssuerKeySource] = []
     public private(set) var failures: [Failure]
     /// Warnings about probable mistakes that do not prevent a start.

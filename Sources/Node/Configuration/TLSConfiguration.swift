@@ -2,10 +2,12 @@ public import SystemIO
 
 /// The certificates of the nodes. With them, every port accepts TLS.
 public struct TLSConfiguration: Hashable, Sendable {
-    /// Absolute paths of files in PEM.
+    /// The absolute path of the certificate's PEM file.
     public var certificate: String
+    /// The absolute path of the private key's PEM file.
     public var key: String
-    /// Who signs the nodes' certificates; nil for the system's authorities.
+    /// The PEM file of the authority that signs the nodes' certificates; nil for the system's
+    /// authorities.
     public var authority: String?
     /// The ports that refuse plain text. Nodes and `clusterctl` use TLS for these.
     public var required: Set<NodePort> = []

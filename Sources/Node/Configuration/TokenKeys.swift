@@ -1,6 +1,7 @@
 import Base
 
-/// The key that signs tokens, and the keys that are also accepted during a rotation.
+/// The key that signs tokens, and the keys that are also accepted during a rotation, which replaces
+/// that key without logging anybody out.
 ///
 /// If the key leaks, replacing the file `tokens` must void all tokens, even in the middle of a
 /// rotation. So another key is accepted only together with the `tokens` that it was rotated with.
@@ -12,7 +13,7 @@ struct TokenKeys {
     /// The key that signed tokens before.
     static let previousFile = "tokens-previous"
     static let pairsFile = "tokens-rotation"
-    /// Files that were written within this time count as copied together.
+    /// Files that were written within this time of each other count as copied together.
     private static let copySeconds = 60
 
     let signing: Bytes
@@ -57,6 +58,8 @@ struct TokenKeys {
 
     /// Takes the next step of a rotation. If it is interrupted, the accepted keys are those from
     /// before the step or those from after it.
+    ///
+    /// - Parameter lifetime: how many seconds the old key's tokens stay valid.
     func rotate(lifetime: Int) throws(SecretsFailure) -> Secrets.Rotation {
         let (nextFile, previousFile) = (file(Self.nextFile), file(Self.previousFile))
         let hasPairs = !file(Self.pairsFile).isMissing
@@ -86,6 +89,7 @@ struct TokenKeys {
         return .finished
     }
 
+    /// Records in the file of pairs that these keys are accepted beside the signing key.
     private func accept(_ keys: [Bytes]) throws(SecretsFailure) {
         try file(Self.pairsFile).replace(lines: keys.map(pair(with:)))
     }

@@ -1,6 +1,6 @@
 /// An address as browsers write it: `https://n1.chat.example:8443/chat`.
 struct WebAddress {
-    /// Without a slash at the end.
+    /// The address, without a slash at its end.
     let text: String
     let hasPath: Bool
 
