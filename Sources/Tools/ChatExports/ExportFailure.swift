@@ -1,6 +1,6 @@
 import SystemIO
 
-/// Why an export is refused. The text names the file, the line and the cause.
+/// Why another messenger's export is refused. The text names the file, the line and the cause.
 public struct ExportFailure: Error, Hashable, CustomStringConvertible {
     public let description: String
 

@@ -1,6 +1,6 @@
 public import Base
 
-/// What the operator tells about an export, because its files do not.
+/// What the operator says about another messenger's export, because its files do not show it.
 public struct ExportOptions {
     /// The order of day, month and year.
     public enum DateOrder: String, CaseIterable, Sendable { case dmy, mdy, ymd }
@@ -9,6 +9,7 @@ public struct ExportOptions {
     public var service: ExportService?
     /// The time zone of the export's local times, such as `Europe/Berlin`.
     public var zone: String?
+    /// The order in the export's dates; nil to infer it from them.
     public var dates: DateOrder?
     /// Gets the number of messages that are read so far.
     public var progress: (Int) -> Void = { _ in }

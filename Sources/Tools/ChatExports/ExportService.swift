@@ -1,6 +1,6 @@
 import Base
 
-/// Where an export comes from.
+/// The messenger that has made an export of its chats.
 public enum ExportService: String, CaseIterable, Sendable {
     case slack, telegram, whatsapp, mattermost, discord
     /// Rookery's own JSON lines.
@@ -9,12 +9,12 @@ public enum ExportService: String, CaseIterable, Sendable {
     /// How many bytes at the start of a file are read to detect its service.
     private static let startBytes = 256 << 10
 
-    /// Returns the service, and the files that have its chats.
+    /// Detects the service, and returns it with the files that have its chats.
     static func recognize(
         _ files: ExportFiles, expecting expected: ExportService?
     ) throws(ExportFailure) -> (ExportService, [String]) {
         var found: [(service: ExportService, path: String)] = []
-        var (folders, strangers) = (Set<String>(), [String]())
+        var (folders, unknownPaths) = (Set<String>(), [String]())
         // Skip the folders below a chat. They hold files that people have sent, which could be
         // mistaken for exports.
         for path in files.paths.sorted(by: { $0.folderPart.count < $1.folderPart.count })
@@ -24,7 +24,7 @@ public enum ExportService: String, CaseIterable, Sendable {
                 guard service != .whatsapp else { continue }
                 folders.insert(service == .discord ? path + "_Files/" : path.folderPart)
             } else if path.fileEnding == "json" {
-                strangers.append(path)
+                unknownPaths.append(path)
             }
         }
         let wanted = found.filter { $0.service == expected ?? $0.service }
@@ -44,10 +44,11 @@ public enum ExportService: String, CaseIterable, Sendable {
         // An unrecognized JSON file among Discord's channels is probably a damaged channel. The
         // reader gets it too, so that the import is refused instead of silently leaving it out.
         let places = Set(wanted.map(\.path.folderPart))
-        let damaged = strangers.filter { service == .discord && places.contains($0.folderPart) }
+        let damaged = unknownPaths.filter { service == .discord && places.contains($0.folderPart) }
         return (service, wanted.map(\.path) + damaged)
     }
 
+    /// Reads the files into `history`. The readers of Slack and Discord take all files in one call.
     func read(_ paths: [String], into history: OldHistory) throws(ExportFailure) {
         for path in paths {
             switch self {
@@ -61,6 +62,8 @@ public enum ExportService: String, CaseIterable, Sendable {
         }
     }
 
+    /// Whether the file is in a subfolder of one of `folders`, or directly in one of them that is
+    /// Discord's folder for sent files, whose name ends with `_Files/`.
     private static func liesBelow(_ folders: Set<String>, _ path: String) -> Bool {
         var folder = path.folderPart
         if folder.hasSuffix("_Files/"), folders.contains(folder) { return true }

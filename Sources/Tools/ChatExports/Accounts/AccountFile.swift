@@ -1,16 +1,20 @@
 import Base
 
-/// Reads a list of accounts: CSV with a heading, JSON lines, lines of three fields, or names.
+/// Reads a list of accounts to import. It is CSV with a heading, or each line is one of these: a
+/// JSON object, three fields (name, display name, password hash), or only a name.
 public struct AccountFile {
     public struct Account: Hashable, Sendable {
         public var name: String
         public var displayName: String?
         public var email: String?
+        /// The account's id in the system that it comes from.
         public var external: String?
+        /// The password hash.
         public var hash: String?
     }
 
-    /// A failure never quotes its line, which may contain a password.
+    /// A line's number, and its account or its error. An error never quotes the line, which may
+    /// contain a password.
     public typealias Row = (line: Int, account: Result<Account, ExportFailure>)
 
     private static let fileBytesMaximum = 256 << 20
@@ -18,6 +22,7 @@ public struct AccountFile {
     private static let titleLinesMaximum = 10
 
     private var text: TextStream
+    /// The columns; nil unless the file is CSV with a heading.
     private var table: AccountTable?
 
     /// The headings of the columns that are not imported.
@@ -42,6 +47,7 @@ public struct AccountFile {
                 throw ExportFailure("\(files.name) is larger than 256 MiB: split it")
             }
             guard mayHaveHeading, all.origin.line <= Self.titleLinesMaximum else { continue }
+            // JSON or a password hash shows that the accounts have begun without a heading.
             if line.trimmed.hasPrefix("{") || line.has("$") {
                 (table, headingLine, mayHaveHeading) = (nil, 0, false)
             } else if let found = try AccountTable(heading: line, at: all.origin) {

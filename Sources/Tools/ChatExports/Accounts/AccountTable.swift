@@ -1,5 +1,7 @@
 /// The columns of a list of accounts in CSV (RFC 4180), with any of the usual separators.
 struct AccountTable {
+    /// `display`, `first` and `last` are the display name, the first name and the last name.
+    /// `external` is the account's id in the system that it comes from.
     private enum Column { case login, name, display, first, last, email, hash, external }
 
     /// The column for each known heading, in lower case and without spaces or punctuation.
@@ -10,17 +12,20 @@ struct AccountTable {
         "passwordhash": .hash, "password": .hash, "external": .external, "externalid": .external,
         "oldid": .external,
     ]
-    /// What spreadsheets put into the first cell of a last row.
+    /// Words that begin a spreadsheet's row of totals, which is no account.
     private static let totals: Set<String> = [
         "total", "totals", "subtotal", "sum", "count", "summe", "gesamt", "totale", "totaal",
     ]
     private static let separators = ",;\t|"
+    /// The most lines over which the quoted cells of one row may extend.
     private static let rowLinesMaximum = 100
 
     private var separator: Unicode.Scalar = ","
     private var heading: [String] = []
+    /// The index of each known column.
     private var places: [Column: Int] = [:]
 
+    /// The headings of the columns that are not imported.
     var otherColumns: [String] { heading.filter { !$0.isEmpty && Self.column($0) == nil } }
 
     var hasOnlyNames: Bool { places.count == 1 }

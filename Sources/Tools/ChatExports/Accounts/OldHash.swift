@@ -9,6 +9,7 @@ public enum OldHash {
         "6": ("SHA-512 crypt", 86), "5": ("SHA-256 crypt", 43), "sha1": ("SHA-1 crypt", 28),
         "md5": ("SunMD5", 22), "1": ("MD5 crypt", 22),
     ]
+    /// The prefixes and names of methods that Rookery cannot check, for error messages.
     private static let others = [
         ("$argon2", "Argon2"), ("argon2$", "Argon2"), ("{ARGON2}", "Argon2"),
         ("$scrypt$", "Passlib's scrypt"), ("scrypt:", "Werkzeug's scrypt"),
@@ -23,7 +24,8 @@ public enum OldHash {
     /// Each step of the cost doubles the time of a log-in. At 16, a log-in takes seconds.
     private static let bcryptCosts = 4...16
 
-    /// The hash as a node stores it. A refusal never quotes the text, which may be a password.
+    /// Returns the hash as a node stores it, or throws if nobody could log in with it. A refusal
+    /// never quotes the text, which may be a password.
     public static func accepted(_ text: String) throws(ExportFailure) -> String {
         let wrapper = ["{CRYPT}", "{bcrypt}", "bcrypt$", "bcrypt_sha256$"].first(
             where: text.hasPrefix)

@@ -2,7 +2,7 @@ import Base
 import Glibc
 import SystemIO
 
-/// An open file that several readers share.
+/// An open file that several readers share. Each read names its offset.
 final class DiskFile {
     private let file: OpenFile
     private(set) var bytesCount = 0
@@ -34,7 +34,8 @@ final class DiskFile {
         } catch { throw ExportFailure("\(error); set TMPDIR to a folder for temporary files") }
     }
 
-    /// Copies a pipe, or standard input for `-`. Readers go through a file more than once.
+    /// Copies a pipe, or standard input for `-`, to a temporary file, because readers go through a
+    /// file more than once.
     static func copy(ofPipe path: String) throws(ExportFailure) -> DiskFile {
         let copy = try temporary()
         let descriptor = path == "-" ? dup(STDIN_FILENO) : open(path, O_RDONLY)

@@ -2,12 +2,13 @@ import Base
 import Glibc
 import SystemIO
 
-/// The files of a zip file or a folder, or one file or pipe.
+/// The files of another messenger's export, which is a zip file, a folder, or one file or pipe.
 ///
-/// Only listed files can be opened, and links are not listed. So no path in an export reaches
-/// anything outside of it.
+/// Only listed files can be opened, and symbolic links are not listed. So no path in an export
+/// reaches anything outside of it.
 public final class ExportFiles {
     private enum Place {
+        /// The export is a single file or a pipe.
         case alone(DiskFile)
         case zip(DiskFile, ZipDirectory)
         case folder(sizes: [String: Int])
@@ -23,8 +24,8 @@ public final class ExportFiles {
     private let encoding: String?
     private var appliesEncodingToUTF8 = false
 
-    /// - Parameter encoding: of texts without a byte-order mark, and of the names in a zip file.
-    ///   The default is UTF-8.
+    /// - Parameter encoding: the encoding of texts without a byte-order mark, and of the names in a
+    ///   zip file. The default is UTF-8.
     public init(_ path: String, encoding: String? = nil) throws(ExportFailure) {
         self.encoding = encoding
         name = path == "-" ? "standard input" : path
@@ -39,7 +40,8 @@ public final class ExportFiles {
     }
 
     /// The same files, but with `encoding` applied even to texts that are valid UTF-8, as earlier
-    /// releases did. See `OldHistory.garbledReading`.
+    /// releases did. That garbles such texts, but reproduces the ids that those releases derived
+    /// from them: see `OldHistory.garbledReading`.
     init(garbling other: ExportFiles) {
         (name, paths, place, encoding) = (other.name, other.paths, other.place, other.encoding)
         appliesEncodingToUTF8 = true
@@ -52,6 +54,7 @@ public final class ExportFiles {
 
     var isOneFile: Bool { if case .alone = place { true } else { false } }
 
+    /// Whether the export is a zip file with names that are not Unicode.
     var hasLegacyNames: Bool {
         if case .zip(_, let directory) = place { directory.hasLegacyNames } else { false }
     }
@@ -110,6 +113,7 @@ public final class ExportFiles {
         if kind == S_IFDIR { return .folder(sizes: try sizes(in: path)) }
         guard kind != S_IFCHR, kind != S_IFBLK else { throw ExportFailure("\(path) is a device") }
         let file = kind == S_IFREG ? try DiskFile(path) : try DiskFile.copy(ofPipe: path)
+        // Tar's magic number ends at byte 262. The next two numbers are those of zip files.
         let start = try file.read(262, at: 0)
         if [0x0403_4B50, 0x0605_4B50].contains(start.number(at: 0, 4)) {
             return .zip(file, try ZipDirectory(file, named: name, encoding: encoding))

@@ -9,8 +9,11 @@ public final class FileContent {
     let name: String
     private let file: DiskFile
     private var zip: (entry: ZipDirectory.Entry, inflater: Inflater)?
+    /// The offsets in `file` that are still to be read.
     private var unread: Range<Int>
+    /// Compressed bytes that were read, and are not unpacked yet.
     private var packed = Bytes()
+    /// How many unpacked bytes `next` has yet to return.
     private var bytesLeft: Int
     private var checksum: UInt32 = 0
 
@@ -23,6 +26,8 @@ public final class FileContent {
         _ entry: ZipDirectory.Entry, in file: DiskFile, named name: String
     ) throws(ExportFailure) {
         self.init(file, named: name)
+        // The entry's local header (PKWARE's APPNOTE.TXT §4.3.7) has 30 bytes. They begin with a
+        // signature, and end with the lengths of the name and the extra field, which follow.
         let header = try file.read(30, at: entry.offset)
         guard header.number(at: 0, 4) == 0x0403_4B50 else { throw damage }
         let start = entry.offset + 30 + header.number(at: 26, 2) + header.number(at: 28, 2)

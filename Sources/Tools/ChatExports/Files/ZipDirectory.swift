@@ -1,9 +1,13 @@
 import Base
 
-/// The list of files at the end of a zip file. Source: PKWARE's APPNOTE.TXT §4.3 and §4.5.3.
+/// The list of files at the end of a zip file, called its central directory.
+///
+/// Source: PKWARE's APPNOTE.TXT §4.3 and §4.5.3, which has the offsets and signatures used here.
 struct ZipDirectory {
     struct Entry {
+        /// The file's size when it is unpacked.
         var bytesCount: Int
+        /// The file's size in the zip file.
         var packedCount: Int
         /// The offset of the entry's local header in the zip file.
         var offset: Int
@@ -43,6 +47,7 @@ struct ZipDirectory {
         var rest = try list(in: file)
         var room = max(Self.unpackedBytesAllowed, Self.growthMaximum * file.bytesCount)
         while !rest.isEmpty {
+            // A record has 46 fixed bytes, and then its name, extra fields and comment.
             let nameEnd = 46 + rest.number(at: 28, 2)
             let extraEnd = nameEnd + rest.number(at: 30, 2)
             let end = extraEnd + rest.number(at: 32, 2)
@@ -56,6 +61,7 @@ struct ZipDirectory {
                     "it unpacks to more than 2 GiB, and to more than 100 times its size."
                         + " If you trust it, unpack it and name the folder")
             }
+            // The upper half of the external attributes is a Unix mode, in which 0xA is a link.
             let isLink = rest.number(at: 40, 2) >> 12 == 0xA
             records.append((name, isLink ? nil : entry))
             rest = rest.suffix(from: end)
@@ -69,6 +75,8 @@ struct ZipDirectory {
 
     private func refusal(_ cause: String) -> ExportFailure { ExportFailure("\(name): \(cause)") }
 
+    /// The bytes of the central directory. The end record near the end of the file says where they
+    /// are. In a Zip64 file, a locator before that record leads to a wider one.
     private func list(in file: DiskFile) throws(ExportFailure) -> Bytes {
         // A comment of up to 64 KiB may follow the last record.
         let tail = try file.read(66_000, at: max(0, file.bytesCount - 66_000))
@@ -100,6 +108,7 @@ struct ZipDirectory {
         return parts.filter { $0 != "." && $0 != "" }.joined(separator: "/")
     }
 
+    /// Parses one record of the central directory. Method 0 is uncompressed, and 8 is Deflate.
     private func entry(_ record: Bytes, extra: Bytes) throws(ExportFailure) -> Entry {
         guard record.number(at: 8, 2) & 1 == 0 else {
             throw refusal("it has a password; unpack it and name the folder")

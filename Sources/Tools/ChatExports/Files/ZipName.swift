@@ -5,6 +5,8 @@ import SystemIO
 /// which. Source: PKWARE's APPNOTE.TXT §4.4.4 and §4.6.9.
 struct ZipName {
     private static let unicodeFlag = 1 << 11
+    /// The id of the extra field that has a UTF-8 copy of the name. It consists of a version byte
+    /// (1), the CRC-32 of the ordinary name, and the text.
     private static let unicodeField = 0x7075
 
     private let bytes: Bytes

@@ -3,6 +3,8 @@ import ChatTypes
 /// Predicts which reactions and pins of one chat the cluster will refuse, so that a dry run reports
 /// the same numbers as the real import.
 public struct AmendmentPlan {
+    /// The reason in the report for entries that set what is already set, or remove what is not
+    /// there.
     private static let unchanged = "they change nothing"
 
     /// The pinned messages, and the emoji for each pair of a message and a person. All are stored
@@ -32,6 +34,8 @@ public struct AmendmentPlan {
             "a person can have \(maximum) reactions on one message")
     }
 
+    /// Adds `key` to `keys`, or removes it if the entry takes a reaction or pin back. Returns the
+    /// reason if the cluster would refuse that.
     private static func apply(
         _ entry: OldEntry, as key: UInt64, to keys: inout Set<UInt64>, upTo maximum: Int,
         _ reasonIfFull: @autoclosure () -> String

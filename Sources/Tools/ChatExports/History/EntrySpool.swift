@@ -4,13 +4,15 @@ import Base
 /// memory.
 final class EntrySpool {
     private static let writeBytes = 1 << 20
-    /// Small, since the entries of a chat may lie far apart.
+    /// The least that one read fetches. It is small, since the entries of a chat may lie far apart.
     private static let readBytes = 8 << 10
 
     private let file: DiskFile
     private var unwritten = ByteWriter()
+    /// The bytes of the last read, and their offset in the file.
     private var window = (offset: 0, bytes: Bytes())
-    /// The names of the export's files. An entry's origin is stored as an index into this list.
+    /// The names of the export's files. The file that an entry comes from is stored as an index
+    /// into this list.
     private var fileNames: [String] = []
 
     init() throws(ExportFailure) { file = try DiskFile.temporary() }
@@ -20,6 +22,7 @@ final class EntrySpool {
         if unwritten.count >= Self.writeBytes { try file.append(unwritten.take()) }
         if fileNames.last != entry.origin.file { fileNames.append(entry.origin.file) }
         let start = unwritten.count
+        // The first number is the record's length, which is filled in below.
         unwritten.write(UInt32(0), UInt32(fileNames.count - 1), Int64(entry.origin.line))
         unwritten.write(entry.kind.rawValue, entry.source, entry.from, entry.text)
         unwritten.write(entry.reference, entry.thread, entry.files, entry.attachments)

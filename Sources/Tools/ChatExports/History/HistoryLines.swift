@@ -2,14 +2,19 @@ import Base
 
 /// Reads Rookery's own import format: a line of JSON for each user, chat and entry. Programs write
 /// these lines, so it refuses mistakes that the readers of other services would repair.
+///
+/// Users and chats are named by their `external` ids, and entries by their `source` ids. Both are
+/// the ids of the system that they come from.
 struct HistoryLines {
     private let history: OldHistory
     private var text: TextStream
+    /// The present chat, to which the following entries belong, as an index into `history.chats`.
     private var chat: Int?
     /// The people who may be authors in the present chat.
     private var authors: Set<String> = []
     /// Whether each entry of the present chat is a message, by `OldEntry.key` of the entry's id.
     private var sources: [UInt64: Bool] = [:]
+    /// The time of the present chat's last line, in milliseconds since 1970.
     private var time: Int64 = 0
 
     static func read(_ path: String, into history: OldHistory) throws(ExportFailure) {
@@ -71,6 +76,7 @@ struct HistoryLines {
         chat = history.add(new)
     }
 
+    /// If the chat is a thread of another chat, that chat and the thread's first message.
     private func parent(in line: JSONValue) throws(ExportFailure) -> OldChat.Parent? {
         guard line["parent"]?.isNull == false else { return nil }
         let external = try id(line["parent"], "parent")
@@ -127,6 +133,7 @@ struct HistoryLines {
         entry.attachments = try ids("attachments", in: line)
     }
 
+    /// Reads a line's time, which must not be before that of the previous line.
     private mutating func advance(to value: JSONValue?) throws(ExportFailure) -> Int64 {
         guard let new = value?.integer, OldHistory.times.contains(new) else {
             throw problem("time", "must be a whole number of milliseconds since 1970, not seconds")
@@ -158,6 +165,7 @@ struct HistoryLines {
         return id
     }
 
+    /// An optional string of up to `count` bytes; nil if it is missing, null or empty.
     private func words(
         _ field: StaticString, in line: JSONValue, upTo count: Int
     ) throws(ExportFailure) -> String? {

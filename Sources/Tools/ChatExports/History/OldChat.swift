@@ -1,6 +1,8 @@
-/// A chat in the old system. It names people by their external ids.
+/// A chat in the messenger that is imported from (the old system). It names people by their
+/// *external* ids, which are their ids in that system.
 public struct OldChat: Sendable {
-    /// The time of an entry, and its offset in the `EntrySpool`.
+    /// The time of an entry, and its offset in the temporary file that holds all entries
+    /// (`EntrySpool`).
     struct Place: Sendable {
         let time: Int64
         let offset: Int
@@ -15,8 +17,10 @@ public struct OldChat: Sendable {
     }
 
     public var external: String
+    /// The file and line of the export that describe the chat.
     public let origin: Origin
     public var title: String?
+    /// The chat's description.
     public var about: String?
     public var isDirect = false
     public var isArchived = false
@@ -37,17 +41,20 @@ public struct OldChat: Sendable {
     public internal(set) var countsAuthorsAsMembers = false
     /// The people who wrote in the chat, in the order of their first entries.
     var authors = OrderedIDs()
+    /// The chat's entries.
     var places: [Place] = []
 
     public var entriesCount: Int { places.count }
 
-    /// Whether the chat comes from this service. It goes by the id, so it also works after a
-    /// conversion to JSON lines.
+    /// Whether the chat comes from this service. It goes by the prefix of the external id, so it
+    /// also works after a conversion to JSON lines.
     public func isOf(_ service: ExportService) -> Bool {
         external.hasPrefix("\(service.rawValue):")
     }
 
-    /// Decides who is a member, and who is the owner. An owner must be able to log in.
+    /// Decides who is a member, and who is the owner. An owner must be able to log in, so active
+    /// people come first. The others, which are bots and deactivated accounts, stay members only in
+    /// a direct chat or if nobody is active.
     mutating func settleMembers(isActive: (String) -> Bool) {
         let gone = Set(former)
         let listed =

@@ -1,10 +1,11 @@
 public import Base
 
-/// A message, a reaction or a pin in the old system.
+/// A message, a reaction or a pin in the messenger that is imported from (the old system).
 public struct OldEntry: Hashable, Sendable {
     public enum Kind: UInt8, Sendable {
         case message, react, pin
 
+        /// The row of the import's report that counts this kind.
         public var item: Tally.Item {
             switch self {
             case .message: .messages
@@ -28,9 +29,11 @@ public struct OldEntry: Hashable, Sendable {
     public var source: String
     /// In milliseconds since 1970.
     public var time: Int64
+    /// The author's id in the old system.
     public var from: String
     /// The text of a message, or the emoji of a reaction.
     public var text: String
+    /// The file and line of the export that have the entry.
     public var origin: Origin
     /// The `source` of the message that this entry answers, reacts to or pins.
     public var reference: String?
@@ -40,9 +43,11 @@ public struct OldEntry: Hashable, Sendable {
     public var files: [OldFile] = []
     /// The ids of attachments that were uploaded to the cluster beforehand.
     public var attachments: [String] = []
+    /// The type that an app has given the message.
     public var type: String?
     /// The message's custom data, as JSON.
     public var data: Bytes?
+    /// False if the entry takes a reaction or a pin back.
     public var isOn = true
 
     /// A hash of an entry's `source`, for use in tables. The cluster puts the same bits into the
@@ -77,6 +82,7 @@ public struct OldEntry: Hashable, Sendable {
         json.list("attachments", attachments)
     }
 
+    /// The JSON key under which `reference` is written.
     public var referenceKey: StaticString { kind == .message ? "reply_to" : "target" }
 
     /// Creates a reaction to this message, or a pin of it.
@@ -102,6 +108,7 @@ extension String {
         let digest = SHA256.hash(Bytes(self))
         let digits = (0..<24).map { place -> UInt8 in
             let digit = place % 2 == 0 ? digest[place / 2] >> 4 : digest[place / 2] & 15
+            // The ASCII codes of 0 to 9 and of a to f.
             return digit + (digit < 10 ? 0x30 : 0x57)
         }
         return String(decoding: digits, as: UTF8.self)

@@ -1,6 +1,6 @@
 public import Base
 
-/// A file of a message, which lies in the export.
+/// A file that is attached to a message of another messenger, and is contained in its export.
 public struct OldFile: Hashable, Sendable {
     private static let types = [
         "png": "image/png", "jpg": "image/jpeg", "jpeg": "image/jpeg", "gif": "image/gif",
@@ -20,7 +20,7 @@ public struct OldFile: Hashable, Sendable {
         Self.types[name.fileEnding] ?? Self.types[path.fileEnding] ?? "application/octet-stream"
     }
 
-    /// Fits the name to the rules for uploads.
+    /// Fits the name to the rules for uploads: no control characters, and at most 255 bytes.
     init(path: String, name: String, bytesCount: Int) {
         let plain = String(name.unicodeScalars.filter { $0.value >= 0x20 && $0.value != 0x7F })
         let short = "\(plain.prefix(bytes: 240)).\(plain.fileEnding.prefix(bytes: 10))"

@@ -1,14 +1,16 @@
 public import Base
 
 extension OldHistory {
-    /// Writes the lines that `HistoryLines` reads. They cannot hold files, only their names.
+    /// Writes the export in Rookery's own import format, the JSON lines that `HistoryLines` reads.
+    /// The lines cannot hold files, only their names.
     ///
-    /// - Returns: `tally`, with what the lines leave out.
+    /// - Returns: the counts for the report (`tally`), including what the lines leave out.
     public func writeLines(_ write: (Bytes) -> Void) throws(ExportFailure) -> Tally {
         var tally = tally
         for person in people { write(person.line) }
         for chat in chats {
             write(chat.line)
+            // Hashes of the ids of the entries so far, to find duplicates and lost references.
             var sources: Set<UInt64> = []
             for number in 0..<chat.entriesCount {
                 var entry = try entry(number, of: chat)
@@ -32,6 +34,7 @@ extension OldHistory {
     }
 }
 
+/// Two texts for the report. Each follows a number of items.
 extension Tally {
     public static let repeated = "the export has them twice"
     public static let lostReplies = "replies lose the link to a message that is not there"

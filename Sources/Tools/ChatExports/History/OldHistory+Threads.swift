@@ -1,11 +1,12 @@
 extension OldEntry {
     /// If a thread's first message is missing, a message with the thread's name takes its place.
-    /// Its `source` is that of the missing message with this suffix.
+    /// Its id (`source`) is that of the missing message with this suffix.
     public static let threadNameSuffix = "/title"
 }
 
 extension OldHistory {
-    /// Moves each chat that has a `parent` into that parent, as a thread.
+    /// Moves each chat that has a `parent` into that parent, as a thread. Discord exports each
+    /// thread as a chat of its own, whose parent is the channel.
     ///
     /// - Parameter kept: the external ids of threads that an earlier import has stored as chats.
     ///   They stay chats, since their messages would otherwise be stored twice.
@@ -22,7 +23,7 @@ extension OldHistory {
                 count: all.count - moving.count)
             try join(moving, to: &chats[place])
             removed.formUnion(moving.map(\.external))
-            // A forum has nothing but its threads.
+            // A forum channel has nothing but threads, so it is empty if they all stay chats.
             if chats[place].places.isEmpty { removed.insert(chats[place].external) }
         }
         chats.removeAll { removed.contains($0.external) }
@@ -78,6 +79,7 @@ extension OldHistory {
         try move(thread.places[...], under: name.source, to: &channel)
     }
 
+    /// Appends the entries to the channel, as the thread of the message with the id `start`.
     private func move(
         _ places: ArraySlice<OldChat.Place>, under start: String, to channel: inout OldChat
     ) throws(ExportFailure) {
@@ -94,7 +96,8 @@ extension OldHistory {
         }
     }
 
-    /// Appends an entry without counting it in the tally, which has counted it already.
+    /// Appends an entry without counting it for the report (`tally`), because it was counted when
+    /// it was read.
     private func append(_ entry: OldEntry, to chat: inout OldChat) throws(ExportFailure) {
         chat.places.append(OldChat.Place(time: entry.time, offset: try spool.add(entry)))
     }

@@ -1,7 +1,8 @@
 import Base
 import ChatTypes
 
-/// The people, chats and entries of an export, in one form for all services. A reader fills it.
+/// The people, chats and entries of another messenger's export, in one form for all services. The
+/// service's reader fills it. An *external* id is the id of a person or a chat in that messenger.
 public final class OldHistory {
     /// The valid times, in milliseconds since 1970. Smaller times lie before 1973, and are more
     /// likely seconds.
@@ -13,12 +14,15 @@ public final class OldHistory {
     public let service: ExportService
     public private(set) var people: [Person] = []
     public internal(set) var chats: [OldChat] = []
+    /// The counts for the import's report: what was read, changed and left out.
     public internal(set) var tally = Tally()
     /// What the operator should check, each with its place in the export.
     public private(set) var warnings: [String] = []
-    /// The keys of the messages that bots posted under their first name in this export.
+    /// The keys (`OldEntry.key`) of the messages that bots posted under the first name that they
+    /// have in this export. Other messages of bots are *signed*: their name goes before the text.
     public private(set) var unsignedBotMessages: Set<UInt64> = []
     let options: ExportOptions
+    /// The temporary file that holds the entries.
     let spool: EntrySpool
     /// Indexes into `people` and `chats`, by external id.
     private var personPlaces: [String: Int] = [:]
@@ -64,7 +68,8 @@ public final class OldHistory {
         return warnings
     }
 
-    /// A line break in an address would add a header to a mail.
+    /// Removes e-mail addresses with control characters. A line break in an address would add a
+    /// header to a mail.
     private func leaveOutUnsafeAddresses() {
         for (place, person) in people.enumerated()
         where EmailAddress.hasControlCharacter(person.email ?? "") {
@@ -132,8 +137,10 @@ public final class OldHistory {
         return place
     }
 
+    /// The chat's index in `chats`.
     func placeOfChat(_ external: String) -> Int? { chatPlaces[external] }
 
+    /// Adds an entry. A message with too many files is divided into several messages.
     func add(_ entry: OldEntry, to chat: inout OldChat) throws(ExportFailure) {
         guard Self.times.contains(entry.time) else {
             throw entry.origin.failure("the time of this message lies before 1973, or far ahead")
@@ -155,8 +162,9 @@ public final class OldHistory {
 
     /// Adds a message unless it has neither a text nor a file. Returns whether it was added.
     ///
-    /// - Parameter name: the name under which the message was posted. A bridge posts for many
-    ///   people with one id, so a name that is not the author's goes before the text.
+    /// - Parameter name: the name under which the message was posted. A bot that relays another
+    ///   service posts for many people with one id, so a name that is not the author's goes before
+    ///   the text.
     /// - Parameter unknownKind: what the export calls content that the reader does not know.
     func add(
         message: OldEntry, to chat: inout OldChat, postedAs name: String? = nil,
@@ -204,6 +212,7 @@ public final class OldHistory {
         tally.skip(.files, reason)
     }
 
+    /// Counts one file as left out because the export does not contain it.
     func skipFile() {
         tally.skip(
             .files,
@@ -221,6 +230,8 @@ public final class OldHistory {
 
     // MARK: After reading
 
+    /// Counts the unused files, completes each chat, drops the chats without members or time, and
+    /// fits people's names to the rules for accounts.
     private func settle() throws(ExportFailure) {
         let unused = files.paths.filter { !usedPaths.contains($0) }
         if let first = unused.first {
@@ -237,6 +248,7 @@ public final class OldHistory {
         for place in people.indices { people[place].fitToAccount() }
     }
 
+    /// Sorts the chat's entries by time, and decides its members.
     private func settle(_ chat: inout OldChat) throws(ExportFailure) {
         if zip(chat.places, chat.places.dropFirst()).contains(where: { $0.time > $1.time }) {
             chat.places.sort { $0.time < $1.time }

@@ -1,6 +1,6 @@
 import Base
 
-/// Somebody in the old system, who becomes one account.
+/// Somebody in the messenger that is imported from (the old system), who becomes one account.
 public struct Person: Hashable, Sendable {
     /// The id in the old system.
     public let external: String
@@ -9,13 +9,15 @@ public struct Person: Hashable, Sendable {
     public var name: String?
     public var displayName: String?
     public var email: String?
+    /// The password hash.
     public var hash: String?
     public var password: String?
     public var isBot = false
     public var isDeactivated = false
+    /// The file and line of the export that describe the person.
     public let origin: Origin
 
-    /// Whether the person goes on working in the new system.
+    /// Whether the person is a human who can go on using the account.
     public var isActive: Bool { !isBot && !isDeactivated }
 
     /// Nil for a person without a name.
@@ -25,6 +27,7 @@ public struct Person: Hashable, Sendable {
         }
     }
 
+    /// Whether the text is valid as the name of an account.
     static func isName(_ text: String) -> Bool {
         (1...64).contains(text.utf8.count) && text.unicodeScalars.allSatisfy(isInName)
     }

@@ -1,12 +1,14 @@
 import Base
 
-/// Counts what an export has, and what became of it.
+/// Counts what another messenger's export has, and what became of it, for the import's report.
+/// Reasons and descriptions are written to follow a number, as in "3 messages begin with…".
 public struct Tally: Hashable, Sendable {
+    /// A notice is a line that the messenger wrote itself, for example when somebody joined.
     public enum Item: Int, CaseIterable, Sendable {
         case people, chats, messages, reactions, pins, files, notices
     }
 
-    /// After an import, `read` is the sum of the others.
+    /// The counts of one kind of item. After an import, `read` is the sum of the others.
     public struct Row: Hashable, Sendable {
         public var read = 0
         public var stored = 0
@@ -35,6 +37,7 @@ public struct Tally: Hashable, Sendable {
         _modify { yield &rows[item.rawValue] }
     }
 
+    /// Counts items that the import has changed in the described way.
     public mutating func note(_ description: String, count: Int = 1) {
         if count > 0 { notes[description, default: 0] += count }
     }

@@ -1,13 +1,18 @@
 import Base
 
-/// Reads one channel or thread in the JSON of DiscordChatExporter.
+/// Reads one channel or thread in the JSON of the tool DiscordChatExporter.
+///
+/// `raw` is a message as the export has it. The accessor `words` gives a JSON field as text, or nil
+/// if it is missing or empty. `tally` counts what is left out, for the report.
 struct DiscordReader {
-    /// The kinds of messages that people or bots wrote, as opposed to notices. The exporter writes
-    /// a number for a kind that it has no name for. 20 and 23 are commands.
-    private static let spoken: Set<String> = [
+    /// The kinds of messages that people or bots wrote, as opposed to Discord's own notices, such
+    /// as for a join. The exporter writes a number for a kind that it has no name for. 20 and 23
+    /// are commands.
+    private static let messageKinds: Set<String> = [
         "Default", "Reply", "ChatInputCommand", "ContextMenuCommand", "0", "19", "20", "23",
     ]
-    /// Everybody who can read a channel can read these threads of it.
+    /// The kinds of thread that everybody who can read the channel can read too. Only these become
+    /// threads of the channel. The others stay chats of their own.
     private static let publicThreads = ["GuildPublicThread", "GuildNewsThread"]
     private static let knownKeys: Set<String> = [
         "id", "type", "timestamp", "timestampEdited", "callEndedTimestamp", "isPinned", "content",
@@ -61,7 +66,7 @@ struct DiscordReader {
             case "channel": try describe(channel: try json.value())
             case "messages":
                 try json.enter("[")
-                while let one = try json.nextElement() { try add(one) }
+                while let raw = try json.nextElement() { try add(raw) }
             default: try json.skip()
             }
         }
@@ -92,55 +97,55 @@ struct DiscordReader {
         return person.external
     }
 
-    private mutating func add(_ one: JSONValue) throws(ExportFailure) {
-        let kind = one.words("type") ?? "Default"
-        guard Self.spoken.contains(kind) else {
+    private mutating func add(_ raw: JSONValue) throws(ExportFailure) {
+        let kind = raw.words("type") ?? "Default"
+        guard Self.messageKinds.contains(kind) else {
             if kind == "RecipientAdd" || kind == "RecipientRemove" {
-                let user = try person(one.list("mentions").first ?? one["author"])
+                let user = try person(raw.list("mentions").first ?? raw["author"])
                 chat.authors.insert(user)
                 chat.former.removeAll { $0 == user }
                 if kind == "RecipientRemove" { chat.former.append(user) }
             }
             history.tally.skip(.notices, "Discord gives them the type", naming: kind)
-            return skipParts(of: one)
+            return skipParts(of: raw)
         }
-        guard let time = one.words("timestamp").flatMap(CalendarTime.init), time.hasZone else {
+        guard let time = raw.words("timestamp").flatMap(CalendarTime.init), time.hasZone else {
             throw json.origin.failure("timestamp: must be a time such as 2024-03-09T16:00:00+01:00")
         }
         var message = OldEntry(
-            source: try one.required("id", at: json.origin), time: time.milliseconds,
-            from: try person(one["author"]), text: "", origin: json.origin)
-        addContent(of: one, to: &message)
-        if let forwarded = one["forwardedMessage"], !forwarded.isNull {
+            source: try raw.required("id", at: json.origin), time: time.milliseconds,
+            from: try person(raw["author"]), text: "", origin: json.origin)
+        addContent(of: raw, to: &message)
+        if let forwarded = raw["forwardedMessage"], !forwarded.isNull {
             message.text = String(parts: [message.text, "Forwarded:"])
             addContent(of: forwarded, to: &message)
         } else {
-            message.reference = one["reference"]?.words("messageId")
+            message.reference = raw["reference"]?.words("messageId")
         }
         // Only a bot's messages get the name under which they were posted. A person who changes the
         // nickname is still the same person.
-        let bot = one["author"].flatMap { $0.flag("isBot") ? $0 : nil }
+        let bot = raw["author"].flatMap { $0.flag("isBot") ? $0 : nil }
         let isAdded = try history.add(
             message: message, to: &chat, postedAs: bot?.words("nickname") ?? bot?.words("name"),
-            unknownKind: one.members(besides: Self.knownKeys).first?.key.text)
-        guard isAdded else { return skipParts(of: one) }
-        for reaction in one.list("reactions") { try add(reaction, to: message) }
-        if one.flag("isPinned") {
+            unknownKind: raw.members(besides: Self.knownKeys).first?.key.text)
+        guard isAdded else { return skipParts(of: raw) }
+        for reaction in raw.list("reactions") { try add(reaction, to: message) }
+        if raw.flag("isPinned") {
             try history.add(message.amendment(.pin, id: "pin", from: message.from), to: &chat)
         }
     }
 
-    private func addContent(of one: JSONValue, to message: inout OldEntry) {
-        let stickers = one.list("stickers").map { "[\($0.words("name") ?? "sticker")]" }
-        let cards = one.list("embeds").map(Self.card)
-        let text = String(parts: [one.words("content")] + cards + stickers)
+    private func addContent(of raw: JSONValue, to message: inout OldEntry) {
+        let stickers = raw.list("stickers").map { "[\($0.words("name") ?? "sticker")]" }
+        let cards = raw.list("embeds").map(Self.card)
+        let text = String(parts: [raw.words("content")] + cards + stickers)
         message.text = String(
-            parts: [message.text, text.nonEmpty ?? one.wording(besides: Self.knownKeys)])
-        for (name, paths) in files(of: one) { history.attach(name, at: paths, to: &message) }
+            parts: [message.text, text.nonEmpty ?? raw.wording(besides: Self.knownKeys)])
+        for (name, paths) in files(of: raw) { history.attach(name, at: paths, to: &message) }
     }
 
-    private func files(of one: JSONValue) -> [(name: String, paths: [String])] {
-        one.list("attachments").map { file in
+    private func files(of raw: JSONValue) -> [(name: String, paths: [String])] {
+        raw.list("attachments").map { file in
             // With the exporter's option `--media`, the URL is a local path, which Windows writes
             // with backslashes.
             let address = String((file.words("url") ?? "").map { $0 == "\\" ? "/" : $0 })
@@ -151,10 +156,11 @@ struct DiscordReader {
         }
     }
 
-    private func skipParts(of one: JSONValue) {
-        history.tally.skip(reactions: one.list("reactions"))
-        if one.flag("isPinned") { history.tally.skip(.pins, Tally.withoutMessage) }
-        for file in files(of: one) { history.skipFile(at: file.paths, Tally.withoutMessage) }
+    /// Counts the reactions, the pin and the files of a message that is left out.
+    private func skipParts(of raw: JSONValue) {
+        history.tally.skip(reactions: raw.list("reactions"))
+        if raw.flag("isPinned") { history.tally.skip(.pins, Tally.withoutMessage) }
+        for file in files(of: raw) { history.skipFile(at: file.paths, Tally.withoutMessage) }
     }
 
     private mutating func add(_ reaction: JSONValue, to message: OldEntry) throws(ExportFailure) {
@@ -170,6 +176,7 @@ struct DiscordReader {
         }
     }
 
+    /// The text of an embed, such as the preview of a link.
     private static func card(_ embed: JSONValue) -> String {
         var parts = [embed["author"]?.words("name").map { "\($0):" }]
         parts.append(String(link: embed.words("url"), label: embed.words("title")))

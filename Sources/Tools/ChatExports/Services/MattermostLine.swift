@@ -11,9 +11,10 @@ struct MattermostLine {
     /// The parsed line. It lacks the replies if the line is long.
     let value: JSONValue
     private let origin: Origin
+    /// The temporary file with the line; nil if the line was short enough to be parsed whole.
     private let file: DiskFile?
 
-    /// Nil at the end of the text.
+    /// Reads the next line. Nil at the end of the text.
     init?(from text: inout TextStream) throws(ExportFailure) {
         file = try text.nextLine(ifLongerThan: Self.parsedBytesMaximum)
         if let file {
@@ -40,6 +41,7 @@ struct MattermostLine {
         while let reply = try json.nextElement() { try visit(reply) }
     }
 
+    /// Parses an object without its replies. It does the same inside the objects under `keys`.
     private static func object(
         in json: inout JSONStream, entering keys: [String]
     ) throws(ExportFailure) -> JSONValue {

@@ -3,13 +3,18 @@ import Base
 /// Reads Mattermost's bulk export: a line of JSON for each team, channel, user and post. The export
 /// has no ids, so people and channels are identified by their names, and a post by its time and
 /// author.
+///
+/// The accessor `words` gives a JSON field as text, or nil if it is missing or empty. A chat is
+/// passed as its index in `history.chats`.
 struct MattermostReader {
     private let history: OldHistory
     private let folder: String
     private var text: TextStream
     private var teamsCount = 0
+    /// The public channels. If the export lists no members for one, its authors count as members.
     private var openChannels: [Int] = []
-    /// How many posts had the same chat, time and author, so that each gets another id.
+    /// How many posts had the same chat, time and author, so that each gets a different id. The key
+    /// is a hash of those three.
     private var copies: [UInt64: UInt32] = [:]
 
     static func read(_ path: String, into history: OldHistory) throws(ExportFailure) {
@@ -154,8 +159,10 @@ struct MattermostReader {
         return message.source
     }
 
+    /// The paths at which the export may have an attached file.
     private func places(of file: String) -> [String] { ["\(folder)data/\(file)", folder + file] }
 
+    /// Counts the reactions, the pin and the files of a post that is left out.
     private func skipParts(of post: JSONValue) {
         history.tally.skip(reactions: post.list("reactions"))
         if post.flag("is_pinned") { history.tally.skip(.pins, Tally.withoutMessage) }

@@ -1,7 +1,7 @@
 import Base
 
 /// Converts Slack's links, blocks and cards (its "attachments") to plain text. Mattermost has the
-/// same cards.
+/// same cards. The accessor `words` gives a JSON field as text, or nil if it is missing or empty.
 struct SlackMarkup {
     private static let entities = ["amp": "&", "lt": "<", "gt": ">", "quot": "\""]
     private static let comparedWordsMaximum: Int = 1_000
@@ -56,12 +56,14 @@ struct SlackMarkup {
         }
     }
 
+    /// Replaces emoji names, Slack's `<…>` markup for links and mentions, and HTML entities.
     func plain(_ text: String) -> String {
         EmojiNames.replace(in: text).replacingSpans(from: "<", to: ">", with: link)
             .replacingSpans(from: "&", to: ";") { Self.entities[$0] }
     }
 
-    /// What a bot has attached, the preview of a link, or a shared message.
+    /// The text of a card, which is something that a bot has attached, the preview of a link, or a
+    /// shared message.
     func card(_ card: JSONValue) -> String {
         var parts = [card.words("pretext"), card.words("author_name").map { "\($0):" }]
         parts.append(String(link: card.words("title_link"), label: card.words("title")))
@@ -78,6 +80,8 @@ struct SlackMarkup {
         return String(parts: [body.nonEmpty ?? card.words("fallback").map(plain)] + end)
     }
 
+    /// The text for what stands between `<` and `>`: a link, a date, or the mention of a user
+    /// (`@`), a channel (`#`) or a group of people (`!`).
     private func link(_ inside: String) -> String? {
         let (address, label) = inside.cut(at: "|") ?? (inside, "")
         guard let sign = address.first, "@!#".contains(sign) else {

@@ -2,8 +2,15 @@ import Base
 
 /// Reads Slack's export: lists of users and chats, and for each chat a folder with a file for each
 /// day. An Enterprise export has this structure once more for each team.
+///
+/// A message's `ts` is both its time and its id. A *notice* is a message that Slack wrote itself,
+/// such as for a join. `raw` is a message as the export has it. The accessor `words` gives a JSON
+/// field as text, or nil if it is missing or empty.
 struct SlackReader {
+    /// The files that list the chats: public channels, private channels, direct chats among several
+    /// people, and direct chats.
     static let listings = ["channels.json", "groups.json", "mpims.json", "dms.json"]
+    /// The prefixes of notices' subtypes. `notices` has the other subtypes.
     private static let noticePrefixes = ["channel_", "group_", "app_conversation_", "joiner_"]
     private static let notices: Set<String> = [
         "bot_add", "bot_remove", "bot_enable", "bot_disable", "pinned_item", "unpinned_item",
@@ -15,13 +22,14 @@ struct SlackReader {
     private var markup = SlackMarkup()
     /// The daily files of messages, by the folder of their chat.
     private var days: [String: [String]] = [:]
-    /// Files that tools such as slackdump have added, by Slack's id.
+    /// The paths of attached files, by Slack's file id. Tools such as slackdump add those files.
     private var uploads: [String: String] = [:]
     /// The user who pinned each message of the present chat, by `ts`, until that message is read.
     private var pins: [String: String?] = [:]
     /// The users whose last notice in the present chat says that they have left.
     private var gone: Set<String> = []
-    /// The `ts` of each deleted first message in the present chat, until a reply takes its place.
+    /// The `ts` of each thread's deleted first message in the present chat, until a reply takes its
+    /// place.
     private var tombstones: Set<String> = []
     /// The reply that replaces each deleted first message, by that message's `ts`.
     private var firstReplies: [String: String] = [:]
@@ -136,33 +144,33 @@ struct SlackReader {
     }
 
     private mutating func add(
-        _ one: JSONValue, at origin: Origin, to chat: inout OldChat
+        _ raw: JSONValue, at origin: Origin, to chat: inout OldChat
     ) throws(ExportFailure) {
-        if let kind = one.words("subtype"),
+        if let kind = raw.words("subtype"),
             Self.notices.contains(kind) || Self.noticePrefixes.contains(where: kind.hasPrefix)
         {
-            if let user = one.words("user").map({ "slack:\($0)" }) {
+            if let user = raw.words("user").map({ "slack:\($0)" }) {
                 if kind.hasSuffix("_leave") { gone.insert(user) }
                 if kind.hasSuffix("_join") { gone.remove(user) }
             }
-            if kind == "tombstone", let source = one.words("ts") { tombstones.insert(source) }
-            skipParts(of: one)
+            if kind == "tombstone", let source = raw.words("ts") { tombstones.insert(source) }
+            skipParts(of: raw)
             return history.tally.skipNotice()
         }
-        guard let source = one.words("ts"), let time = Self.milliseconds(source) else {
+        guard let source = raw.words("ts"), let time = Self.milliseconds(source) else {
             throw origin.failure("ts: must be a time such as \"1710000000.000100\"")
         }
-        guard let author = author(of: one, at: origin) else {
-            skipParts(of: one)
+        guard let author = author(of: raw, at: origin) else {
+            skipParts(of: raw)
             return history.tally.skip(.messages, "the export names no author")
         }
         var message = OldEntry(
-            source: source, time: time, from: author, text: markup.text(of: one), origin: origin)
-        if let parent = one.words("thread_ts"), parent != source {
+            source: source, time: time, from: author, text: markup.text(of: raw), origin: origin)
+        if let parent = raw.words("thread_ts"), parent != source {
             let first = firstReplies[parent] ?? parent
             (message.reference, message.thread) = (first, first)
         }
-        for file in Self.files(of: one) {
+        for file in Self.files(of: raw) {
             let name = file.words("name") ?? file.words("title") ?? "file"
             if file.flag("is_external"), let address = file.words("url_private") {
                 message.text = String(parts: [message.text, String(link: address, label: name)])
@@ -171,46 +179,48 @@ struct SlackReader {
             }
         }
         // In old messages of people, "username" has markup that stands for the author.
-        let isOfApp = one.words("bot_id") != nil || one["subtype"] == "bot_message"
+        let isOfApp = raw.words("bot_id") != nil || raw["subtype"] == "bot_message"
         let isAdded = try history.add(
-            message: message, to: &chat, postedAs: isOfApp ? one.words("username") : nil,
-            unknownKind: one.list("blocks").first { $0["type"] != "rich_text" }?.words("type")
-                ?? (one["subtype"] == "bot_message" ? nil : one.words("subtype")))
-        guard isAdded else { return skipParts(of: one) }
+            message: message, to: &chat, postedAs: isOfApp ? raw.words("username") : nil,
+            unknownKind: raw.list("blocks").first { $0["type"] != "rich_text" }?.words("type")
+                ?? (raw["subtype"] == "bot_message" ? nil : raw.words("subtype")))
+        guard isAdded else { return skipParts(of: raw) }
         if let parent = message.thread, tombstones.remove(parent) != nil {
             firstReplies[parent] = source
             chat.deletedStarts[source] = parent
         }
-        try addAmendments(of: one, to: message, in: &chat)
+        try addAmendments(of: raw, to: message, in: &chat)
     }
 
-    private static func files(of one: JSONValue) -> [JSONValue] {
-        let single = one["comment"] == nil ? one["file"] : nil
-        return one["files"]?.array ?? single.map { [$0] } ?? []
+    private static func files(of raw: JSONValue) -> [JSONValue] {
+        let single = raw["comment"] == nil ? raw["file"] : nil
+        return raw["files"]?.array ?? single.map { [$0] } ?? []
     }
 
-    private func skipParts(of one: JSONValue) {
-        history.tally.skip(reactions: one.list("reactions"))
-        if isPinned(one) { history.tally.skip(.pins, Tally.withoutMessage) }
-        for file in Self.files(of: one) {
+    /// Counts the reactions, the pin and the files of a message that is left out.
+    private func skipParts(of raw: JSONValue) {
+        history.tally.skip(reactions: raw.list("reactions"))
+        if isPinned(raw) { history.tally.skip(.pins, Tally.withoutMessage) }
+        for file in Self.files(of: raw) {
             history.skipFile(at: [uploads[file.words("id") ?? ""] ?? ""], Tally.withoutMessage)
         }
     }
 
-    private func isPinned(_ one: JSONValue) -> Bool {
-        pins.keys.contains(one.words("ts") ?? "") || !one.list("pinned_to").isEmpty
-            || one["pinned_info"]?.words("pinned_by") != nil
+    private func isPinned(_ raw: JSONValue) -> Bool {
+        pins.keys.contains(raw.words("ts") ?? "") || !raw.list("pinned_to").isEmpty
+            || raw["pinned_info"]?.words("pinned_by") != nil
     }
 
-    /// Bots and people of other companies are not in the list of users.
-    private func author(of one: JSONValue, at origin: Origin) -> String? {
-        let user = one.words("user") ?? one["comment"]?.words("user")
-        guard let id = user ?? one.words("bot_id") ?? one.words("username") else { return nil }
+    /// Returns the author's id, and adds the author if the list of users lacks it. That list has
+    /// neither bots nor people of other companies.
+    private func author(of raw: JSONValue, at origin: Origin) -> String? {
+        let user = raw.words("user") ?? raw["comment"]?.words("user")
+        guard let id = user ?? raw.words("bot_id") ?? raw.words("username") else { return nil }
         var person = Person(external: "slack:" + id, origin: origin)
         guard markup.names[id] == nil else { return person.external }
-        let profile = one["user_profile"] ?? one["bot_profile"] ?? .null
+        let profile = raw["user_profile"] ?? raw["bot_profile"] ?? .null
         person.name = profile.words("name")
-        person.displayName = profile.words("real_name") ?? one.words("username")
+        person.displayName = profile.words("real_name") ?? raw.words("username")
         person.isBot = user == nil || id == "USLACKBOT"
         if id == "USLACKBOT" { person.displayName = "Slackbot" }
         history.add(person)
@@ -218,9 +228,9 @@ struct SlackReader {
     }
 
     private func addAmendments(
-        of one: JSONValue, to message: OldEntry, in chat: inout OldChat
+        of raw: JSONValue, to message: OldEntry, in chat: inout OldChat
     ) throws(ExportFailure) {
-        for reaction in one.list("reactions") {
+        for reaction in raw.list("reactions") {
             let name = try reaction.required("name", at: message.origin)
             let users = reaction.list("users").compactMap(\.words)
             history.tally.skipReactions(of: reaction["count"]?.integer, named: users.count)
@@ -231,8 +241,8 @@ struct SlackReader {
                 try history.add(entry, to: &chat)
             }
         }
-        guard isPinned(one) else { return }
-        let pinner = pins[message.source, default: nil] ?? one["pinned_info"]?.words("pinned_by")
+        guard isPinned(raw) else { return }
+        let pinner = pins[message.source, default: nil] ?? raw["pinned_info"]?.words("pinned_by")
         let user = pinner.map { "slack:\($0)" } ?? message.from
         try history.add(message.amendment(.pin, id: "pin", from: user), to: &chat)
     }

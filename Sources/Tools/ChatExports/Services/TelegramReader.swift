@@ -1,6 +1,10 @@
 import Base
 
 /// Reads `result.json` of Telegram Desktop: one chat, or all chats of an account.
+///
+/// A *notice* is a message that Telegram wrote itself, such as for a join. `raw` is a message as
+/// the export has it. The accessor `words` gives a JSON field as text, or nil if it is missing or
+/// empty.
 struct TelegramReader {
     /// A chat while it is read. Its id and its kind may follow its messages.
     private struct Draft {
@@ -10,10 +14,14 @@ struct TelegramReader {
         var hasMessages = false
         var writers: Set<String> = []
         var departures = TelegramDepartures()
+        /// The ids of the messages that were added.
         var messages: Set<Int64> = []
+        /// The ids of the pinned messages.
         var pins: Set<Int64> = []
-        /// The topic of each message that is in one. A topic has the id of its first notice.
+        /// The topic of each message that is in one. A topic becomes a thread, and has the id of
+        /// the notice that created it.
         var topics: [Int64: Int64] = [:]
+        /// The last local time that was converted, which decides an hour that occurs twice.
         var previousSeconds = 0
     }
 
@@ -33,7 +41,8 @@ struct TelegramReader {
         try reader.json.expectEnd()
     }
 
-    /// - Parameter list: nil for the outermost object, which may have lists of chats.
+    /// - Parameter list: the name of the list that has the chat; nil for the outermost object,
+    ///   which may have lists of chats.
     private mutating func readChat(in list: String?) throws(ExportFailure) {
         try json.enter("{")
         var draft = Draft(chat: OldChat(external: "", origin: json.origin))
@@ -45,7 +54,7 @@ struct TelegramReader {
             case "messages":
                 draft.hasMessages = true
                 try json.enter("[")
-                while let one = try json.nextElement() { try add(one, to: &draft) }
+                while let raw = try json.nextElement() { try add(raw, to: &draft) }
             case "personal_information":
                 let own = try json.value()
                 exporter = person(own.words("user_id").map { "user\($0)" }, TelegramText.name(own))
@@ -114,7 +123,8 @@ struct TelegramReader {
         return former
     }
 
-    /// Telegram gives no name for a deleted account.
+    /// Adds a person, and returns the id by which chats name it. Telegram gives no name for a
+    /// deleted account.
     private func person(_ id: String?, _ name: String?) -> String? {
         guard let id else { return nil }
         var person = Person(external: "telegram:" + id, origin: json.origin)
@@ -124,50 +134,51 @@ struct TelegramReader {
         return person.external
     }
 
-    private mutating func add(_ one: JSONValue, to draft: inout Draft) throws(ExportFailure) {
-        guard one.words("type") != "service" else {
-            skipParts(of: one)
-            return try follow(notice: one, in: &draft)
+    private mutating func add(_ raw: JSONValue, to draft: inout Draft) throws(ExportFailure) {
+        guard raw.words("type") != "service" else {
+            skipParts(of: raw)
+            return try follow(notice: raw, in: &draft)
         }
-        guard one.words("type") != "unsupported" else {
-            skipParts(of: one)
+        guard raw.words("type") != "unsupported" else {
+            skipParts(of: raw)
             return history.tally.skip(.messages, "Telegram Desktop could not export them")
         }
-        let name = one.words("from")
+        let name = raw.words("from")
         var message = OldEntry(
-            source: try one.required("id", at: json.origin), time: try time(of: one, in: &draft),
-            from: person(try one.required("from_id", at: json.origin), name) ?? "",
-            text: TelegramText.text(of: one), origin: json.origin)
-        if one["reply_to_peer_id"] == nil { message.reference = one.words("reply_to_message_id") }
-        attachFile(of: one, to: &message)
+            source: try raw.required("id", at: json.origin), time: try time(of: raw, in: &draft),
+            from: person(try raw.required("from_id", at: json.origin), name) ?? "",
+            text: TelegramText.text(of: raw), origin: json.origin)
+        if raw["reply_to_peer_id"] == nil { message.reference = raw.words("reply_to_message_id") }
+        attachFile(of: raw, to: &message)
         draft.writers.insert(message.from)
         draft.departures.see(message.from)
         placeInTopic(&message, in: &draft)
         // A channel's posts can be signed by the admin who wrote them.
         let isAdded = try history.add(
             message: message, to: &draft.chat,
-            postedAs: one.words("author") ?? (message.from == exporter ? nil : name),
-            unknownKind: TelegramText.unknownKind(of: one))
-        guard isAdded else { return skipParts(of: one) }
+            postedAs: raw.words("author") ?? (message.from == exporter ? nil : name),
+            unknownKind: TelegramText.unknownKind(of: raw))
+        guard isAdded else { return skipParts(of: raw) }
         if let id = Int64(message.source) { draft.messages.insert(id) }
-        try addReactions(of: one, to: message, in: &draft.chat)
+        try addReactions(of: raw, to: message, in: &draft.chat)
     }
 
-    private func attachFile(of one: JSONValue, to message: inout OldEntry) {
-        guard let path = one.words("photo") ?? one.words("file") ?? one.words("contact_vcard")
+    private func attachFile(of raw: JSONValue, to message: inout OldEntry) {
+        guard let path = raw.words("photo") ?? raw.words("file") ?? raw.words("contact_vcard")
         else { return }
         // A sentence in brackets stands for a file that was not downloaded.
-        let kind = one["photo"] == nil ? "file" : "photo"
-        let name = one.words("file_name") ?? (path.hasPrefix("(") ? kind : path.lastPathPart)
+        let kind = raw["photo"] == nil ? "file" : "photo"
+        let name = raw.words("file_name") ?? (path.hasPrefix("(") ? kind : path.lastPathPart)
         history.attach(name, at: [folder + path], to: &message)
-        if let preview = one.words("thumbnail").map({ folder + $0 }),
+        if let preview = raw.words("thumbnail").map({ folder + $0 }),
             history.files.bytesCount(of: preview) != nil, !history.usedPaths.contains(preview)
         {
             history.skipFile(at: [preview], "they are previews of other files")
         }
     }
 
-    /// A message in a topic replies to the topic's first notice, or to another message in it.
+    /// Puts a message of a topic into that topic's thread. Such a message replies to the topic's
+    /// first notice, or to another message in the topic.
     private func placeInTopic(_ message: inout OldEntry, in draft: inout Draft) {
         guard let target = message.reference.flatMap({ Int64($0) }),
             let topic = draft.topics[target]
@@ -180,10 +191,10 @@ struct TelegramReader {
     }
 
     private func addReactions(
-        of one: JSONValue, to message: OldEntry, in chat: inout OldChat
+        of raw: JSONValue, to message: OldEntry, in chat: inout OldChat
     ) throws(ExportFailure) {
         var customUsers: Set<String> = []
-        for reaction in one.list("reactions") {
+        for reaction in raw.list("reactions") {
             let (recent, emoji) = (reaction.list("recent"), reaction.words("emoji") ?? ":custom:")
             let users = recent.compactMap { person($0.words("from_id"), $0.words("from")) }
             history.tally.skipReactions(of: reaction["count"]?.integer, named: users.count)
@@ -199,9 +210,10 @@ struct TelegramReader {
         }
     }
 
-    private func skipParts(of one: JSONValue) {
-        history.tally.skip(reactions: one.list("reactions"))
-        if let path = one.words("photo") ?? one.words("file") {
+    /// Counts the reactions and the file of a message that is left out.
+    private func skipParts(of raw: JSONValue) {
+        history.tally.skip(reactions: raw.list("reactions"))
+        if let path = raw.words("photo") ?? raw.words("file") {
             history.skipFile(at: [folder + path], Tally.withoutMessage)
         }
     }
@@ -257,12 +269,12 @@ struct TelegramReader {
     }
 
     private mutating func time(
-        of one: JSONValue, in draft: inout Draft
+        of raw: JSONValue, in draft: inout Draft
     ) throws(ExportFailure) -> Int64 {
-        if let seconds = one.words("date_unixtime").flatMap({ UInt32($0) }) {
+        if let seconds = raw.words("date_unixtime").flatMap({ UInt32($0) }) {
             return Int64(seconds) * 1_000
         }
-        guard let date = one.words("date").flatMap(CalendarTime.init) else {
+        guard let date = raw.words("date").flatMap(CalendarTime.init) else {
             throw json.origin.failure("date: must be a time such as 2024-03-09T16:00:00")
         }
         guard !date.hasZone else { return date.milliseconds }

@@ -1,6 +1,7 @@
 import Base
 
 /// Makes plain text of a message of Telegram, with its links, poll, checklist, place or contact.
+/// The accessor `words` gives a JSON field as text, or nil if it is missing or empty.
 enum TelegramText {
     private static let knownKeys: Set<String> = [
         "id", "type", "date", "date_unixtime", "edited", "edited_unixtime", "from", "from_id",
@@ -12,6 +13,7 @@ enum TelegramText {
         let origin = message["forwarded_from"].map {
             "Forwarded from \($0.words ?? "a deleted account"):"
         }
+        // For an unknown kind of message, keep any readable text in its other fields.
         let content = content(of: message).nonEmpty ?? message.wording(besides: knownKeys)
         let buttons = message.list("inline_bot_buttons").flatMap { $0.array ?? [] }.map {
             String(link: $0["type"] == "url" ? $0.words("data") : nil, label: $0.words("text"))

@@ -1,13 +1,15 @@
-/// How a message of WhatsApp names its file. The words differ by language, the signs do not:
-/// `<attached: a.jpg>`, `a.jpg (file attached)`, `a.jpg <attached>` and `<Media omitted>`.
+/// How a message of WhatsApp names its file. The words differ by language, but the punctuation does
+/// not: `<attached: a.jpg>`, `a.jpg (file attached)`, `a.jpg <attached>` and `<Media omitted>`.
 struct WhatsAppFile {
-    /// Empty if the chat was exported without files.
+    /// The file's name; empty if the chat was exported without files.
     private(set) var name = ""
     private(set) var caption: String
 
+    /// Nil unless the message's first line names a file or says that one was omitted.
     init?(in text: String) {
         let lines = text.cut(at: "\n") ?? (before: text, after: "")
         caption = lines.after.trimmed
+        // An iPhone writes an invisible mark, and then for example "image omitted".
         if text.unicodeScalars.first == "\u{200E}", lines.before.hasSuffix(" omitted") { return }
         guard let last = lines.before.last(where: { !$0.isWhitespace }), ">)".contains(last),
             case let line = lines.before.withoutMarks,

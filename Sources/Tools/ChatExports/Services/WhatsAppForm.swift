@@ -6,13 +6,16 @@ struct WhatsAppForm {
     /// The dates of the file, as they read with one order of day, month and year.
     private struct Reading {
         let order: ExportOptions.DateOrder
+        /// The dates in the order of the file, as days since 1970.
         var days: [Int] = []
         /// Days in the future or before WhatsApp began. Their lines count as part of a message's
         /// text.
         var strays: [Int] = []
         var failure: (line: Int, ExportFailure)?
 
+        /// How often a date is earlier than the one before it.
         var stepsBack: Int { zip(days, days.dropFirst()).count { $0 > $1 } }
+        /// The number of days from the earliest date to the latest.
         var span: Int { ((days + strays).max() ?? 0) - ((days + strays).min() ?? 0) }
 
         /// Whether this reading is more plausible. Dates that go backwards and impossible dates
@@ -33,6 +36,7 @@ struct WhatsAppForm {
     /// The form of the first line's timestamp. A line with another form is part of a message's
     /// text.
     let stamp: WhatsAppStamp.Form
+    /// The kind of dash between the first line's timestamp and its author, if it has one.
     let dash: Unicode.Scalar?
     let order: ExportOptions.DateOrder
 
@@ -72,7 +76,8 @@ struct WhatsAppForm {
         order = try Self.choose(readings, in: text.origin.file)
     }
 
-    /// An iPhone writes a notice like a message, with an invisible mark before its text.
+    /// Whether the item is a notice that WhatsApp wrote itself on an iPhone, such as for a join. It
+    /// looks like a message, with an invisible mark before its text.
     func isMarkedNotice(_ item: WhatsAppItems.Item, text: String) -> Bool {
         stamp.isOfIPhone && !item.isMarked && WhatsAppMarks.isMarked(text)
             && WhatsAppFile(in: text) == nil && !WhatsAppMarks.isDeletion(text)

@@ -1,14 +1,16 @@
 import Base
 
-/// Cuts the text of a WhatsApp chat into its messages and notices.
+/// Cuts the text of a WhatsApp chat into items: its messages, and the notices that WhatsApp wrote
+/// itself, such as for a join.
 struct WhatsAppItems {
     /// A line that begins with a timestamp, and the lines after it that do not.
     struct Item {
+        /// The item's time in seconds since 1970, as if the phone had shown UTC.
         let localSeconds: Int
         let origin: Origin
         /// Whether the line begins with the invisible mark that an iPhone puts before a file.
         let isMarked: Bool
-        /// All that follows the stamp, unchanged.
+        /// All that follows the timestamp, unchanged.
         var rest: String
     }
 
@@ -16,12 +18,14 @@ struct WhatsAppItems {
 
     /// How many lines with a timestamp were treated as text, for each description in the report.
     private(set) var notes: [String: Int] = [:]
-    /// The authors' names in those lines of the last item that have an impossible time.
+    /// The authors named by lines that were added to the last item because their time is
+    /// impossible.
     private(set) var lastStrays: [(name: String, origin: Origin)] = []
     private let form: WhatsAppForm
     private let nowSeconds: Int
     private var zone: LocalZone
     private var text: TextStream
+    /// The item whose lines are being collected.
     private var item: Item?
 
     init(_ text: TextStream, _ form: WhatsAppForm, _ zone: LocalZone, now: WallTime) {

@@ -1,7 +1,8 @@
 /// Recognizes the texts that WhatsApp itself writes into a person's message, such as "This message
 /// was deleted".
 public enum WhatsAppMarks {
-    /// All three lists are in the languages of `WhatsAppNotices`, in lower case and without a dot.
+    /// All three lists are in English, German, Spanish, French, Portuguese, Italian and Dutch, in
+    /// lower case and without a dot.
     private static let edits: Set<String> = [
         "this message was edited", "diese nachricht wurde bearbeitet", "se editó este mensaje",
         "ce message a été modifié", "mensagem editada", "esta mensagem foi editada",
@@ -19,12 +20,14 @@ public enum WhatsAppMarks {
         "hai eliminato questo messaggio", "je hebt dit bericht verwijderd",
         "u hebt dit bericht verwijderd",
     ]
+    /// A text of another length is none of the phrases above, and is not compared.
     private static let phraseBytes = 16...48
 
     /// Whether the text stands for a file that was left out of the export, or out of its conversion
     /// to JSON lines.
     public static func standsForFile(_ text: String) -> Bool {
         if WhatsAppFile(in: text) != nil { return true }
+        // JSON lines have a file as `[name.jpg]`, so the ending includes the bracket.
         return text.hasSuffix("]") && text.has("[") && (3...6).contains(text.fileEnding.count)
     }
 
@@ -56,6 +59,7 @@ public enum WhatsAppMarks {
         text.unicodeScalars.first == "\u{200E}" && !text.has("://") && !text.trimmed.has("\n")
     }
 
+    /// The text in the form that the lists have.
     private static func phrase(_ text: String) -> String {
         guard phraseBytes.contains(text.utf8.count) else { return "" }
         let plain = text.withPlainSpaces.lowercased()

@@ -1,5 +1,7 @@
-/// Finds out from WhatsApp's notices which of a chat's writers has created it, and who has left.
+/// Finds out from the notices that WhatsApp writes into a chat, such as "Anna left", which of the
+/// chat's writers has created it, and who has left.
 struct WhatsAppNotices {
+    /// The text of a notice before and after the names in it.
     private typealias Pattern = (before: String, after: String)
 
     /// In English, German, Spanish, French, Portuguese, Italian and Dutch. `*` stands for any text,
@@ -34,6 +36,7 @@ struct WhatsAppNotices {
     /// Whether each writer is in the chat, by the `key` of the name.
     private var isPresent: [String: Bool] = [:]
     private var creator: String?
+    /// The writer who has made the export, and whom notices call "you".
     private let exporter: String?
 
     init(_ writers: WhatsAppWriters) {
@@ -73,7 +76,8 @@ struct WhatsAppNotices {
         list.split(separator: "|").compactMap { String($0).cut(at: "NAMES") }
     }
 
-    /// WhatsApp puts a tilde before a name that is not in the phone's contacts, but not always.
+    /// The form in which names are compared. WhatsApp puts a tilde before a name that is not in the
+    /// phone's contacts, but not always.
     private static func key(_ name: String) -> String {
         let plain = name.withPlainSpaces
         return plain.hasPrefix("~") ? String(plain.dropFirst()).trimmed : plain
@@ -103,7 +107,7 @@ struct WhatsAppNotices {
     /// Ann" is not Ann. A name may itself contain a comma or an "and", so the longest match wins.
     private func writers(in list: String, you: String?) -> [String] {
         let words = list.split(separator: " ")
-        func endsPlace(_ last: Int) -> Bool {
+        func endsElement(_ last: Int) -> Bool {
             last + 1 == words.count || words[last].hasSuffix(",")
                 || Self.conjunctions.contains(words[last + 1])
         }
@@ -115,7 +119,7 @@ struct WhatsAppNotices {
         }
         var (found, start) = ([String](), 0)
         while start < words.count {
-            let ends = words.indices[start...].prefix(Self.nameWordsMaximum).filter(endsPlace)
+            let ends = words.indices[start...].prefix(Self.nameWordsMaximum).filter(endsElement)
             guard let end = ends.last(where: { writer(start...$0) != nil }) ?? ends.first else {
                 break
             }

@@ -2,10 +2,13 @@ import Base
 
 /// Reads the text file of one WhatsApp chat. The file has no ids. So a person is identified by the
 /// name, a message by a digest of its time and text, and the chat by the first such digest.
+///
+/// An *item* of the file is a message, or a *notice* that WhatsApp wrote itself, such as for a
+/// join.
 struct WhatsAppReader {
     private typealias Item = WhatsAppItems.Item
 
-    /// Makes the ids of items from their unchanged text.
+    /// Makes the ids of items (`OldEntry.source`) from their unchanged text.
     private struct Sources {
         private(set) var first: String?
         /// The latest time so far, and how often each digest has occurred at that time.
@@ -41,7 +44,7 @@ struct WhatsAppReader {
         guard let name = history.options.zone else { throw text.origin.failure(LocalZone.question) }
         let (zone, now) = (try LocalZone(name), history.options.now)
         let writers = try WhatsAppWriters(learning: WhatsAppItems(text, form, zone, now: now), form)
-        for origin in writers.doubts {
+        for origin in writers.uncertainNotices {
             history.warn("this line is taken for a notice of WhatsApp, and left out", at: origin)
         }
         var reader = WhatsAppReader(
@@ -123,6 +126,7 @@ struct WhatsAppReader {
         _ = history.add(chat)
     }
 
+    /// The chat's title in a name such as "WhatsApp Chat with Anna.txt", in several languages.
     private static func title(inFileName name: String) -> String? {
         let stem = ["txt", "zip"].contains(name.fileEnding) ? String(name.dropLast(4)) : name
         guard !["_chat", "standard input", "stdin", "."].contains(stem) else { return nil }

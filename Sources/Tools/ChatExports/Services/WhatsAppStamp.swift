@@ -10,6 +10,7 @@ struct WhatsAppStamp {
         var isOfIPhone = false
     }
 
+    /// How a word beside the time moves the hour: `evening` stands for all of "pm".
     private enum DayPart { case morning, noon, evening, night }
 
     /// The words for parts of the day, such as "am" and "pm", in lower case and without dots and
@@ -34,7 +35,7 @@ struct WhatsAppStamp {
         }
         return table
     }()
-    /// Words for "at" and "o'clock", and for "year".
+    /// Words beside the time that say nothing about it: those for "at", "o'clock" and "year".
     private static let fillers: Set<String> = [
         "", "klo", "kl", "à", "às", "um", "uhr", "г", "ч", "น",
     ]
@@ -73,6 +74,8 @@ struct WhatsAppStamp {
         secondsOfDay = (hourOfDay(hour, [before, after]) * 60 + minute) * 60 + (second ?? 0)
     }
 
+    /// Whether the character is invisible: a mark for the direction of writing, or a byte-order
+    /// mark.
     static func isMark(_ scalar: Unicode.Scalar) -> Bool {
         switch scalar.value {
         case 0x200E, 0x200F, 0x061C, 0x202A...0x202E, 0x2066...0x2069, 0xFEFF: true
@@ -80,7 +83,10 @@ struct WhatsAppStamp {
         }
     }
 
-    /// Reads up to the name, and returns the word after the time.
+    /// Reads up to the author's name, and returns the word after the time. Nil if the line does not
+    /// go on like a timestamp.
+    ///
+    /// - Parameter mayBeBare: whether the name may follow after only a space, without a dash.
     private mutating func end(mayBeBare: Bool) -> String? {
         var ahead = self
         let after = ahead.word()

@@ -1,8 +1,9 @@
 /// The people who write in a WhatsApp chat. A pass over the whole file finds them.
 ///
-/// On Android a notice has no name, but it may contain a colon. So one line often does not show
-/// whether the words before a colon are a name. The decision is made from all lines that begin with
-/// those words.
+/// A message's line has its author's name before a colon. On Android, a notice that WhatsApp wrote
+/// itself has no such name, but it may contain a colon. So one line often does not show whether the
+/// words before a colon are a name. The decision is made from all lines that begin with those
+/// words.
 struct WhatsAppWriters {
     /// What the lines with the same words before their colon have in common.
     private struct Candidate {
@@ -34,7 +35,7 @@ struct WhatsAppWriters {
     /// The writer whom notices call "you", if a deleted message shows that.
     private(set) var exporter: String?
     /// Lines that are taken for notices, but could be somebody's only message.
-    private(set) var doubts: [Origin] = []
+    private(set) var uncertainNotices: [Origin] = []
 
     init(learning items: WhatsAppItems, _ form: WhatsAppForm) throws(ExportFailure) {
         var (items, candidates) = (items, [String: Candidate]())
@@ -68,7 +69,7 @@ struct WhatsAppWriters {
             if candidate.isAlwaysInQuotation
                 || candidate.linesCount == 1 && Self.isSentence(name.withoutMarks, about: all)
             {
-                doubts.append(candidate.origin)
+                uncertainNotices.append(candidate.origin)
             } else {
                 names.insert(name)
             }
@@ -85,6 +86,8 @@ struct WhatsAppWriters {
         return !name.has("\"") || (" " + name.withoutMarks).has(" \"")
     }
 
+    /// Whether the words before a colon are a notice and not a name: they are too long, or are one
+    /// of `names` followed by several more words.
     private static func isSentence(_ text: String, about names: Set<String>) -> Bool {
         guard text.count <= nameCharactersMaximum else { return true }
         let words = text.split(separator: " ")

@@ -34,7 +34,8 @@ struct CalendarTime {
 
     /// The date in days since 1970; nil if there is no such day.
     static func days(year: Int, month: Int, day: Int) -> Int? {
-        // Years that begin in March have their leap day at the end.
+        // The first day of the month. This counts years from March, so that a leap day comes last.
+        // The division by 5 sums the months' lengths, and 719,468 moves day 0 to 1970.
         func first(of month: Int) -> Int {
             let (year, month) = month < 3 ? (year - 1, month + 9) : (year, month - 3)
             return 365 * year + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 - 719_468

@@ -1,4 +1,5 @@
-/// Common names of emoji that differ from those in Unicode. `_` also stands for `-`.
+/// Common names of emoji that differ from those in Unicode. Each is written as name=emoji, with `_`
+/// for both `_` and `-`.
 enum EmojiAliases {
     static let pairs = """
         +1=👍 _1=👎 thumbsup=👍 thumbsdown=👎 100=💯 skin_tone_2=🏻 skin_tone_3=🏼

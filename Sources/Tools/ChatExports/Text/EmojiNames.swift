@@ -4,6 +4,7 @@
 enum EmojiNames {
     private static let table: [String: String] = {
         var (table, shortened) = ([String: String](), [String: String]())
+        // These ranges of code points contain the emoji.
         for value in [0xA9...0xAE, 0x203C...0x3299, 0x1F004...0x1FAFF].joined() {
             guard let scalar = Unicode.Scalar(value), scalar.properties.isEmoji,
                 let name = scalar.properties.name
@@ -20,7 +21,8 @@ enum EmojiNames {
         return table.merging(shortened) { whole, _ in whole }
     }()
 
-    /// Nil for an emoji that a team has added itself.
+    /// The emoji with this name, which may have a skin tone after `::`. Nil for an unknown name,
+    /// such as that of an emoji that a team has added itself.
     static func emoji(named name: String) -> String? {
         guard name.utf8.count <= 100 else { return nil }
         if let (base, tone) = name.cut(at: "::") {
@@ -28,11 +30,13 @@ enum EmojiNames {
             let rest = base.unicodeScalars.dropFirst().drop { $0 == "\u{FE0F}" }
             return String(base.unicodeScalars.prefix(1)) + tone + String(rest)
         }
+        // Replace each hyphen with an underscore.
         let key = String(decoding: name.utf8.map { $0 == 0x2D ? 0x5F : $0 }, as: UTF8.self)
         if let emoji = table[key] { return emoji }
         guard let (first, rest) = key.cut(at: "_") else { return nil }
         switch first {
         case "flag" where rest.utf8.count == 2 && rest.allSatisfy({ ("a"..."z").contains($0) }):
+            // A flag is the country's two letters as regional indicator symbols.
             let letters = rest.utf8.compactMap { Unicode.Scalar(0x1F1E6 - 0x61 + Int($0)) }
             return String(String.UnicodeScalarView(letters))
         case "man", "male", "woman", "female":
@@ -48,6 +52,7 @@ enum EmojiNames {
     static func replace(in text: String) -> String {
         var copy = text
         return copy.withUTF8 { bytes in
+            // Whether the byte at this index is an ASCII digit or letter.
             func isWord(_ place: Int) -> Bool {
                 bytes.indices.contains(place)
                     && (bytes[place] &- 0x30 < 10 || (bytes[place] | 0x20) &- 0x61 < 26)

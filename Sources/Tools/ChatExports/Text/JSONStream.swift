@@ -5,8 +5,12 @@ import Base
 struct JSONStream {
     /// Finds the end of one JSON value, which may arrive in several pieces.
     private struct Extent {
+        /// `end` is the number of bytes scanned, `lineEnds` counts the line breaks among them, and
+        /// `isInText` says whether the scan is inside a string.
         var (end, lineEnds, depth, isInText) = (0, 0, 0, false)
 
+        /// Scans on, and returns whether the value has ended. With the bit 0x20 set, square
+        /// brackets compare equal to braces.
         mutating func isComplete(in bytes: UnsafeRawBufferPointer) -> Bool {
             while end < bytes.count {
                 let byte = bytes[end]
@@ -31,6 +35,7 @@ struct JSONStream {
     }
 
     private var text: TextStream
+    /// Whether a list or object was just entered, so that no comma comes before the next element.
     private var isAtFirst = false
 
     init(_ text: TextStream) { self.text = text }

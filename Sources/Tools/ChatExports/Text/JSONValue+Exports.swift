@@ -1,11 +1,12 @@
 import Base
 
-// Services leave fields out, or set them to null or "". These accessors treat all three alike.
+// Messengers' exports leave fields out, or set them to null or "". These accessors treat all three
+// alike.
 extension JSONValue {
     static let cutOff = "JSON: it ends too early, so the file may be cut off"
 
-    /// Parses a value that begins at `origin`. Half of an emoji becomes U+FFFD: services leave such
-    /// halves where they shorten a text.
+    /// Parses a value that begins at `origin`. A lone UTF-16 surrogate becomes U+FFFD: services
+    /// leave such halves of an emoji where they shorten a text.
     init(exported bytes: Bytes, at origin: Origin) throws(ExportFailure) {
         do throws(JSONFailure) {
             self = try JSONValue.parse(bytes)
@@ -16,7 +17,8 @@ extension JSONValue {
         }
     }
 
-    /// A text that is not empty, or the digits of a whole number.
+    /// The value as text: a string that is not empty, or the digits of a whole number. Otherwise
+    /// nil.
     var words: String? {
         if case .string(let bytes) = self { return bytes.isEmpty ? nil : bytes.text }
         return integer.map { String($0) }

@@ -1,8 +1,9 @@
 import Base
 
-// Services keep adding kinds of messages. For an unknown kind, a reader keeps any readable text,
-// and otherwise names the kind in the report.
+// Messengers keep adding kinds of messages. For an unknown kind, the reader of an export keeps any
+// readable text, and otherwise names the kind in the import's report.
 extension JSONValue {
+    /// The keys whose values are taken for text that people can read.
     private static let wordKeys: Set<Bytes> = [
         "text", "title", "description", "question", "caption", "content", "label",
     ]

@@ -3,11 +3,12 @@ import Glibc
 
 /// Turns local times into seconds since 1970, with the system's zone files.
 struct LocalZone {
+    /// The error for an export that needs a zone, if the operator has named none.
     static let question =
         "this export has local times: name their zone, such as --zone Europe/Berlin"
 
     private let name: String
-    /// The offsets from UTC before and after the day that was asked last.
+    /// The offsets from UTC before and after the day that was converted last, in seconds.
     private var around = (day: Int.min, before: 0, after: 0)
 
     init(_ name: String) throws(ExportFailure) {
@@ -38,7 +39,8 @@ struct LocalZone {
         return times.first { $0 >= previous } ?? times.last ?? local - around.before
     }
 
-    /// Glibc takes a zone only from the environment. Nothing else in the program uses local time.
+    /// The zone's offset from UTC at this time, in seconds. Glibc takes a zone only from the
+    /// environment. Changing that is safe, because nothing else in the program uses local time.
     private func offset(at seconds: Int) -> Int {
         setenv("TZ", ":\(name)", 1)
         tzset()

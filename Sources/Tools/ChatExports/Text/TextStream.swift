@@ -1,12 +1,13 @@
 import Base
 
-/// A text file of any size as UTF-8, without its byte-order mark.
+/// Reads a text file of any size piece by piece, as UTF-8 and without its byte-order mark.
 struct TextStream {
     static let notUTF8 =
         "the text is not UTF-8. Save it as UTF-8, or name its encoding, such as"
         + " --encoding windows-1252"
     private static let unreadBytesMaximum = 16 << 20
 
+    /// The bytes that were read from the file, and have not been taken yet.
     private(set) var unread: Bytes
     /// Where the last line or value began.
     var origin: Origin
@@ -19,12 +20,14 @@ struct TextStream {
         self.content = content
         origin = Origin(file: content.name, line: 1)
         unread = try content.next() ?? Bytes()
-        let mark = 0xBF_BBEF
-        if unread.number(at: 0, 3) != mark, let name = Self.wideEncoding(of: unread) ?? encoding {
+        let byteOrderMark = 0xBF_BBEF
+        if unread.number(at: 0, 3) != byteOrderMark,
+            let name = Self.wideEncoding(of: unread) ?? encoding
+        {
             let transcoder = try Transcoder(from: name)
             (self.transcoder, unread) = (transcoder, transcoder.convert(unread))
         }
-        while unread.number(at: 0, 3) == mark { unread = unread.suffix(from: 3) }
+        while unread.number(at: 0, 3) == byteOrderMark { unread = unread.suffix(from: 3) }
     }
 
     /// Reads what `nextLine(ifLongerThan:)` has returned.
@@ -33,6 +36,7 @@ struct TextStream {
         (self.origin, line) = (origin, origin.line)
     }
 
+    /// Recognizes UTF-16 and UTF-32 by the byte-order mark, or by the first character's zero bytes.
     private static func wideEncoding(of start: Bytes) -> String? {
         guard start.count >= 4 else { return nil }
         return switch (start[0], start[1], start[2], start[3]) {
@@ -59,13 +63,14 @@ struct TextStream {
         return true
     }
 
+    /// Removes and returns the first `count` bytes of `unread`, which have `lineEnds` line breaks.
     @discardableResult
     mutating func take(_ count: Int, lineEnds: Int = 0) -> Bytes {
         defer { (unread, line) = (unread.suffix(from: count), line + lineEnds) }
         return unread.slice(0..<count)
     }
 
-    /// Lines end with LF, CR LF or CR.
+    /// The next line without its end, which is LF, CR LF or CR. Nil at the end of the file.
     mutating func nextLine() throws(ExportFailure) -> Bytes? {
         origin.line = line
         var end = 0
