@@ -13,8 +13,8 @@ import Settings
 /// 3. Each voter that has applied the end makes its replicas of the successors.
 /// 4. The controller publishes the new partition map when both successors have had a leader.
 /// 5. A successor's leader takes `parent` out of its assignment when all its voters have their
-/// replicas. If the parent has been recovered, the leader first stores that recovery for its own
-/// group.
+///    replicas. If the parent has been recovered, the leader first stores that recovery for its own
+///    group.
 /// 6. When no successor names the parent, the controller retires it: it deletes the parent's
 ///    assignment, and the nodes remove their replicas.
 ///

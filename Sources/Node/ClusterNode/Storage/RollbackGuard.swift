@@ -7,9 +7,9 @@ import Settings
 /// disk returned after a new one.
 ///
 /// Such a node has forgotten votes and entries that it acknowledged, so it must not vote. Its peers
-/// remember how far its log reached, because every message between nodes says so. The log's length
-/// is counted in *frames*, its units of writing. They also save that in their file `marks`, so most
-/// of it survives their own restarts. For example, n2 starts from yesterday's disk image, whose log
+/// remember how far its log reached, because every message between nodes says so. They also save
+/// that in their file `marks`, so most of it survives their own restarts. A log's length is counted
+/// in *frames*, its units of writing. For example, n2 starts from yesterday's disk image, whose log
 /// ends at frame 500. n1 remembers frame 900, and tells n2 so.
 ///
 /// - A node takes part, which means that it votes and acknowledges entries, only when its running
