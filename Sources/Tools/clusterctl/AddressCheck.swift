@@ -5,7 +5,8 @@ import Configuration
 /// Checks that the expected node of one cluster answers at each admin address. The result is cached
 /// for all requests of a command.
 final class AddressCheck {
-    private var misled: [NodeAnswer]?
+    /// The result of the first `run`; nil before it.
+    private var failures: [NodeAnswer]?
 
     /// Throws if nodes of two clusters answer.
     ///
@@ -13,8 +14,9 @@ final class AddressCheck {
     func run(_ client: AdminClient, on nodes: [NodeConfiguration]) throws(ControlFailure)
         -> [NodeAnswer]
     {
-        if let misled { return misled }
+        if let failures { return failures }
         let answers = try client.ask(nodes, AdminRoutes.health().request)
+        // `answerer` has the node id and the cluster id from the headers of a response.
         let found = answers.compactMap { answer in answer.answerer.map { (answer.node, $0) } }
         for (node, one) in found {
             guard
@@ -29,7 +31,7 @@ final class AddressCheck {
             let reason = "\(answerer.node) answers at the address of \(node.id)"
             return NodeAnswer(node: node, outcome: .failure(.notReached(reason)))
         }
-        misled = wrong
+        failures = wrong
         return wrong
     }
 }

@@ -5,7 +5,7 @@ import SystemIO
 
 /// The admin ports of `--address`, through which a command finds the cluster's nodes.
 struct AdminAddresses {
-    /// A node that has answered at one of the addresses.
+    /// A node that has answered at one of the addresses, with its node list (`roster`).
     private struct Found {
         let address: NodeConfiguration
         let roster: RosterStatus
@@ -112,8 +112,8 @@ struct AdminAddresses {
         throw .unreachable("no node answers:\n" + reasons.joined(separator: "\n"))
     }
 
-    /// A name may stand for many nodes, so each of its IP addresses is asked. `host` stays the
-    /// name, which the certificate must have.
+    /// Resolves the host names. A name may stand for many nodes, so the result has an element for
+    /// each of its IP addresses. `host` stays the name, which the certificate must have.
     private func resolved(
         like model: NodeConfiguration
     ) -> (addresses: [NodeConfiguration], failures: [String]) {

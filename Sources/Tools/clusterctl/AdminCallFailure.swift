@@ -36,7 +36,8 @@ enum AdminCallFailure: Error, Hashable, CustomStringConvertible {
         return ["unknown path", "no such path"].contains(error.message)
     }
 
-    /// Nothing has happened, and another node may be able to carry out the request.
+    /// Whether the request has certainly had no effect, and another node may be able to carry it
+    /// out.
     var canTryAnotherNode: Bool {
         switch self {
         case .notReached: true

@@ -3,8 +3,9 @@ import Base
 import Configuration
 
 extension AdminEndpoints {
-    /// Sends a request that only a group's leader can answer. Tries the nodes in order, and next
-    /// the leader that a follower names.
+    /// Sends a request that only the leader of a replica group can answer. Tries the nodes in
+    /// order, but if a follower names the leader, that node is asked next. If all fail, it returns
+    /// the most informative failure, which has the highest `weight`.
     ///
     /// Tries another node only if the request has certainly not been carried out.
     func askLeader<Shape: AdminShape>(
@@ -42,6 +43,7 @@ extension AdminCallFailure {
         return error.code == "not_leader"
     }
 
+    /// The node that the refusal names as the leader.
     fileprivate var leader: NodeID? {
         guard case .refused(_, let error) = self else { return nil }
         return error.leader

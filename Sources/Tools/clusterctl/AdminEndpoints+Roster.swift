@@ -27,8 +27,8 @@ extension AdminEndpoints {
                 guard found.roster.isFenced else { return found }
                 fenced = fenced ?? found
             } catch {
-                // Ignore the failure here. The command's own request will meet it too, and report
-                // it.
+                // Ignore the failure here. The command's own request will fail in the same way,
+                // and report that.
                 if case .refused = error { break }
             }
         }
@@ -57,7 +57,7 @@ extension AdminEndpoints {
         return (present + file.filter { roster[$0.id] == nil }).sorted { $0.id < $1.id }
     }
 
-    /// The groups that should have a leader and have a voter among the queried nodes.
+    /// The replica groups that should have a leader and have a voter among the queried nodes.
     var plannedGroups: [PlannedGroup] {
         guard let roster else {
             return configuration.groups.filter { isQueried(oneOf: $0.voters) }
@@ -106,7 +106,7 @@ extension NodeConfiguration {
         publicURL = row.clientURL.isEmpty ? nil : row.clientURL
     }
 
-    /// The port is 0 if the address has none.
+    /// Splits `HOST:PORT`. The port is 0 if the address has none.
     private static func parts(of address: String) -> (host: String, port: UInt16) {
         guard let colon = address.lastIndex(of: ":"),
             let port = UInt16(address[colon...].dropFirst())

@@ -30,6 +30,7 @@ struct AdminEndpoints {
     /// answer.
     private static let groupTimeout = Duration.seconds(12)
 
+    /// The node of `--node`; nil without that option.
     private let chosen: NodeID?
     private let token: String
     private let trust: TLSTrust?
@@ -114,7 +115,8 @@ struct AdminEndpoints {
         try ask(all: [node], call).first
     }
 
-    /// Sends one node several requests at once. Before changes, call `requireOneCluster`.
+    /// Sends one node several requests at once. Unlike the other methods, this one does not call
+    /// `requireOneCluster`, so the caller must do that before requests that change something.
     func ask<Answer>(
         _ node: NodeConfiguration, each calls: [AdminCall<Answer>]
     ) throws(ControlFailure) -> [NodeAnswer] {
@@ -127,11 +129,11 @@ struct AdminEndpoints {
     private func send(
         _ request: AdminRequest, to nodes: [NodeConfiguration], timeout: Duration
     ) throws(ControlFailure) -> [NodeAnswer] {
-        let misled = request.method == .get ? [] : try requireOneCluster()
+        let wrongNodes = request.method == .get ? [] : try requireOneCluster()
         let client = AdminClient(token: token, trust: trust, timeout: timeout)
         let answers = try client.ask(
-            nodes.filter { !misled.map(\.node.id).contains($0.id) }, request)
-        let skipped = misled.filter { nodes.map(\.id).contains($0.node.id) }
+            nodes.filter { !wrongNodes.map(\.node.id).contains($0.id) }, request)
+        let skipped = wrongNodes.filter { nodes.map(\.id).contains($0.node.id) }
         return (answers.map { $0.checked(against: clusterID) } + skipped)
             .sorted { $0.node.id < $1.node.id }
     }
@@ -157,7 +159,7 @@ struct AdminEndpoints {
             do throws(AdminCallFailure) {
                 return .success(try answer.shape())
             } catch {
-                // Show the most informative failure. That a node is down says least.
+                // Keep the most informative failure: a refusal says more than a node that is down.
                 if error.weight >= worst.weight { worst = error }
                 let mayContinue =
                     error.canTryAnotherNode
@@ -179,6 +181,7 @@ struct AdminEndpoints {
         }
     }
 
+    /// Signs a token for the operator's web page with the admin token.
     func sign(_ page: PageToken) -> String { page.text(signedWith: Bytes(token)) }
 }
 

@@ -51,7 +51,8 @@ final class AdminExchange {
         }
     }
 
-    /// The result. An exchange that has not ended counts as timed out after `timeout`.
+    /// The result. An exchange that has not ended yet counts as timed out, and `timeout` is the
+    /// time that its error message names.
     func answer(after timeout: Duration) -> NodeAnswer {
         let late = "\(address) did not answer within \(timeout)"
         switch phase {
@@ -112,6 +113,7 @@ final class AdminExchange {
         if case .connecting = phase {
             phase = .ended(.failure(.notReached("\(reason). Is the node running?")))
         } else if tls?.hasUnsent == true {
+            // TLS still holds the request, so the node cannot have received it.
             phase = .ended(.failure(.notReached(reason)))
         } else {
             phase = .ended(.failure(.noAnswer(reason + warning)))

@@ -4,8 +4,9 @@ import Base
 /// Alerting rules for Prometheus: one for each problem code, one for a cluster that delivers no
 /// metrics, and critical rules for the problems that are usually warnings.
 enum AlertRules {
-    /// Each cluster is a job. A job counts as Rookery's if it has delivered Rookery's metrics in
-    /// the last 30 days, so the jobs of other programs raise no alert here.
+    /// True if no node of a cluster delivers metrics. Each cluster is one Prometheus job. A job
+    /// counts as Rookery's if it has delivered Rookery's metrics in the last 30 days, so the jobs
+    /// of other programs raise no alert here.
     private static let absentExpression =
         "(max by (job) (up) == 0 and on (job) last_over_time(\(Metric.buildInfo.name)[30d]))"
         + " or absent(\(Metric.buildInfo.name))"

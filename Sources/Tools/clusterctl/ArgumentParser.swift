@@ -24,6 +24,7 @@ public struct ArgumentParser: Sendable {
 
     private let commands: [CommandDescription]
     private let globalOptions: [CommandDescription.Option]
+    /// The words of the command that were read so far, such as `user`, `import`.
     private var path: [String] = []
     private var operands: [String] = []
     private var options: [String: String] = [:]
@@ -121,6 +122,7 @@ public struct ArgumentParser: Sendable {
         (command?.options ?? []) + globalOptions
     }
 
+    /// The subcommands that may follow `path`.
     private var nextWords: [String] {
         var words: [String] = []
         for command in commands where command.path.starts(with: path) {

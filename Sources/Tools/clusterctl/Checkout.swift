@@ -8,7 +8,8 @@ enum Checkout {
         let program: String
         /// The real path of its configuration.
         let file: String
-        /// Whether `scripts/cluster` started it with a file of the user.
+        /// Whether `scripts/cluster` started the node, with a configuration file that the script
+        /// did not write itself.
         let isFromScript: Bool
     }
 

@@ -10,7 +10,9 @@ struct ClusterAccess {
     let addresses: AdminAddresses?
     /// The certificates to trust; nil if the admin ports use no TLS.
     let trust: TLSTrust?
+    /// False if only an address is given, and no configuration file.
     let hasFile: Bool
+    /// The path of the configuration file. It is not read unless `hasFile` is true.
     let file: String
     private let tokenFile: String?
     private let tokenInEnvironment: String?
@@ -57,7 +59,8 @@ struct ClusterAccess {
 
     /// Reads the admin token. That happens only on demand, because health probes need no token.
     func token() throws(ControlFailure) -> String {
-        // The operand looks like the token itself. The error about a missing file would print it.
+        // The value of `--token-file` looks like the token itself. Refuse it here, because the
+        // error about a missing file would print it.
         if let tokenFile, tokenFile.count == 64, tokenFile.allSatisfy(\.isHexDigit) {
             throw .usage("--token-file takes a path; put the token itself into ROOKERY_TOKEN")
         }

@@ -59,6 +59,7 @@ public enum ClusterControl {
         }
     }
 
+    /// Whether the command contacts nodes, and neither an option nor a variable names its cluster.
     private static func asksDefaultCluster(_ arguments: CommandArguments) -> Bool {
         let offline = ["backups", "cluster", "completions", "config", "explain", "plan", "restore"]
         return !arguments.has("--config") && !arguments.has("--address")

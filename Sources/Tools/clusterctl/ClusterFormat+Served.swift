@@ -1,8 +1,9 @@
 import Base
 
 extension ClusterFormat {
-    /// Refuses a cluster that has not reached `oldestServed`. Its nodes would ignore fields that
-    /// they do not know, so a command could seem to succeed and yet do something else.
+    /// Throws if this format is older than `oldestServed`, the format of the previous release. The
+    /// nodes of such a cluster would ignore fields that they do not know, so a command could seem
+    /// to succeed and yet do something else.
     func requireServed() throws(ControlFailure) {
         guard self < .oldestServed else { return }
         throw .bad(

@@ -11,10 +11,15 @@ struct ClusterReport {
     let nodes: [NodeStatus]
     let groups: [GroupSummary]
     let responses: NodeResponses<StatusReport>
+    /// The nodes' reports, together with the replica groups that the cluster should have.
     let survey: ClusterSurvey
-    /// The cluster's problems, including the pending ones.
+    /// The cluster's problems, including the pending ones, which have not yet lasted long enough
+    /// for `clusterctl problems`.
     private let diagnosis: [Problem]
+    /// The problems that cost service or redundancy.
     private let redundancy: Redundancy
+    /// The host and the zone of each node. Nil if only one of several nodes was queried, or none
+    /// has answered.
     private let places: [NodeDescription]?
     /// The zone of each node that has one.
     private var zones = SortedMap<NodeID, String>()
@@ -77,13 +82,15 @@ struct ClusterReport {
         return redundancy.isComplete ? .good : .bad
     }
 
-    /// Nil in a format without ids. All nodes that count as answering have this id or a part of it.
+    /// Nil in a cluster format without cluster ids. A node may know only one half of the id, so an
+    /// id with its nonce is preferred.
     private var clusterID: ClusterID? {
         let ids = nodes.compactMap(\.clusterID)
         return ids.first { $0.nonce != nil } ?? ids.first
     }
 
-    /// Nil without a bucket, and if only one node was queried, which leads only some groups.
+    /// The state of the bucket for old attachments. Nil without a bucket. Also nil if only one node
+    /// was queried, because a node reports only on the groups that it leads.
     private var bucket: BucketStatus? {
         let status = BucketStatus(survey)
         return places == nil || status.state == .off ? nil : status
@@ -112,8 +119,9 @@ struct ClusterReport {
         return places
     }
 
-    /// The lines "must not fail". On a single machine, those for a domain with all nodes are left
-    /// out, because `verdict` says the same.
+    /// The lines "must not fail", one for each node, host or zone that the cluster cannot do
+    /// without. On a single machine, the lines for a host or zone with all nodes are left out,
+    /// because `verdict` says the same.
     private var neededText: String {
         let around = placesOnOneMachine.map {
             FailureDomain.around($0.id, host: $0.host, zone: $0.zone)

@@ -1,7 +1,7 @@
 /// A command's name, operands and options: the parser follows it and `--help` prints it.
 public struct CommandDescription: Hashable, Sendable {
     public struct Option: Hashable, Sendable {
-        /// Including the dashes.
+        /// The option's name, including the dashes.
         public let name: String
         /// Name of the value in the help text; nil for a flag.
         public let value: String?

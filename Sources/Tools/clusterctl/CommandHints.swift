@@ -1,6 +1,6 @@
 import Configuration
 
-/// Finds the command that somebody meant who typed an unknown one.
+/// Guesses which command an operator meant after typing an unknown one.
 enum CommandHints {
     /// Words from other cluster tools, and the command that answers the same question.
     private static let synonyms: [(command: String, words: [String])] = [
@@ -24,6 +24,7 @@ enum CommandHints {
         ("page", ["ui", "dashboard"]),
     ]
 
+    /// Words for starting and stopping nodes, which this program does not do.
     private static let processWords = ["start", "stop", "restart", "kill", "up", "down"]
     /// A word of up to this many letters is only corrected to a command with the same first letter.
     /// Two edits would turn it into almost any other word, such as "lag" into "page".

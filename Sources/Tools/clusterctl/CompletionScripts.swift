@@ -3,13 +3,16 @@
 /// Each script finds the level that the typed words have reached, such as `/user/import`, and
 /// offers that level's subcommands and options.
 struct CompletionScripts {
+    /// One place in the tree of commands.
     private struct Level {
         let name: String
+        /// The subcommands and options that can be completed here.
         let offers: [(word: String, help: String)]
         let takesFile: Bool
         let optionsWithValue: [CommandDescription.Option]
     }
 
+    /// The names of the operands and option values that are completed with file names.
     private static let pathNames: [String?] = ["FILE", "DIR"]
 
     private var levels: [Level] = []
@@ -98,7 +101,12 @@ struct CompletionScripts {
 
     private var levelNames: [String] { levels.dropFirst().map(\.name) }
 
-    /// Sets `offers` and `files`, in bash and in zsh.
+    /// Returns the script's lines, for bash and zsh, that find the level and set the shell
+    /// variables `offers` and `files`.
+    ///
+    /// - Parameter words: the shell's expression for the words typed so far.
+    /// - Parameter previous: the shell's expression for the word before the cursor.
+    /// - Parameter offer: formats a word and its help as one element of `offers`.
     private func search(
         in words: String, after previous: String, offer: (String, String) -> String
     ) -> String {

@@ -2,7 +2,7 @@
 enum ControlFailure: Error, Hashable {
     /// Arguments, configuration or secrets are wrong.
     case usage(String)
-    /// A node answered, but not with the requested result.
+    /// The command has failed for another reason, such as an unexpected answer or a damaged file.
     case bad(String)
     /// A node rejected the request with this error code.
     case refused(String, code: String)

@@ -2,6 +2,7 @@ import ChatWire
 
 /// What error codes mean, and what to do about them.
 enum ErrorAdvice {
+    /// The advice for errors that usually pass by themselves.
     private static let later = "Retry it later. If it lasts, see `clusterctl problems`."
 
     static func of(_ code: ErrorCode) -> (means: String, todo: String) {

@@ -26,6 +26,7 @@ struct GlobalOptions {
         return isInstalled ? "\(NewCluster.installedFolder)/\(NewCluster.fileName)" : example
     }()
 
+    /// The path of the configuration file.
     let config: String
     /// False if only an address is given, and no configuration file.
     let hasFile: Bool
@@ -33,6 +34,7 @@ struct GlobalOptions {
     /// does not stop commands that need no cluster.
     let address: (text: String, source: String)?
     let tokenFile: String?
+    /// The file of `--authority`, with the certificates to trust.
     let authority: String?
     let node: NodeID?
     /// Nil for the default, which depends on the request.
@@ -94,8 +96,8 @@ struct GlobalOptions {
             do throws(ControlFailure) {
                 return try endpoints()
             } catch {
-                let mayPass = error.status == .unreachable || error.code == "not_ready"
-                guard mayPass, SystemClock.instant() < deadline else { throw error }
+                let isTemporary = error.status == .unreachable || error.code == "not_ready"
+                guard isTemporary, SystemClock.instant() < deadline else { throw error }
             }
             try pause(.milliseconds(200))
         }

@@ -1,6 +1,7 @@
 import AdminWire
 import Base
 
+/// Prints what the nodes report about replica groups, as a table or as JSON.
 extension GroupSummary {
     /// The most lagging replicas that are named. Every node has a replica of the coordination
     /// group, so its list could be very long.
@@ -76,7 +77,8 @@ extension GroupSummary {
         return table
     }
 
-    /// The entries of the leader's log that the replica has not confirmed. Only the leader knows.
+    /// How many entries of the leader's log the replica has not confirmed. Only the leader knows
+    /// that, so it is nil without a leader's report.
     func lag(of member: GroupMember) -> UInt64? {
         member.match.map { last.rawValue - min($0, last).rawValue }
     }
@@ -120,8 +122,8 @@ extension GroupSummary {
         return lines.isEmpty ? "" : "\n" + lines.joined()
     }
 
-    /// From this term on, the output explains large terms. It is half of
-    /// `RaftSettings.termsSkippedMaximum`, as nodes set it.
+    /// An election after a restart skips 50,000 to 100,000 terms. If a group's term is at least
+    /// this large, the output says that large terms are normal.
     private static let skippedTermsMinimum: UInt64 = 50_000
 
     private var partitionsText: String {

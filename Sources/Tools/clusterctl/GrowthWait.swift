@@ -2,7 +2,8 @@ import AdminWire
 import Base
 import SystemIO
 
-/// `--wait` of the commands whose work goes on after their answer.
+/// The option `--wait` of commands such as `node drain` and `group move`, whose work goes on in the
+/// cluster after they have got their answer.
 struct GrowthWait {
     private static let pollInterval = Duration.milliseconds(200)
 
@@ -38,7 +39,7 @@ struct GrowthWait {
         }
     }
 
-    /// Prints what is left, if anything.
+    /// Prints the work that is left, if any, and returns the command's exit status.
     static func status(left: [String]?, _ console: inout some Console) -> ControlStatus {
         guard let left else { return .good }
         let lines =

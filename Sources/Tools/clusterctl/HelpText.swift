@@ -12,8 +12,11 @@ struct HelpText {
 
         """
 
+    /// The help for the command with these words, such as `user`, `import`. An empty path gives the
+    /// list of all commands.
     func text(for path: [String]) -> String {
         let family = commands.filter { $0.path.starts(with: path) }
+        // Lists leave out the commands that another command replaces.
         let shown = family.filter { HelpTopics.replacement(of: $0) == nil }
         let parts =
             if path.isEmpty {

@@ -2,10 +2,10 @@
 ///
 /// `Tests/Nodes/test_examples.py` runs every example, and fails for a command that has none.
 enum HelpTopics {
-    /// An example is what follows the command's name.
+    /// A command's name, and for each example the arguments that follow that name.
     private typealias Entry = (command: String, examples: [String])
 
-    /// In the order of help.
+    /// The headings with their commands, in the order in which the help prints them.
     private static let topics: [(heading: String, entries: [Entry])] = [
         (
             "Common commands",

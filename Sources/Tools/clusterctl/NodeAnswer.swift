@@ -35,7 +35,7 @@ struct NodeAnswer {
         return NodeAnswer(node: node, outcome: .failure(.noAnswer(reason)))
     }
 
-    /// Decodes the body.
+    /// Decodes the body as the JSON object `Shape`.
     ///
     /// - Parameter status: an error status whose body has the same shape as a success.
     func shape<Shape: AdminShape>(

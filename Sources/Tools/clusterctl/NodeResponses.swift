@@ -26,6 +26,7 @@ struct NodeResponses<Value> {
         self.failed = failed
     }
 
+    /// The nodes without a usable answer, including those that have refused the request.
     var down: [NodeID] { failed.map(\.node.id) }
 
     /// Prints why nodes did not answer.

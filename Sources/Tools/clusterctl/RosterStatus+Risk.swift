@@ -3,8 +3,9 @@ import Base
 
 /// Warnings for commands after which the cluster no longer survives the loss of a zone or a host.
 ///
-/// Such a command is carried out, since the operator may know better. But `status` names the risk
-/// only when the voters have moved, and a removal can no longer be cancelled by then.
+/// They are derived from the node list. Such a command is still carried out, since the operator may
+/// know better. But it warns at once, because `clusterctl status` names the risk only when the
+/// voters have moved, and a removal can no longer be cancelled by then.
 extension RosterStatus {
     func warning(aboutRemoving removed: [NodeID]) -> String? {
         guard let count = replicas.map({ Int($0) }) else { return nil }
@@ -81,7 +82,8 @@ extension RosterStatus {
         nodes.filter { $0.roles.contains(role) && $0.state != .leaving && $0.state != .gone }
     }
 
-    /// "host" or "zone", if a group could survive the loss of any one before, and cannot after.
+    /// Returns "host" if a group could survive the loss of any one host before the change, and
+    /// cannot afterwards. Otherwise returns "zone" if the same holds for zones, or nil.
     private static func lostDomain(from before: Choice, to after: Choice) -> String? {
         let domains: [(name: String, of: KeyPath<RosterNode, String>)] = [
             ("host", \.host), ("zone", \.zone),
@@ -90,7 +92,8 @@ extension RosterStatus {
             .name
     }
 
-    /// Whether the voters can be chosen so that each domain has less than half of them.
+    /// Whether the voters can be chosen so that each host, or each zone, has less than half of
+    /// them.
     private static func canSpread(
         _ choice: Choice, over domain: KeyPath<RosterNode, String>
     ) -> Bool {

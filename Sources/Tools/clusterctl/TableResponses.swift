@@ -6,7 +6,7 @@ import Configuration
 protocol TableResponse: AdminShape {
     var node: NodeID { get }
     var isFenced: Bool { get }
-    /// Paths that could not be decoded.
+    /// The paths of the znodes that the node could not decode.
     var undecodable: [String] { get }
     /// Grows with every change of the tables, so the answer with the largest version is the newest.
     var version: UInt64 { get }

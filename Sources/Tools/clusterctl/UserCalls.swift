@@ -21,6 +21,7 @@ struct UserCalls {
         let method: HTTPMethod
         let target: String
         let body: Bytes
+        /// The user on whose behalf the call is made; nil for the key's own bot.
         let user: String?
 
         var name: String { "\(method.rawValue) \(target)" }
@@ -71,11 +72,11 @@ struct UserCalls {
             let failure: ControlFailure
             switch try exchange(call, with: nodes[current]) {
             case .success(let response):
-                let isPassing = [408, 429].contains(response.status) || response.status >= 500
-                guard isPassing || response.status == 401 else { return response }
+                let isTemporary = [408, 429].contains(response.status) || response.status >= 500
+                guard isTemporary || response.status == 401 else { return response }
                 let text = Table.printable(String((response.body.text ?? "").prefix(200)))
                 failure = .bad("\(name): status \(response.status): \(text)")
-                guard isPassing else { throw failure }
+                guard isTemporary else { throw failure }
             case .failure(let reason): failure = reason.asControlFailure("\(name): ")
             }
             guard SystemClock.instant() < deadline else { throw failure }

@@ -24,8 +24,8 @@ extension AdminEndpoints {
     private func command(for problem: Problem) -> String? {
         if let node = problem.node, let code = ProblemCode(rawValue: problem.code) {
             if let command = launcher(of: node)?.command(for: code, on: node) { return command }
-            // For a silent node, nodes suggest `clusterctl status` only because it may know how the
-            // node was started. Here it does not, so suggest nothing.
+            // For a node that does not answer, the other nodes suggest `clusterctl status`, in the
+            // hope that this program can tell how to start the node. It cannot, so suggest nothing.
             if code == .nodeSilent { return nil }
             if code == .restartBlocked, let file {
                 return "clusterctl config check \(file.shellWord) --node \(node.digits)"
@@ -37,6 +37,7 @@ extension AdminEndpoints {
         return "\(command) --config \(operand.shellWord)"
     }
 
+    /// What has started the node, such as systemd or Docker; nil if that cannot be guessed.
     private func launcher(of node: NodeID) -> Launcher? {
         let evidence = Launcher.Evidence(
             file: file, stateDirectory: configuration.stateDirectory,

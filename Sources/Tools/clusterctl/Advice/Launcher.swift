@@ -11,6 +11,7 @@ public enum Launcher: Hashable, Sendable {
     case compose
     case docker
     case systemd
+    /// Somebody ran `chatnode` directly, with this configuration file.
     case byHand(file: String)
 
     /// What `clusterctl` sees of a cluster without asking a node, since the node may be down.
@@ -55,12 +56,15 @@ public enum Launcher: Hashable, Sendable {
     ) -> Launcher? {
         let stem = "\(seen.stateDirectory)/\(node)"
         guard let file = seen.file, exists("\(stem).log") else { return nil }
+        // A file that the script wrote for an added node is not the CONFIG with which the script
+        // starts the cluster. The command then shows the placeholder "CONFIG".
         let isAddedFile = seen.nodes.contains { exists("\(seen.stateDirectory)/\($0).added") }
         let startsWithFile = !isAddedFile && (seen.nodes.contains(node) || exists("\(stem).added"))
         return .script(
             config: startsWithFile ? Checkout.operand(for: file) : "CONFIG", log: "\(stem).log")
     }
 
+    /// Whether the cluster uses the folders of the installed package.
     private static func isInstalled(_ seen: Evidence, exists: (String) -> Bool) -> Bool {
         guard let file = seen.file else { return exists(NewCluster.installedFolder) }
         return file.hasPrefix(NewCluster.installedFolder + "/")
@@ -72,11 +76,12 @@ public enum Launcher: Hashable, Sendable {
         "systemctl enable --now " + nodes.map { "rookery@\($0.digits)" }.joined(separator: " ")
     }
 
-    /// A first step for a problem of `node`; nil if it does not depend on the launcher.
+    /// The command to try first for this problem of `node`; nil if that command does not depend on
+    /// how the node was started.
     public func command(for code: ProblemCode, on node: NodeID) -> String? {
         let installedFile = "\(NewCluster.installedFolder)/\(NewCluster.fileName)"
-        if code == .nodeSilent { return revival(of: node) }
-        if code == .replicaDamaged || code == .nodeNotReady { return log(of: node) }
+        if code == .nodeSilent { return startOrStatusCommand(of: node) }
+        if code == .replicaDamaged || code == .nodeNotReady { return logCommand(of: node) }
         guard let shell = containerShell(of: node) else { return nil }
         if code == .restartBlocked { return "\(shell) clusterctl config check \(installedFile)" }
         guard code == .diskFull || code == .diskFullSoon else { return nil }
@@ -84,7 +89,7 @@ public enum Launcher: Hashable, Sendable {
     }
 
     /// The command that starts the node, or that shows why its supervisor has not restarted it.
-    private func revival(of node: NodeID) -> String {
+    private func startOrStatusCommand(of node: NodeID) -> String {
         switch self {
         case .script(let config, _):
             "scripts/cluster start-node \(node.digits)" + (config.map { " \($0.shellWord)" } ?? "")
@@ -97,7 +102,7 @@ public enum Launcher: Hashable, Sendable {
         }
     }
 
-    private func log(of node: NodeID) -> String? {
+    private func logCommand(of node: NodeID) -> String? {
         switch self {
         case .script(_, let log): "tail --lines 40 \(log.shellWord)"
         case .kubernetes(let pod, let namespace):

@@ -4,13 +4,16 @@ import HistoryStorage
 import LogStorage
 import SystemIO
 
-/// A folder with a backup. Its manifest says which files count.
+/// A folder with a backup: the state of each replica group, the history files (runs) and the
+/// attachment parts. The manifest lists these files. A file that it does not list is no part of the
+/// backup.
 struct BackupFolder {
     static let unfinishedSuffix = ".unfinished"
 
     let folder: Folder
     /// The backup's name in messages: the folder, or the bucket that its files came from.
     let name: String
+    /// The hash of the cluster's name, which is needed to check history files.
     private let cluster: UInt64
 
     init(_ path: String, cluster: String, name: String? = nil) {
@@ -51,6 +54,7 @@ struct BackupFolder {
                 + " folder of its own")
     }
 
+    /// Whether a backup can have a file with this name.
     private static func isOwn(_ name: String) -> Bool {
         let finished =
             name.hasSuffix(unfinishedSuffix) ? String(name.dropLast(unfinishedSuffix.count)) : name
@@ -69,7 +73,8 @@ struct BackupFolder {
         return run.damage(ofCopy: file, among: self, cluster: cluster)
     }
 
-    /// Checks and opens the states of the backup.
+    /// Checks and decodes the states of all replica groups. The result tells whether these states
+    /// fit together.
     func open(_ manifest: BackupManifest) throws(ControlFailure) -> CutCheck {
         try access {
             try expect(manifest.groups.map(\.stateFile))
@@ -81,7 +86,8 @@ struct BackupFolder {
         }
     }
 
-    /// Checks and opens the state of one group. Those of the others may be damaged.
+    /// Checks and decodes the state of one replica group. The states of the other groups may be
+    /// damaged.
     func open(_ group: BackupManifest.Group, of manifest: BackupManifest) throws(ControlFailure)
         -> CutCheck
     {
@@ -93,6 +99,7 @@ struct BackupFolder {
         }
     }
 
+    /// Throws if one of the files is missing.
     private func expect(_ files: [FileName]) throws {
         let present = Set(try folder.contents())
         guard let file = files.first(where: { !present.contains($0.text) }) else { return }
@@ -142,6 +149,8 @@ struct BackupFolder {
         try remove(beside: manifest) { _ in true }
     }
 
+    /// Removes the files of backups that `manifest` does not list, and for which `isUseless` is
+    /// true.
     private func remove(
         beside manifest: BackupManifest?, where isUseless: (String) -> Bool
     ) throws(ControlFailure) {

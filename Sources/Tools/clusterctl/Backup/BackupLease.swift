@@ -4,9 +4,10 @@ import Base
 import Configuration
 import SystemIO
 
-/// A backup's right to change its bucket. It lasts while the nodes run this backup and no other.
-///
-/// It takes the place of a lock object, which would stay behind after a crash.
+/// A backup's right to change its bucket. Two backups must not change a bucket at once, and a lock
+/// object in the bucket would stay behind after a crash. So the nodes decide: they know only one
+/// running backup, and a new backup supersedes the old one. The lease lasts while the nodes confirm
+/// that this backup is the running one.
 final class BackupLease {
     private let endpoints: AdminEndpoints
     private let request: BackupRequest
@@ -21,6 +22,8 @@ final class BackupLease {
         request = BackupRequest(.keep, of: backup)
     }
 
+    /// Tells the nodes that this backup still runs (the step `keep`), and returns whether they
+    /// agree.
     func renew() throws(ControlFailure) -> BackupStanding {
         var (confirming, isSuperseded) = ([NodeConfiguration](), false)
         for answer in try endpoints.ask(all: nodes, AdminRoutes.backup(request)) {

@@ -21,10 +21,13 @@ struct BackupSession {
 
     /// How long to wait for a leader, a state, a history file, or a node that restarts.
     static let waitMaximum = Duration.seconds(60)
+    /// How often the step `keep` tells the nodes that this backup still runs.
     static let keepInterval = Duration.seconds(30)
 
     private let endpoints: AdminEndpoints
+    /// The random id of the current attempt, which each request carries. `begin` draws a new one.
     private var number: UInt64 = 0
+    /// When `begin` or `keep()` last told the nodes that this backup runs.
     private var keptAt = SystemClock.instant()
     /// The nodes that take part now.
     private(set) var nodes: [NodeConfiguration] = []
@@ -32,19 +35,22 @@ struct BackupSession {
     private var joined: Set<NodeID> = []
     /// Why nodes have left since the last `begin`.
     private var failures: [AdminCallFailure] = []
-    /// The newest groups that any node has named since the last `begin`.
+    /// The newest list of replica groups that any node has sent since the last `begin`.
     private var groups: BackupGroups?
     /// The groups of the last capture.
     private var captured: BackupGroups?
-    /// Whether the last capture ended before any node could end its hold.
+    /// Whether the hold lasted through the last capture: no node failed, and the capture took less
+    /// than the time after which a node ends its hold by itself.
     private(set) var wasHeld = false
-    /// Whether `wasHeld` is true and all the cluster's nodes took part. Any node without the hold
-    /// could have let a message begin to use an attachment.
+    /// Whether `wasHeld` is true and all the cluster's nodes took part. The hold also keeps
+    /// messages from beginning to use an attachment. A node without the hold could have allowed
+    /// that between the captures of the attachment's group and of the message's group.
     private(set) var wasHeldEverywhere = false
 
     init(_ endpoints: AdminEndpoints) { self.endpoints = endpoints }
 
-    /// The lease of the last capture.
+    /// The right to change the backup's bucket, which lasts while the nodes confirm the last
+    /// capture's backup id.
     var lease: BackupLease { BackupLease(of: number, at: nodes, endpoints) }
 
     var hasLostNode: Bool { !failures.isEmpty }
@@ -84,7 +90,8 @@ struct BackupSession {
             let missing = newest.firstIndex { $0 == nil }
             if let groups, missing == nil {
                 captured = groups
-                // If two nodes have captured `g1`, the first of them has ended its hold too early.
+                // A node ends its hold when it captures `g1`. So if two nodes have captured `g1`,
+                // the first of them has ended its hold too early.
                 wasHeldEverywhere = wasHeld && absentNodes.isEmpty && sources.count == ids.count
                 return (groups, newest.compactMap(\.self))
             }
@@ -158,8 +165,8 @@ struct BackupSession {
         failures.append(failure)
     }
 
-    /// Whether another capture may find files that this one lacks, because nodes have left or a
-    /// group has ended. Waits for a node that left before this capture.
+    /// Whether a new capture may find files that the last capture lacks, because nodes have left
+    /// or a group was split. If a node left before the last capture, it waits for its return.
     mutating func mayOfferMore() throws(ControlFailure) -> Bool {
         _ = try askAll(.keep)
         if hasLostNode || hasLostGroup { return true }
@@ -279,11 +286,13 @@ extension NodeAnswer {
 extension AdminCallFailure {
     var isNotFound: Bool { if case .refused(status: 404, _) = self { true } else { false } }
 
+    /// Whether the node has failed to read from the bucket for old attachments.
     var isOfBucket: Bool {
         guard case .refused(let status, _) = self else { return false }
         return status == BackupRequest.bucketFailureStatus
     }
 
+    /// Whether the node refuses because another backup has begun.
     var isSuperseded: Bool {
         guard case .refused(let status, let error) = self else { return false }
         return status == BackupRequest.supersededStatus && error.code == "not_allowed"

@@ -4,6 +4,7 @@ import Base
 /// What `backup` and `restore` print.
 struct BackupSummary {
     let manifest: BackupManifest
+    /// Where the states of the backup's replica groups do not fit together.
     let differences: GroupDifferences
     /// Further rows of the table.
     var facts: [(String, String)] = []

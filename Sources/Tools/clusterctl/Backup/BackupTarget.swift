@@ -4,20 +4,25 @@ import HistoryStorage
 import SystemIO
 
 /// Where a backup goes: a folder or a bucket.
+///
+/// A backup first captures the state of each replica group: the leader keeps that state until the
+/// backup has copied it. Then the history files (runs) and attachment parts follow. The manifest,
+/// which lists all files, is written last.
 protocol BackupTarget {
     /// The folder into which files are fetched, and in which they are checked.
     var files: BackupFolder { get }
     /// The backup that the new one continues, and whose files it can use.
     var previous: BackupManifest? { get }
-    /// The backup that the new one will replace. A cluster with another history is refused.
+    /// The backup that the new one will replace; nil in a bucket, which keeps many backups. The new
+    /// backup is refused unless the cluster's history continues the history in this backup.
     var replaced: BackupManifest? { get }
     /// The word for the target in messages: "folder" or "bucket".
     var noun: String { get }
 
     /// Called when the groups have been captured.
     func begin(under lease: BackupLease)
-    /// Called when all states have been read. A target with several series selects the one that
-    /// these states continue.
+    /// Called when all states have been read into `cut`. A bucket has a series of backups for each
+    /// history of the cluster, and now selects the series that these states continue.
     func choosePrevious(for cut: CutCheck) throws(ControlFailure)
     /// Lets files that are on their way make progress.
     func advance() throws(ControlFailure)
@@ -39,8 +44,8 @@ final class FolderTarget: BackupTarget {
     let files: BackupFolder
     let previous: BackupManifest?
     private let lock: FolderLock
-    /// The layout follows the cluster's format, so that the cluster's release can read and continue
-    /// the backup.
+    /// Whether attachment parts go into subfolders. That follows the cluster format, so that the
+    /// cluster's release can read and continue the backup.
     private var layout = DataFolder.Layout.flat
 
     var replaced: BackupManifest? { previous }
@@ -55,7 +60,7 @@ final class FolderTarget: BackupTarget {
         (self.files, self.previous) = (files, previous)
     }
 
-    /// The folder's lock keeps other backups out.
+    /// A folder needs no lease, because its lock keeps other backups out.
     func begin(under lease: BackupLease) {}
 
     func choosePrevious(for cut: CutCheck) { layout = DataFolder.Layout(cut.format) }

@@ -6,8 +6,12 @@ import HistoryStorage
 import LogStorage
 import SystemIO
 
-/// Copies the states of all groups, and the history files and attachment parts that they need, to a
-/// target.
+/// Copies the states of all replica groups, and the history files (runs) and attachment parts that
+/// they need, to a folder or a bucket.
+///
+/// First each group's leader captures the group's state, which means that it keeps that state for
+/// the backup. Meanwhile the nodes pause the work that crosses groups, so that the states fit
+/// together. That pause is called the hold.
 ///
 /// Only one node has a captured state. If that node fails, or the remaining nodes lack a file, all
 /// groups are captured again. History files and parts that were already copied stay.
@@ -22,9 +26,11 @@ struct BackupTransfer {
     private var setback = ""
     /// Whether a group of the last capture keeps attachments in a bucket.
     private var usesBucket = false
-    /// The attachments of the last capture whose states were all copied.
+    /// Which attachments exist and which are in use, in the last capture whose states were all
+    /// copied.
     private var attachments = AttachmentCut()
-    /// Whether that capture has each attachment that it uses, unless its owner had deleted it.
+    /// Whether that capture has each attachment that its messages use, except attachments that
+    /// their owners had deleted.
     private var hasAttachments = false
 
     /// Whether files that no node can supply may be left out.
@@ -49,8 +55,8 @@ struct BackupTransfer {
         let result: Result<BackupManifest, ControlFailure>
         do throws(ControlFailure) {
             let manifest = try copy()
-            // Complete the backup before `session.end()`. Until then the nodes let no other backup
-            // run unnoticed.
+            // Complete the backup before `session.end()`. After that call, the nodes could no
+            // longer tell this backup that another one has begun.
             try target.complete(manifest)
             result = .success(manifest)
         } catch {
@@ -68,9 +74,9 @@ struct BackupTransfer {
             capturesCount += 1
             let before = differences
             guard var groups = try copyStates(of: layout, from: sources) else { continue }
-            // A difference that two captures in a row show exists in the cluster itself, and is
-            // accepted. Differences in cross-partition commands name only the two groups, so two
-            // failed holds could look alike. They are accepted only if the hold lasted.
+            // If two captures in a row show the same difference, it exists in the cluster itself,
+            // and is accepted. But a difference in cross-partition commands names only the two
+            // groups, so two failed holds could look alike. It is accepted only if the hold lasted.
             guard before.include(differences),
                 differences.crossPartition.isEmpty || session.wasHeld,
                 hasAttachments
@@ -94,9 +100,9 @@ struct BackupTransfer {
             // A leader that has started since the capture does not know of the backup, and deletes
             // the objects of deleted attachments. The next capture will not need those objects, so
             // try again.
-            let mayHaveEnded = usesBucket && report != setback
+            let mayBeDeleted = usesBucket && report != setback
             setback = report
-            if try session.mayOfferMore() || mayHaveEnded { continue }
+            if try session.mayOfferMore() || mayBeDeleted { continue }
             guard acceptsLoss, mayReplace else { break }
             return manifest
         }
@@ -147,7 +153,8 @@ struct BackupTransfer {
         }
         (differences, usesBucket) = (GroupDifferences(check), check.usesBucket)
         // Most clusters have messages whose uploads were deleted, which look like missing
-        // attachments. If all nodes kept the hold, they need no second capture to confirm them.
+        // attachments. A second capture tells the two apart. It is not needed if all nodes kept the
+        // hold, and the format is one in which the hold covers attachments.
         hasAttachments =
             session.wasHeldEverywhere && check.format.has(.heldAttachments)
             || check.attachments.isComplete(after: attachments)

@@ -1,10 +1,12 @@
 import Backup
 
-/// Where the states of a backup do not fit together.
+/// Where the states of a backup's replica groups do not fit together.
 struct GroupDifferences {
     private static let examplesMaximum = 10
 
+    /// The chats whose membership group and message group disagree on the members.
     private var chats: [CutCheck.Mismatch] = []
+    /// The pairs of membership groups that disagree on the commands that one has sent to the other.
     private(set) var crossPartition: [CutCheck.CrossPartitionMismatch] = []
 
     init() {}
@@ -13,6 +15,7 @@ struct GroupDifferences {
         (chats, crossPartition) = (check.mismatches, check.crossPartitionMismatches)
     }
 
+    /// Whether these differences include all those of `other`.
     func include(_ other: GroupDifferences) -> Bool {
         Set(chats).isSuperset(of: other.chats)
             && Set(crossPartition).isSuperset(of: other.crossPartition)

@@ -6,7 +6,8 @@ import HistoryStorage
 import LogStorage
 import SystemIO
 
-/// Rebuilds a lost group on one node, and sends that node the backup's files that it asks for.
+/// Rebuilds a replica group that has lost all its replicas. One node gets the new replica. It asks
+/// for the backup's files piece by piece, and this type sends them.
 struct GroupUpload {
     /// One group of a backup.
     struct Source {
@@ -25,9 +26,10 @@ struct GroupUpload {
     private let source: Source?
     private let node: NodeConfiguration
     private let endpoints: AdminEndpoints
+    /// The random id of this rebuild, which each request carries.
     private let rebuild = SystemRandom.seed()
-    /// The files that the node may ask for, by the names that it uses. It gets no other file of
-    /// this machine.
+    /// The files that the node may ask for, by the names that it uses. The empty name stands for
+    /// the group's state. The node gets no other file of this machine.
     private var files: [String: FileName] = [:]
 
     /// - Parameter source: nil if the group begins empty.

@@ -6,8 +6,9 @@ import HistoryStorage
 import LogStorage
 import SystemIO
 
-/// Copies the history files (runs) and attachment parts that the captured states need to a target,
-/// each from an intact copy.
+/// Copies history files (runs) and attachment parts from the nodes to a backup's folder or bucket,
+/// the target. The leaders have captured the states of their replica groups for the backup before,
+/// and these states decide which files it needs. Each file comes from an intact copy.
 struct HistoryTransfer {
     private let target: any BackupTarget
     /// The history files of the target's earlier backup.
@@ -17,7 +18,8 @@ struct HistoryTransfer {
     /// A sentence for each file that the last `copy` could not get.
     private var missing: [String] = []
 
-    /// The flushes that belong to each captured group's history.
+    /// For each captured group, the flushes that belong to its history. That excludes the files of
+    /// another history, such as one that a restore gave up.
     var known: [KnownHistory] = []
     private(set) var copiedRuns: [Run] = []
     /// The history files that only the target had intact during the last `copy`.
@@ -73,7 +75,8 @@ struct HistoryTransfer {
                 choice.giveUp(run, because: reason)
                 continue
             }
-            // Wait for a file that no node lists, because the nodes may still be writing it.
+            // A gap is a range of flushes without a file. If no node lists a file for it, wait,
+            // because the nodes may still be writing that file.
             let end = deadline ?? SystemClock.instant() + BackupSession.waitMaximum
             deadline = end
             guard gaps.contains(where: { choice.failures(in: $0).isEmpty }), !session.hasLostNode,
@@ -105,6 +108,7 @@ struct HistoryTransfer {
                 + " problems\" says. Then run the command again: it keeps what it has copied.")
     }
 
+    /// Asks each node which history files it has of the group, and adds them to `choice`.
     private func list(
         into choice: inout RunChoice, from source: BackupSession.Source,
         in session: inout BackupSession
@@ -121,6 +125,7 @@ struct HistoryTransfer {
                 guard let name = FileName(file.name).flatMap(RunName.init) else {
                     throw .bad("\(node.id) calls \"\(file.name)\" a run")
                 }
+                // A node's damaged copy is useless, so only the target may have this file intact.
                 choice.add(Run(name, bytes: file.bytes), at: file.isDamaged ? .folder : holder)
             }
         }
@@ -139,7 +144,7 @@ struct HistoryTransfer {
                 }
             }
             return [
-                "cannot copy the files history-… of the seals \(gap.lowerBound) to"
+                "cannot copy the files history-… of the flushes \(gap.lowerBound) to"
                     + " \(gap.upperBound), without which older messages of the chats in \(group)"
                     + " cannot be read: \(session.explanation(["no node lists them"]))"
             ]
@@ -178,6 +183,7 @@ struct HistoryTransfer {
         return session.explanation(reasons)
     }
 
+    /// Copies a history file from one node, and checks it. Returns why that failed; nil on success.
     private func copy(
         _ run: Run, from node: NodeConfiguration, in session: inout BackupSession
     ) throws(ControlFailure) -> String? {
@@ -207,7 +213,8 @@ extension BackupSession {
         nodes.filter { $0.id == first.id } + nodes.filter { $0.id != first.id }
     }
 
-    /// What the nodes said, and which ones could not be asked.
+    /// Joins the reasons why a file could not be copied, and names the nodes that could not be
+    /// asked.
     func explanation(_ reasons: [String]) -> String {
         (reasons + absentNodes.map { "\($0) takes no part in the backup" }).joined(separator: "; ")
     }

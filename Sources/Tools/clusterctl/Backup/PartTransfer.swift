@@ -4,8 +4,8 @@ import Configuration
 import HistoryStorage
 import LogStorage
 
-/// Copies the attachment parts of one group to a target. Nodes read them from their disks or their
-/// bucket.
+/// Copies the attachment parts of one message group to a backup's folder or bucket, the target.
+/// Nodes read the parts from their disks, or from their own bucket for old attachments.
 struct PartTransfer {
     /// Each part in the bucket costs a node a round trip, so this many are requested at once.
     private static let batchCount = 16
@@ -14,6 +14,7 @@ struct PartTransfer {
     private static let missingMaximum = 100
 
     private let target: any BackupTarget
+    /// Whether the cluster keeps old attachments in a bucket.
     private let usesBucket: Bool
     private let acceptsLoss: Bool
     /// The node that is asked first.
@@ -57,6 +58,7 @@ struct PartTransfer {
     private func copyAtOnce(
         _ parts: [AttachmentPart], in session: BackupSession
     ) throws(ControlFailure) -> [AttachmentPart] {
+        // The step `run` reads an attachment part too, by the name of its file.
         let steps = parts.map { BackupRequest.Step.run($0.file.text, offset: 0) }
         var left: [AttachmentPart] = []
         for (part, bytes) in zip(parts, try session.readAtOnce(steps, from: supplier)) {

@@ -1,8 +1,8 @@
 import Base
 import HistoryStorage
 
-/// Chooses history files (runs) that cover a group's flushes without gaps, from the first flush to
-/// that of the captured state.
+/// Chooses history files (runs) for a backup. They should cover a replica group's flushes without
+/// gaps, from the first flush to the last one of the state that the backup has captured.
 ///
 /// Each replica merges files at its own time, and the backup's folder has the files of an earlier
 /// day. So several sets of files may hold the same flushes. For example, n1 may have one file for
@@ -18,21 +18,28 @@ struct RunChoice {
         case folder
     }
 
+    /// One element of the choice: a file, or a gap.
     enum Piece {
         case run(Run)
         /// No available file has these flushes.
         case gap(ClosedRange<UInt64>)
     }
 
+    /// The best choice for the flushes from 1 up to some flush.
     private struct Path {
         var missingFlushes: UInt64 = 0
+        /// The sum, over the covered flushes, of the raw value of their file's `Holder`. Lower is
+        /// better.
         var cost: UInt64 = 0
+        /// The choice's last piece, and the number of the flush before that piece.
         var last: (piece: Piece, after: UInt64)?
     }
 
     private var history: KnownHistory
+    /// The last flush of the captured state.
     private var flush: HistoryFlush { history.flush }
     private var earlier: [Run]
+    /// The files that nodes have listed, each with its best holder.
     private var named: [Run: Holder] = [:]
     /// The files that could not be obtained, and why.
     private var failures: [Run: String] = [:]
@@ -55,8 +62,8 @@ struct RunChoice {
         if holder.rawValue <= (named[run] ?? .folder).rawValue { named[run] = holder }
     }
 
-    /// Drops the earlier backup's files if one of them has another stamp for the same flush, which
-    /// shows that the histories have diverged.
+    /// Drops the earlier backup's files if one of them has another stamp for the same flush. A
+    /// stamp is the random id of a flush, so the two histories have then diverged.
     private mutating func distrustEarlier(ifAgainst known: HistoryFlush) {
         let differs = earlier.contains {
             $0.name.last.number == known.number && $0.name.last != known
@@ -76,13 +83,17 @@ struct RunChoice {
     }
 
     /// Whether the file fits the captured state. A file that was purged after the capture does not,
-    /// because the state does not know that purge.
+    /// because the state does not know that purge. A file's `generation` is the number of the flush
+    /// at which its last purge was ordered.
     private func fits(_ name: RunName) -> Bool {
         history.verdict(on: name) == .belongs && name.generation <= flush.number
     }
 
     /// The best choice of files, in the order of their flushes. It leaves as few flushes in gaps as
     /// it can, and then prefers the better holders.
+    ///
+    /// This is a search for the shortest path: its points are the flushes at which a file begins or
+    /// ends, and each step is a file or a gap.
     var pieces: [Piece] {
         let runs = Set(Array(named.keys) + earlier).filter { fits($0.name) }
             .sorted { $0.name.description > $1.name.description }

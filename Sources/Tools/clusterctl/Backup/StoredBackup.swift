@@ -8,6 +8,9 @@ import SystemIO
 ///
 /// The files of a backup in a bucket are downloaded into a scratch folder, which is removed when
 /// this value is released.
+///
+/// A bucket keeps its backups in series, one for each history of the cluster. For example, a
+/// restored cluster may begin a new series.
 struct StoredBackup {
     private struct Remote {
         let bucket: Bucket
@@ -134,6 +137,7 @@ struct StoredBackup {
     @discardableResult
     private func download(_ wanted: [BackupFile]) throws(ControlFailure) -> [BackupFile] {
         guard let remote else { return [] }
+        // The sizes come from the manifest, so limit them to keep the sum from overflowing.
         let bytes = wanted.reduce(0) { min($0 + min($1.bytes, .max / 2), .max / 2) }
         try remote.scratch.expectSpace(for: bytes)
         let scratch = DataFolder(files.folder, layout: .nested)

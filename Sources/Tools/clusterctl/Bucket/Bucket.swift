@@ -3,7 +3,8 @@ import Base
 import S3Client
 import SystemIO
 
-/// The objects below one prefix of an S3 bucket. Do not use it after a failure.
+/// The objects below one prefix of an S3 bucket. After a method has thrown, do not use this object
+/// again.
 final class Bucket: ObjectStore {
     struct Download {
         let key: String
@@ -25,9 +26,11 @@ final class Bucket: ObjectStore {
     private static let uploadingBytesMaximum = 256 << 20
 
     let address: BucketAddress
-    /// Renewed while requests run, because one upload can take longer than the nodes wait.
+    /// The running backup's right to change the bucket. It is renewed while requests run, because
+    /// one upload can take so long that the nodes would otherwise forget the backup.
     var lease: BackupLease?
-    /// The first expiry by a lifecycle rule that a response of the bucket has announced.
+    /// Set once a response has said that a lifecycle rule of the bucket will delete an object. It
+    /// is the first such announcement.
     private(set) var expiry: String?
 
     private let client: BucketClient
@@ -99,6 +102,7 @@ final class Bucket: ObjectStore {
         return bodies
     }
 
+    /// Whether the object and the local file have the same bytes in `range`.
     func matches(_ key: String, fileAt path: String, in range: Range<Int>) throws -> Bool {
         let stored = try perform(.readRange(key: prefix + key, range))
         return try stored == OpenFile(path, .read).read(range).array
@@ -156,7 +160,8 @@ final class Bucket: ObjectStore {
 
     // MARK: Requests
 
-    /// Performs requests for this address as a node would. The results are in the same order.
+    /// Performs requests of the kind that nodes make for their attachment parts. The results are in
+    /// the order of the requests.
     func results(of requests: [ObjectRequest]) throws -> [ObjectResult] {
         let calls = try requests.map { try ObjectCall($0) }
         var results = [ObjectResult?](repeating: nil, count: calls.count)

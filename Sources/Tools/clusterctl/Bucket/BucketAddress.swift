@@ -5,7 +5,8 @@ import Base
 /// An address `s3://BUCKET/PATH`, which commands accept in place of a local path.
 struct BucketAddress: CustomStringConvertible {
     private static let scheme = "s3://"
-    /// A key has 1,024 bytes at most, and a series and a file's name follow the path.
+    /// S3 allows keys of up to 1,024 bytes. The rest is left for the names of a backup's folder and
+    /// file, which follow the path.
     private static let pathBytesMaximum = 800
 
     let bucket: String
@@ -66,7 +67,9 @@ struct BucketAddress: CustomStringConvertible {
     /// Takes the last part of the path away, and returns it.
     mutating func removeName() -> String? { path.popLast() }
 
-    /// Takes `SERIES` or `SERIES/manifest-TIME` from the end of the path.
+    /// Takes `SERIES` or `SERIES/manifest-TIME` from the end of the path, if the address chooses a
+    /// backup in that way. A series is a folder with the backups of one history of a cluster.
+    /// Series and backups are named after times.
     mutating func removeChoice() -> (series: TimeName, backup: TimeName?)? {
         let backup = path.last.flatMap { TimeName(manifest: $0) }
         let rest = path.dropLast(backup == nil ? 0 : 1)

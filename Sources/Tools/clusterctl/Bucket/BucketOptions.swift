@@ -6,10 +6,13 @@ import SystemIO
 struct BucketOptions {
     static let scratchOption = CommandDescription.Option(
         "--scratch", "DIR", help: "for files on their way (default: $TMPDIR or /var/tmp)")
+    /// How long the bucket's server may be silent, unless `--timeout` is given.
     private static let silenceMaximum = Duration.seconds(60)
 
+    /// The folder in which temporary folders for uploads and downloads are made.
     private let scratchPlace: String
     private let options: GlobalOptions
+    /// Whether `--config` was given.
     private let namesConfiguration: Bool
 
     /// The configuration, if the command needs one anyway. It may name a proxy.

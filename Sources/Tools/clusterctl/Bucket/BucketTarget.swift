@@ -4,13 +4,17 @@ import HistoryStorage
 import LogStorage
 import SystemIO
 
-/// Takes a backup into a bucket. Each history file and attachment part passes through a scratch
-/// folder, where it is checked. The states wait there until a capture has become a backup.
+/// Takes a backup into a bucket. Each history file and attachment part passes through a temporary
+/// (scratch) folder, where it is checked. The states of the replica groups wait in that folder
+/// until the end, because the backup may have to fetch newer states.
+///
+/// A bucket keeps its backups in series, one for each history of the cluster. The backups of a
+/// series share their files.
 final class BucketTarget: BackupTarget {
     let files: BackupFolder
     private let scratch: ScratchFolder
     private let bucket: Bucket
-    /// Nil if all backups stay.
+    /// How many of the newest backups `--keep` keeps; nil if all backups stay.
     private let keptCount: Int?
     private var writer: SeriesWriter<Bucket>
     private var pruning: SeriesPruning<Bucket>
@@ -40,6 +44,7 @@ final class BucketTarget: BackupTarget {
 
     func begin(under lease: BackupLease) { bucket.lease = lease }
 
+    /// Chooses the series that the backup continues. `cut` has the states of its replica groups.
     func choosePrevious(for cut: CutCheck) throws(ControlFailure) {
         if let prefix = cut.attachmentPrefix(around: bucket.address.description) {
             throw .bad(
@@ -75,9 +80,10 @@ final class BucketTarget: BackupTarget {
     func complete(_ manifest: BackupManifest) throws(ControlFailure) {
         for group in manifest.groups { try store(group.state) }
         try bucket.finishUploads()
+        // Fail if a lifecycle rule has archived files that this backup shares with earlier ones.
         try bucket.probe(writer.oldestReusedKeys(of: manifest))
-        // From here on, each step checks the lease itself, and cleans up if another backup has
-        // begun.
+        // The lease is the nodes' confirmation that no other backup has begun. From here on, each
+        // step checks it itself, and cleans up if another backup has begun.
         guard let lease = bucket.lease else { unreachable("a backup without a capture") }
         lease.endsWhenSuperseded = false
         let name = try bucket.address.access {

@@ -3,13 +3,14 @@ import Base
 import Configuration
 import Settings
 
-/// The allowlist for a support bundle: it may contain numbers, Booleans, and the strings that are
-/// listed here.
+/// The allowlist for a support bundle, which is the file that `clusterctl bundle` writes for a bug
+/// report. It may contain numbers, Booleans, and the strings that are listed here.
 ///
 /// A list of what to remove would miss the next field that quotes a name or a URL. Sentences are
 /// never listed, because they quote hooks, mail servers and paths.
 enum BundleFields {
-    /// Paths of texts, such as `groups.kind`. The elements of a list have the list's path.
+    /// The JSON paths of strings that may stay, such as `groups.kind`. The elements of an array
+    /// have the array's path.
     typealias Texts = Set<String>
 
     private static let node: Texts = [
@@ -67,7 +68,8 @@ enum BundleFields {
         }
     }
 
-    /// The samples in the text of `/metrics`. One with a label that is not listed loses its labels.
+    /// The samples in the text of `/metrics`. A sample with a label that is not listed loses all
+    /// its labels.
     static func samples(in page: String) -> [String] {
         page.split(separator: "\n").filter { !$0.hasPrefix("#") }.compactMap { line in
             let name = line.prefix { $0 != "{" && $0 != " " }

@@ -12,6 +12,7 @@ struct SupportBundle {
     /// The sections that could not be read. The reasons are printed but not stored in the bundle,
     /// since they quote the nodes' errors.
     private(set) var missing: [(part: String, reason: String)] = []
+    /// The sections of the bundle, by name.
     private var parts = JSONObject()
 
     var json: JSONValue {

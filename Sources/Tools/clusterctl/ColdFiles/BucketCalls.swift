@@ -3,15 +3,20 @@ import Base
 import Configuration
 import SystemIO
 
-/// What the `bucket` commands ask of the nodes. Each request may be retried.
+/// What the `bucket` commands ask of the nodes about the S3 bucket for old attachments. Each
+/// request is safe to retry.
 struct BucketCalls {
     /// What the nodes have found when each tried the bucket.
     struct NodeTests {
+        /// A sentence for each reason why nodes cannot use the bucket.
         let faults: [String]
+        /// The nodes that did not answer.
         let silent: [NodeID]
         let answers: [BucketAccess]
 
+        /// Whether a node has found this cluster's id in the bucket's object `owner`.
         var isOwned: Bool { answers.contains(where: \.isOwned) }
+        /// Set if a lifecycle rule of the bucket will delete objects: the date and the rule's name.
         var expiry: String? { answers.compactMap(\.expiry).first }
 
         var warnings: [String] {
@@ -48,7 +53,7 @@ struct BucketCalls {
         for _ in 1..<Self.attemptsMaximum {
             switch try endpoints.askAny(call) {
             case .success(let shape): return shape
-            case .failure(let failure) where failure.mayPass: try pause(Self.retryDelay)
+            case .failure(let failure) where failure.isTemporary: try pause(Self.retryDelay)
             case .failure(let failure): throw failure.asControlFailure()
             }
         }
@@ -85,6 +90,7 @@ struct BucketCalls {
         for (node, failure) in tests.failed where !failure.isUnreachable {
             causes["\(failure)", default: []].append(node.id)
         }
+        // If one node finds the object `owner` and another does not, they use different servers.
         let witness = tests.answered.first(where: \.value.isOwned)?.node.id
         for (node, access) in tests.answered where !access.isOwned {
             guard let witness else { break }
@@ -119,6 +125,8 @@ struct BucketCalls {
     ) throws(ControlFailure) -> (BucketStatus, ControlStatus) {
         guard let limit else { return (first, .good) }
         let (deadline, progress) = (SystemClock.instant() + limit, ProgressLines())
+        // Wait only for the files that were old enough at the start (`dueBy`), because more files
+        // become old all the time.
         let call = AdminRoutes.bucket(BucketProgressQuery(dueBy: first.dueBy))
         var (status, line) = (first, first.line)
         while !isOver(status) {
@@ -152,7 +160,7 @@ struct BucketCalls {
 }
 
 extension AdminCallFailure {
-    fileprivate var mayPass: Bool {
+    fileprivate var isTemporary: Bool {
         switch self {
         case .noAnswer: true
         case .refused(_, let error):

@@ -2,6 +2,8 @@ import AdminWire
 import Base
 import Placement
 
+/// After `group recover`, a group's list of attachments may no longer match the objects in the
+/// bucket for old attachments. These methods check that.
 extension BucketCheck {
     /// The last step of `group recover`: checks the bucket, and prints the result. A failure here
     /// does not fail the recovery.
@@ -41,6 +43,7 @@ extension BucketCheck {
         let calls = BucketCalls(endpoints.widened)
         let status = try calls.status()
         guard let address = status.address else { return [] }
+        // Only some groups use the bucket, and none is giving it up, so turn it on for the others.
         if status.state == .partial, status.groups(in: .leaving).isEmpty {
             _ = try calls.ask(AdminRoutes.bucketOn(BucketOrder(address: address)))
         }

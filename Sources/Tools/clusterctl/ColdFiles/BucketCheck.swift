@@ -13,34 +13,42 @@ import SystemIO
 ///
 /// It reads the objects that a node has failed to read, and a random sample of the others.
 struct BucketCheck {
+    /// A part whose object is missing, damaged, archived or unreadable.
     private typealias Flaw = (part: AttachmentPart, kind: BucketFindings.Kind)
 
     static let sampleCount = 100
     /// A batch takes no further group once it has read this many pages, of up to 1,024 parts each.
     private static let batchPagesCount = 256
+    /// The objects that are no attachment parts. They name the cluster that owns the prefix, and
+    /// the backup from which it was restored.
     private static let markers = [ObjectRequest.ownerKey, RestoredPrefix.markerKey]
 
     var acceptsLoss = false
     var readsAll = false
     private let calls: BucketCalls
     private let progress = ProgressLines()
+    /// The backup from which objects are put back (`--from`), and the parts that it lists.
     private var source: (backup: StoredBackup, parts: Set<AttachmentPart>)?
     private var findings: BucketFindings
     private var silentNodes: [NodeID] = []
     /// The cold parts of the batch that the listing has not shown yet.
     private var unseen = Set<AttachmentPart>()
+    /// The parts whose objects a node has failed to read.
     private var failedParts = Set<AttachmentPart>()
     private var sample: [AttachmentPart] = []
     /// From how many parts the sample was drawn.
     private var candidatesCount = 0
     private var random = SeededRandom(seed: SystemRandom.seed())
+    /// False once so many objects were unreadable that no more are tried.
     private var canRead = true
+    /// Set if a lifecycle rule of the bucket will delete objects.
     private var expiry: String?
 
     init(of address: String, _ calls: BucketCalls) {
         (self.calls, findings) = (calls, BucketFindings(address: address))
     }
 
+    /// Makes `run` put missing and damaged objects back from this backup.
     mutating func repair(from backup: StoredBackup) throws(ControlFailure) {
         // Another cluster's backup has none of the parts, so they would all count as lost.
         let cluster = calls.configuration.cluster
@@ -184,6 +192,9 @@ struct BucketCheck {
         return flaws.filter { cold.contains($0.part) }
     }
 
+    /// Asks the groups what they know of these parts. A part is cold, or stray (the group does not
+    /// have it and can never get it), or unknown (it belongs to a flush that the group has not
+    /// reached).
     private func standings(of parts: [AttachmentPart], deletingStrays: Bool) throws(ControlFailure)
         -> [PartStandings]
     {
@@ -200,6 +211,8 @@ struct BucketCheck {
         return answers
     }
 
+    /// Puts the objects back where a copy exists. Without `--from` and `--accept-loss` it only
+    /// records the flaws.
     private mutating func repair(_ flaws: [Flaw]) throws(ControlFailure) {
         guard source != nil || acceptsLoss else {
             for (part, kind) in flaws { findings.add(kind, part.objectKey) }
@@ -258,7 +271,9 @@ struct BucketCheck {
         return stride(from: 0, to: items.count, by: size).map { items[$0...].prefix(size) }
     }
 
-    /// On a server without `If-None-Match`, each marker also has a folder of claims.
+    /// Whether the key is that of one of `markers`. On a server without conditional writes
+    /// (`If-None-Match`), each marker also has a folder with an object for each attempt to write
+    /// it.
     private static func isMarker(_ key: String) -> Bool {
         markers.contains { key == $0 || key.hasPrefix("\($0)-claims/") }
     }

@@ -58,6 +58,8 @@ struct BackupCommand: Command {
             }
             return
         }
+        // A series is the folder in a bucket with the backups of one history of the cluster. Only
+        // commands that read a backup take its name at the end of the address.
         guard prefix.removeChoice() == nil else {
             throw .usage("a backup chooses its series itself: name only \(prefix)")
         }
@@ -92,6 +94,7 @@ struct BackupCommand: Command {
         var transfer = BackupTransfer(from: endpoints, to: target)
         transfer.acceptsLoss = acceptsLoss
         let manifest = try transfer.run()
+        // These are the history files of which only the earlier backup had an intact copy.
         let rescued = transfer.rescuedRuns.map(\.name.description)
         for name in rescued {
             console.writeError(

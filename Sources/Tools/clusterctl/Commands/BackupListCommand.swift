@@ -2,6 +2,9 @@ import Backup
 import Base
 
 /// `clusterctl backups`
+///
+/// A bucket keeps its backups in series, one for each history of a cluster. Each backup has a
+/// manifest, which lists its files.
 struct BackupListCommand: Command {
     static let description = CommandDescription(
         path: ["backups"], summary: "Lists the backups in a bucket.",
@@ -33,9 +36,10 @@ struct BackupListCommand: Command {
         let bytes: Int
         let missingCount: Int
         let archivedCount: Int
+        /// How many losses were accepted when the backup was made.
         let lossesCount: Int
-        /// When the cluster that writes this series was restored; nil if it never was, or if no
-        /// state could be read.
+        /// When the cluster that writes this series was restored; nil if it never was, or if the
+        /// series' newest backup cannot tell.
         var restoreTime: WallTime?
 
         var flaws: String {
@@ -84,7 +88,7 @@ struct BackupListCommand: Command {
         var newest: BackupManifest?
         for backup in series.backups {
             do {
-                // A missing manifest was pruned a moment ago.
+                // If the manifest is missing, `backup --keep` has deleted it a moment ago.
                 guard let manifest = try series.manifest(of: backup, in: bucket) else { continue }
                 newest = manifest
                 rows.append(

@@ -89,8 +89,8 @@ struct BucketOnCommand: Command {
             }
         }
         let first = try calls.ask(AdminRoutes.bucketOn(order))
-        // Test again. Only now is there an object `owner`, which shows whether all nodes reach the
-        // same server.
+        // Test again. Only now has the cluster written its id into the object `owner`. A node that
+        // does not find that object reaches another server than the others.
         let tests = try calls.testNodes(at: order.address)
         let expiry = tests.expiry.map { [BucketFindings.advice(onExpiry: $0)] } ?? []
         for warning in tests.faults + expiry + tests.warnings {
@@ -162,6 +162,7 @@ struct BucketCheckCommand: Command {
             faults as a list of sentences.
             """)
 
+    /// The backup of `--from`.
     private let source: String?
     private let acceptsLoss: Bool
     private let readsAll: Bool

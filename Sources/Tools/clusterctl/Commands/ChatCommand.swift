@@ -115,7 +115,7 @@ struct ChatCommand: Command {
     }
 }
 
-/// Compares the replicas of one chat.
+/// Compares the replicas of one chat. A replica's head is the `seq` of the last entry that it has.
 struct ChatComparison {
     /// Ascending by node.
     let replicas: [ChatStatus]
@@ -129,8 +129,9 @@ struct ChatComparison {
 
     var isAtOneHead: Bool { replicas.allSatisfy { $0.head == replicas.first?.head } }
 
-    /// Replicas at the same head must agree in all of these: each entry and each change of members
-    /// moves the head.
+    /// Whether two replicas have the same entries, number of messages (`ord`) and members. They
+    /// must if they have the same head, because each entry and each change of members moves the
+    /// head.
     private static func agree(_ left: ChatStatus, _ right: ChatStatus) -> Bool {
         left.digest == right.digest && left.ord == right.ord
             && left.membersVersion == right.membersVersion

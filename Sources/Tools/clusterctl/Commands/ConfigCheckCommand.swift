@@ -52,10 +52,12 @@ struct ConfigCheckCommand: Command {
         return findings.problems.isEmpty ? .good : .bad
     }
 
+    /// Checks the secrets and certificates that a node reads at its start.
     private static func checkFiles(
         of configuration: ClusterConfiguration, for nodes: [NodeConfiguration]
     ) -> Findings {
         do throws(SecretsFailure) {
+            // If this process runs as root, it reads the files as the owner of the secrets.
             try StartFiles.becomeReader(of: configuration)
         } catch {
             return Findings(warnings: ["secrets and certificates are not checked: \(error)"])

@@ -56,6 +56,7 @@ struct ChatDeleteCommand: Command {
             JSON: {outcome, detail}, where the outcome is applied or unchanged.
             """)
 
+    /// The command `clusterctl chat`, which shows the chat if `--accept-loss` is missing.
     private let shown: ChatCommand
     private let isAccepted: Bool
 
@@ -123,8 +124,9 @@ struct StoragePurgeCommand: Command {
                 + " over a day. If the nodes' clocks are right, add --accept-time")
     }
 
-    /// The groups that have seen the time jump. Only a group's leader reports that, so all nodes
-    /// are asked.
+    /// The groups whose log time has jumped by over a day. Their purges keep expired messages,
+    /// because the clocks may be wrong. Only a group's leader reports a jump, so all nodes are
+    /// asked.
     private static func jumpedGroups(_ options: GlobalOptions) throws(ControlFailure)
         -> [ReplicaGroupID]
     {

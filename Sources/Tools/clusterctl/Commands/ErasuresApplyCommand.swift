@@ -52,6 +52,7 @@ struct ErasuresApplyCommand: Command {
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
         let file = try readFile(for: endpoints.configuration)
+        // This is what the cluster has already deleted or erased.
         let done = try ErasureList(asking: endpoints)
         var counts: [ErasureResult.Outcome: Int] = [:]
         for erasure in file.erasures where !spares(erasure) {
@@ -139,6 +140,7 @@ struct ErasuresApplyCommand: Command {
 }
 
 extension Erasure {
+    /// The erasure in words, such as "delete chat c4".
     fileprivate var subject: String {
         switch self {
         case .deletedChat(let chat): "delete chat \(chat)"

@@ -22,7 +22,9 @@ struct ErasuresExportCommand: Command {
             """)
 
     private let path: String
+    /// The backup of `--since`, whose erasures are left out.
     private let since: String?
+    /// The backup of `--from`; nil if the running cluster is read.
     private let source: String?
     private let buckets: BucketOptions
 
@@ -61,6 +63,7 @@ struct ErasuresExportCommand: Command {
         return .good
     }
 
+    /// Throws unless `base`, the list of `--since`, is of the same cluster as `list` and not newer.
     private static func expect(
         _ base: ErasureList, before list: ErasureList
     ) throws(ControlFailure) {

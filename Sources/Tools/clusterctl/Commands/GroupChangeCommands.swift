@@ -14,6 +14,7 @@ protocol GroupChangeCommand: Command {
 extension GroupChangeCommand {
     var allowsFewerReplicas: Bool { false }
 
+    /// Makes the command's description. `node` is the help for its operand NODE.
     static func describe(
         _ summary: String, node: String, options: [CommandDescription.Option] = [],
         _ details: String

@@ -66,6 +66,7 @@ struct GroupListCommand: Command {
         var table = Table(columns: columns)
         for group in groups {
             for member in group.members {
+                // Only a leader of release 0.7 or earlier reports a lease for reads.
                 let leads =
                     group.leader == member.node
                     ? (group.holdsLease ? "with lease" : "yes")

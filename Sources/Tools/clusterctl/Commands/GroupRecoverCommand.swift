@@ -40,6 +40,7 @@ struct GroupRecoverCommand: Command {
             """)
 
     private let group: ReplicaGroupID?
+    /// The node of `--from`; nil to choose the replica with the newest log.
     private let source: NodeID?
     private let acceptsLoss: Bool
     /// Set with `--backup` or `--empty`; nil if the group continues from a replica.
@@ -118,10 +119,14 @@ struct GroupRecoverCommand: Command {
         return recoveries
     }
 
+    /// Whether `--all` includes the group. The coordination group is recovered with `chatnode`
+    /// instead.
     private func isLost(_ summary: GroupSummary) -> Bool {
         summary.leader == nil && summary.kind != .coordination
     }
 
+    /// Chooses the replica from which the group goes on. A replica without members has no data yet,
+    /// and cannot be chosen.
     private func recovery(
         of summary: GroupSummary, _ responses: NodeResponses<[GroupStatus]>, roster: RosterStatus?
     ) throws(ControlFailure) -> PlannedRecovery {
@@ -129,7 +134,8 @@ struct GroupRecoverCommand: Command {
             !replica.members.isEmpty && (source.map { $0 == replica.node } ?? true)
         }
         // The last term decides which log is newer, then the length (Raft §5.4.1). Among equal
-        // logs a registered node wins: one with a bad disk may never register, and would refuse.
+        // logs, a node that is registered in the coordination group wins. A node with a bad disk
+        // may never register, and would then refuse the recovery.
         func rank(_ replica: GroupStatus) -> (Term, LogIndex, Int) {
             let isRegistered: Bool = roster?[replica.node]?.isAlive == true
             return (replica.lastTerm ?? replica.term, replica.last, isRegistered ? 1 : 0)
@@ -147,7 +153,8 @@ struct GroupRecoverCommand: Command {
             !summary.replicas.contains { $0.node == voter.node && $0.replica == voter.replica }
         }
         let answered = responses.answered.map(\.node.id)
-        // After an interrupted recovery, the node that was chosen then need not be a voter.
+        // List the nodes that answer and have no replica to go on from. Nodes without a vote count
+        // too, because an earlier, interrupted recovery may have chosen one of them.
         let without = answered.filter { node in
             gone.contains { $0.node == node }
                 || !voters.contains { $0.node == node }
@@ -211,8 +218,10 @@ private struct PlannedRecovery {
     let nodesWithout: [NodeID]
     /// Nodes that answer with a newer log than the one that `--from` has chosen.
     let newer: [NodeID]
+    /// Nil until the recovery is carried out.
     var outcome: GroupChanged.Outcome?
 
+    /// Warnings about what the recovery loses or leaves undone. The name is their key in the JSON.
     private var unprotected: [String] {
         let unfinished: [String] =
             outcome == .begun ? ["\(group) has no leader yet: see \"clusterctl problems\""] : []

@@ -45,6 +45,7 @@ struct GroupsCommand: Command {
     ]
 
     private let showsDigests: Bool
+    /// The only group to show; nil for all.
     private let chosen: ReplicaGroupID?
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {

@@ -82,10 +82,11 @@ struct GroupMoveCommand: Command {
         if let warning = endpoints.roster?.warning(about: move, of: group) {
             console.writeError(warning)
         }
+        // The work that is left when the time of `--wait` is up.
         var left: [String]?
         if moved.outcome == .begun, let wait {
-            // The move counts as cancelled only after its assignment was seen, because the node
-            // that answers may not have read it yet.
+            // The move counts as taken back only if an earlier answer has shown the new node among
+            // the assigned voters. The node that answers may not have read of the move yet.
             var (wasAssigned, isTakenBack) = (false, false)
             left = try wait.run(endpoints) { roster in
                 guard let row = roster[group] else { return ["\(group) has ended"] }
@@ -167,6 +168,7 @@ struct GroupSplitCommand: Command {
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
         var split = try endpoints.order(AdminRoutes.splitGroup(group))
+        // The work that is left when the time of `--wait` is up.
         var left: [String]?
         if split.outcome == .begun, let wait {
             left = try wait.run(endpoints) { roster in
@@ -183,6 +185,7 @@ struct GroupSplitCommand: Command {
 }
 
 extension GroupChanged.Outcome {
+    /// The line to print: the sentence `done` if the change is complete, and otherwise `begun`.
     fileprivate func line(_ done: String, begun: String) -> String {
         switch self {
         case .done: "\(done)\n"

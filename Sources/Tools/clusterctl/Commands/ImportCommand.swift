@@ -32,7 +32,9 @@ struct ImportCommand: Command {
             """)
 
     private let arguments: CommandArguments
+    /// How to read the export.
     private var reading = ExportOptions(now: SystemClock.now().wall)
+    /// The value of `--chat`.
     private var chat: ChatSearch.Choice?
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
@@ -64,6 +66,8 @@ struct ImportCommand: Command {
         var limits = ImportLimits()
         let cluster = try connect(options, &limits, progress, &console)
         defer { cluster?.revokeKey(&console) }
+        // If an earlier release has imported this export with garbled texts, read it in the same
+        // way, so that nothing is stored twice.
         if let cluster { history = try GarbledImport.reading(of: history, for: cluster, &console) }
         try joinThreads(of: history, cluster)
         limits.skipsRefusedFiles = arguments.has("--skip-refused-files")
@@ -98,7 +102,8 @@ struct ImportCommand: Command {
         }
     }
 
-    /// Moves threads into their channels, except those that an earlier import has stored as chats.
+    /// Some exports, such as Discord's, list each thread as a separate chat. This moves such
+    /// threads into their channels, except those that an earlier import has stored as chats.
     private func joinThreads(of history: OldHistory, _ cluster: ImportCluster?)
         throws(ControlFailure)
     {

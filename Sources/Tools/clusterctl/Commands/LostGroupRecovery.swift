@@ -4,11 +4,13 @@ import Base
 import Configuration
 import Placement
 
-/// `clusterctl group recover` with `--backup` or `--empty`.
+/// `clusterctl group recover` with `--backup` or `--empty`: brings back a replica group that has
+/// lost all its replicas.
 struct LostGroupRecovery {
     private let group: ReplicaGroupID
     /// The backup's location; nil if the group begins empty.
     private let path: String?
+    /// The node of `--on`, which gets the first replica; nil if this command chooses it.
     private let chosen: NodeID?
     private let acceptsLoss: Bool
     private let skipsDamaged: Bool
@@ -52,6 +54,7 @@ struct LostGroupRecovery {
         var plan = Plan(
             group: row, node: node.id, silent: responses.failed.map(\.node.id), source: nil)
         if let path { plan.source = try source(in: path, for: row, endpoints, &console) }
+        // A backup from a bucket loses its downloaded files when it is released.
         defer { withExtendedLifetime(plan) {} }
         if !options.printsJSON { console.write(plan.loss) }
         if acceptsLoss {
@@ -82,6 +85,7 @@ struct LostGroupRecovery {
         guard let row = roster.groups.first(where: { $0.group == group }) else {
             throw .bad("there is no group \(group)")
         }
+        // A node may also have the group's data in a replica from before or after a split.
         let relatives = row.successors + [row.parent].compactMap(\.self)
         let replicas = responses.answered.flatMap(\.value)
         guard let holder = LostGroup.holder(of: group, or: relatives, among: replicas) else {
@@ -111,6 +115,8 @@ struct LostGroupRecovery {
         let backup = try StoredBackup(at: path, buckets.with(endpoints.configuration), &console)
         let (folder, manifest) = (backup.files, backup.manifest)
         try folder.access { try manifest.expect(cluster: endpoints.configuration.cluster) }
+        // Another cluster may have the same name. So ask the nodes whether their groups have had
+        // the backup's timelines.
         let timelines = BackupTimelines(manifest.groups.map(\.timeline))
         let origins = NodeResponses(try endpoints.askAll(AdminRoutes.backupOrigin(timelines))) {
             answer throws(AdminCallFailure) in try answer.shape(BackupOrigin.self)
@@ -140,6 +146,7 @@ private struct Plan {
     /// The nodes that did not answer.
     let silent: [NodeID]
     var source: GroupUpload.Source?
+    /// Nil until the recovery is carried out.
     var outcome: GroupChanged.Outcome?
 
     private var isMembership: Bool { GroupNumbers.storesAccounts(group.group) }
@@ -161,7 +168,7 @@ private struct Plan {
         return what + "\nno answer from \(nodes): a replica of \(id) there will be removed\n"
     }
 
-    /// What the recovery leaves to the operator.
+    /// What the recovery leaves to the operator. The name is the key in the JSON.
     private var unprotected: [String] {
         let erasures =
             "what was erased since the backup is back: afterwards run"

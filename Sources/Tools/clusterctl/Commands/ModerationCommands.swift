@@ -27,6 +27,7 @@ struct ReportsCommand: Command {
         .init("MESSAGE", means: "the text of that message"),
     ]
 
+    /// A longer text is cut in the table. The unit is Unicode scalars.
     private static let shownScalarsMaximum = 40
 
     private let page: PageQuery

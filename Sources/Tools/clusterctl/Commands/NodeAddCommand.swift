@@ -48,11 +48,13 @@ struct NodeAddCommand: Command {
         }
     }
 
+    /// The wildcard addresses, which stand for all interfaces of a machine.
     private static let allAddresses = ["0.0.0.0", "::"]
 
     private let host: String
     private let zone: String?
     private let ports: [UInt16]?
+    /// The value of `--nodes-per-machine`. Without it, one node is added and its file is printed.
     private let nodesCount: Int?
     private let folder: String
 
@@ -99,14 +101,16 @@ struct NodeAddCommand: Command {
             let newcomer = try register(node, like: file, at: endpoints)
             newcomers.append(newcomer)
             console.writeError(try deliver(newcomer, endpoints))
-            for note in notes(on: newcomer.node, endpoints, hasFile: options.hasFile) {
-                console.writeError(note)
+            for hint in hints(on: newcomer.node, endpoints, hasFile: options.hasFile) {
+                console.writeError(hint)
             }
         }
         console.write(options.printsJSON ? json(of: newcomers) : text(of: newcomers))
         return .good
     }
 
+    /// Adds the node to the cluster's node list, which gives it its id, and makes its configuration
+    /// file.
     private func register(
         _ wanted: NodeConfiguration, like file: JoiningFile, at endpoints: AdminEndpoints
     ) throws(ControlFailure) -> Newcomer {
@@ -198,21 +202,21 @@ struct NodeAddCommand: Command {
         return node
     }
 
-    private func notes(
+    private func hints(
         on node: NodeConfiguration, _ endpoints: AdminEndpoints, hasFile: Bool
     ) -> [String] {
-        var notes: [String] = []
+        var hints: [String] = []
         if !hasFile {
-            notes.append(
+            hints.append(
                 "put these keys into a copy of a running node's file, in place of its nodes and shards"
             )
         } else if node.publicURL == nil, endpoints.configuration.nodes[0].isBehindProxy {
-            notes.append("other nodes have a clientURL of their own: add one for \(node.id)")
+            hints.append("other nodes have a clientURL of their own: add one for \(node.id)")
         }
         if node.zone.isEmpty, endpoints.places.contains(where: { !$0.zone.isEmpty }) {
-            notes.append("other nodes have a zone, and \(node.id) has none: see --zone")
+            hints.append("other nodes have a zone, and \(node.id) has none: see --zone")
         }
-        return notes
+        return hints
     }
 }
 

@@ -70,6 +70,7 @@ extension NodeChangeCommand {
         return nodes
     }
 
+    /// Sends the change for each of the nodes, and returns their rows of the node list.
     private func give(
         to nodes: [NodeID], _ endpoints: AdminEndpoints
     ) throws(ControlFailure) -> [RosterNode] {
@@ -89,6 +90,8 @@ extension NodeChangeCommand {
     }
 
     private static func remainingWork(of row: RosterNode) -> [String] {
+        // A removal is done when the node is gone, and a drain when the node has no users' arcs and
+        // leads no group.
         if action == .remove ? row.state == .gone : row.isDrained { return [] }
         return row.waitsFor.isEmpty ? ["\(row.node) is \(row.state.rawValue)"] : row.waitsFor
     }

@@ -17,6 +17,8 @@ struct NodeReadyCommand: Command {
             JSON: {node, ready, status}; node is null if the address does not tell it.
             """)
 
+    /// With `--whole`, the node counts as ready only once all its replicas have caught up since its
+    /// start.
     private let query: ReadinessQuery
 
     init(_ arguments: CommandArguments) {
@@ -69,6 +71,7 @@ struct NodeReadyCommand: Command {
         } catch {
             throw error.asControlFailure("\(name): ")
         }
+        // A node of an earlier version ignores the query, and so does not set `isWhole`.
         if query.wantsWholeReplicas, readiness.status == .ready, !readiness.isWhole {
             throw .bad("\(name) runs an earlier version, which does not know --whole")
         }

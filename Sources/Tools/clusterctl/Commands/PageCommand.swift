@@ -2,7 +2,8 @@ import AdminWire
 import Base
 import Configuration
 
-/// `clusterctl page`
+/// `clusterctl page`: prints the address of the web page for operators, which each admin port
+/// serves.
 struct PageCommand: Command {
     static let description = CommandDescription(
         path: ["page"], summary: "Prints the address of the operator's page.",
@@ -22,8 +23,9 @@ struct PageCommand: Command {
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
         let overview = try endpoints.read(AdminRoutes.overview())
+        // `overview.ring.node` is the node that has answered.
         guard let node = endpoints.node(overview.ring.node) else {
-            throw .bad("\(overview.ring.node) answered, but the roster has no such node")
+            throw .bad("\(overview.ring.node) answered, but the node list has no such node")
         }
         let token = PageToken(issuedAt: overview.survey.time, scope: scope)
         let scheme = endpoints.configuration.requiresTLS(on: .admin) ? "https" : "http"

@@ -49,6 +49,7 @@ struct PlacementCommand: Command {
     }
 
     private static func head(_ placement: PlacementStatus) -> String {
+        // Only message groups have a shard number.
         let counts = placement.groups.filter { $0.shard != nil }.map(\.partitions)
         let (least, most) = (counts.min() ?? 0, counts.max() ?? 0)
         let each = least == most ? "\(least)" : "\(least) to \(most)"

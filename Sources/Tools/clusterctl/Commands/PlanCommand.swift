@@ -41,6 +41,7 @@ struct PlanCommand: Command {
         throw .usage("--costs \(path): it is larger than \(costsBytesMaximum) bytes")
     }
 
+    /// The first paragraph of the output: what the cluster must serve.
     private var load: String {
         let (users, daily) = (count(plan.load[.users]), count(plan.messagesPerDay))
         var facts = [
@@ -58,6 +59,7 @@ struct PlanCommand: Command {
         return Table.facts(facts).text
     }
 
+    /// The second paragraph: the nodes, memory, disks and bandwidth for that load.
     private var needs: String {
         let reasons = CapacityPlan.Limit.allCases.map { "\($0) \(count(plan.nodes(for: $0)))" }
         let groups = plan.membershipGroups == 1 ? "group" : "groups"
@@ -88,6 +90,8 @@ struct PlanCommand: Command {
         return "\(count(plan.machines)) with \(count(cores)) cores, \(count(memory))GiB\(nodes)"
     }
 
+    /// The microseconds that each operation takes on the nodes' first threads, which run the event
+    /// loops.
     private var firstThreadTimes: JSONValue {
         let times = plan.firstThreadTimes
         let whole = { (time: Double) in JSONValue.integer(Int64(time.rounded())) }
@@ -97,6 +101,7 @@ struct PlanCommand: Command {
         ]
     }
 
+    /// What each node spends on keeping track of all nodes, groups and sessions.
     private var overhead: String {
         let share = plan.overheadShare < 1 ? Quantity.percent(plan.overheadShare) : "all"
         return "\(share) of each node's first thread, \(size(plan.overhead.memoryBytes)) of memory"
@@ -148,6 +153,7 @@ struct PlanCommand: Command {
         return json.take().line
     }
 
+    /// A size for the whole cluster, and each machine's share of it.
     private func shared(_ bytes: Double) -> String {
         "\(size(bytes)), \(size(bytes / plan.machines)) a machine"
     }

@@ -28,7 +28,8 @@ struct PushTestCommand: AccountCommand {
         .init("REASON", means: "why it was not delivered"),
     ]
 
-    /// The node gives each of its two look-ups 10 s, and the services about 25 s.
+    /// The node first makes two queries of up to 10 s each, and then gives the push services about
+    /// 25 s.
     private static let timeout = Duration.seconds(50)
 
     let operand: UserOperand

@@ -37,9 +37,11 @@ struct RestoreCommand: Command {
 
     private let path: String
     private let into: String?
+    /// The address of `--files`: the bucket in which the new cluster keeps old attachments.
     private let files: BucketAddress?
     private let onlyChecks: Bool
     private let acceptsLoss: Bool
+    /// Whether `--config` was given.
     private let namesConfiguration: Bool
     private let buckets: BucketOptions
 
@@ -126,7 +128,8 @@ struct RestoreCommand: Command {
     /// folder has the files for the nodes' disks. The attachment parts for the new bucket only pass
     /// through memory, since they may be too large for any disk.
     ///
-    /// - Returns: a manifest that counts the damaged files as lost.
+    /// - Returns: the decoded states of the replica groups (the cut), and a manifest that counts
+    ///   the damaged files as lost.
     private func read(
         _ backup: StoredBackup, for configuration: ClusterConfiguration?,
         _ console: inout some Console
@@ -143,6 +146,7 @@ struct RestoreCommand: Command {
             target = (prefix, bucket)
         }
         let lost = Set(manifest.groups.flatMap(\.lostParts))
+        // These parts only pass through memory, and go onto no node's disk.
         let passing = files != nil || onlyChecks ? cut.coldParts.filter { !lost.contains($0) } : []
         let local = Set(manifest.parts).subtracting(passing).sorted()
         var damaged = try backup.check(manifest.runs, local, &console)
@@ -197,6 +201,8 @@ struct RestoreCommand: Command {
         }
     }
 
+    /// Writes the nodes' data directories.
+    ///
     /// A node refuses to start with snapshots and no log. So snapshots come first and logs last,
     /// and an interrupted restore leaves no node that would serve only some of the backup.
     private func write(

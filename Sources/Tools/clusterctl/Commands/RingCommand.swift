@@ -89,6 +89,7 @@ struct RingCommand: Command {
         return table
     }
 
+    /// A row for each range of consecutive arcs with the same owner.
     private static func table(_ runs: [RingRun]) -> Table {
         var table = Table(columns: arcColumns)
         for run in runs {

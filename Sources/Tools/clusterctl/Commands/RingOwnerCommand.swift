@@ -41,6 +41,7 @@ struct RingOwnerCommand: Command {
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
         let tables = try TableResponses(endpoints, AdminRoutes.ring(RingQuery(arcs: false)))
+        // Ask the node with the newest ring.
         let informed = endpoints.nodes.first { $0.id == tables.best?.node }
         guard let informed,
             let answer = try endpoints.ask(informed, AdminRoutes.ringOwner(UserQuery(user)))

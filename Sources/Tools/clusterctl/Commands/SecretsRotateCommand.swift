@@ -30,6 +30,7 @@ struct SecretsRotateCommand: Command {
         } else {
             directory = try options.configuration().secretDirectory
         }
+        // A refresh token that the old key has signed stays valid for this many seconds.
         let lifetime = Int(GatewaySettings().refreshLifetime.nanoseconds / 1_000_000_000)
         let step: Secrets.Rotation
         do throws(SecretsFailure) {

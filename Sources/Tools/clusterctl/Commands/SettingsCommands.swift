@@ -92,7 +92,7 @@ struct SetCommand: Command {
             console.write(options.printsJSON ? settings.encoded().line : settings.table)
             if setting.key == MachineLimits.retention.name {
                 let delay = endpoints.configuration.settings.node.history.purgeDelay
-                console.writeError(retentionNote(purgeDelay: options.hasFile ? delay : nil))
+                console.writeError(retentionHint(purgeDelay: options.hasFile ? delay : nil))
             } else if setting.key == SettingsStatus.replicasKey,
                 let warning = endpoints.roster?.warning(aboutReplicas: Int(setting.value))
             {
@@ -107,7 +107,7 @@ struct SetCommand: Command {
     /// notice that while the messages are only hidden, before a purge destroys them.
     ///
     /// - Parameter purgeDelay: nil without a configuration file.
-    private func retentionNote(purgeDelay: Duration?) -> String {
+    private func retentionHint(purgeDelay: Duration?) -> String {
         guard setting.value > 0 else {
             return "the retention is off: what it hid is back, unless a purge has destroyed it"
         }
@@ -122,7 +122,8 @@ struct SetCommand: Command {
 
 extension SettingsStatus: TableResponse {
     var version: UInt64 { revision }
-    /// Settings that cannot be decoded leave the last ones in force; other commands report them.
+    /// Always empty. If a node cannot decode the settings, it keeps the previous ones, and other
+    /// commands report that.
     var undecodable: [String] { [] }
 
     fileprivate var table: String {

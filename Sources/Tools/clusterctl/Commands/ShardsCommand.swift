@@ -47,7 +47,8 @@ struct ShardsCommand: Command {
         return responses.status
     }
 
-    /// The best report of each message group, ascending.
+    /// The best report of each message group: its leader's, or else the one with the most entries.
+    /// The result is sorted by shard number.
     private static func best(of reports: [(node: NodeID, shard: ShardStatus)]) -> [ShardStatus] {
         var chosen: SortedMap<ShardID, (node: NodeID, shard: ShardStatus)> = SortedMap()
         for report in reports {

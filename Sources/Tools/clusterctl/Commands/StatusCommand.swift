@@ -37,6 +37,7 @@ struct StatusCommand: Command {
     private static let pollInterval = Duration.milliseconds(100)
 
     private let waitLimit: Duration?
+    /// The nodes that `--may-stop` asks about; nil without that option.
     private let toStop: NodeChoice?
 
     init(_ arguments: CommandArguments) throws(ControlFailure) {
@@ -84,6 +85,7 @@ struct StatusCommand: Command {
         return print(report, options, &console)
     }
 
+    /// Answers `--may-stop`: whether the cluster serves everybody without these nodes.
     private func check(
         _ choice: NodeChoice, _ endpoints: AdminEndpoints, _ options: GlobalOptions,
         _ console: inout some Console
@@ -91,7 +93,7 @@ struct StatusCommand: Command {
         let nodes = try choice.nodes(
             among: endpoints.places.map { ($0.id, $0.host, $0.zone) },
             of: endpoints.roster == nil ? "configuration" : "cluster")
-        // The node list, and so the answer, could be that of the wrong cluster.
+        // If the addresses led to two clusters, the answer could be about the wrong one.
         try endpoints.requireOneCluster()
         let report = try ClusterReport(endpoints)
         // Without any report, the check would see no groups, and would wrongly allow the stop.

@@ -15,6 +15,7 @@ struct StorageCommand: Command {
             JSON: a list of {node, free_bytes, groups, events, ...} of the nodes that answer.
             """)
 
+    /// The columns about history files, which the output calls runs. It calls flushes seals.
     private static let runColumns: [Table.Column] = [
         .init("SIZE", .right, means: "the size of the history files"),
         .init("RUNS", .right, means: "their number"),

@@ -51,6 +51,7 @@ struct TopCommand: Command {
     }
 
     private func cells(_ figures: Figures) -> [String] {
+        // The limit of 1e15 keeps a huge figure from overflowing the conversion to an integer.
         func whole(_ value: Double) -> UInt64 { UInt64(min(value, 1e15)) }
         func rate(_ series: Figures.Series) -> String {
             Quantity.oneDecimal(min(figures[series], 1e15))

@@ -94,7 +94,7 @@ struct UpgradeFinishCommand: Command {
 
 extension UpgradeStatus: TableResponse {
     var version: UInt64 { UInt64(format.rawValue) }
-    /// A format that cannot be decoded leaves the last one in force.
+    /// Always empty. If a node cannot decode the format, it keeps the previous one.
     var undecodable: [String] { [] }
 
     fileprivate var head: String { "The cluster writes format \(format.digits).\n" }

@@ -107,9 +107,10 @@ struct UserResetPasswordCommand: Command {
             link works once. JSON: {link, name, code, expires}.
             """)
 
-    /// Easy to read out: no letters that look like digits.
+    /// The characters of a new password. It is easy to read out, because l, o, 0 and 1 are left
+    /// out.
     private static let alphabet = Array("abcdefghijkmnpqrstuvwxyz23456789")
-    private static let passwordCount = 16
+    private static let passwordLength = 16
     private static let hashCost = 5
 
     private let operand: UserOperand
@@ -147,7 +148,7 @@ struct UserResetPasswordCommand: Command {
         do throws(SystemCallFailure) {
             // The alphabet has 32 letters, so each is as likely as the others.
             let password = String(
-                SystemRandom.bytes(passwordCount).map { alphabet[Int($0) % alphabet.count] })
+                SystemRandom.bytes(passwordLength).map { alphabet[Int($0) % alphabet.count] })
             return (password, try PasswordHasher(cost: hashCost).hash(Bytes(password)))
         } catch {
             throw .bad("\(error)")

@@ -31,6 +31,7 @@ extension UserStatus {
             ] + appFacts + (access?.facts ?? []) + (isDisabled ? [("state", "disabled")] : []))
     }
 
+    /// What an app has stored for the account: its own id for the user, and its custom data.
     private var appFacts: [(String, String)] {
         [("external", external), ("data", data?.text)].compactMap { name, value in
             value.map { (name, $0) }
@@ -40,6 +41,7 @@ extension UserStatus {
 
 extension AccessSummary {
     fileprivate var facts: [(String, String)] {
+        // `standing` says how far the address is known to belong to the user.
         let address = recoveryEmail.map { "\($0) (\((standing ?? .entered).rawValue))" }
         var facts = [("recovery", address ?? Table.nothing)]
         if let nextEmail { facts.append(("next address", nextEmail)) }

@@ -2,7 +2,9 @@ import AdminWire
 import Base
 import SystemIO
 
-/// A list of erasures as JSON lines: a head, a line for each erasure, and a checksum.
+/// The file of `clusterctl erasures export`. It lists the erasures, which are the deleted chats,
+/// messages and accounts and the erased users, so that they can be applied again after a restore.
+/// It consists of JSON lines: a head, a line for each erasure, and a checksum.
 ///
 /// The checksum covers the values and not their spelling, so an editor may save the file with other
 /// line ends or in another encoding.
@@ -12,6 +14,7 @@ struct ErasureFile {
     private static let bytesMaximum = 1 << 30
 
     let cluster: String
+    /// The list has the erasures up to this time.
     let time: WallTime
     /// The time of the backup whose erasures are left out; nil if none are.
     let since: WallTime?
@@ -109,6 +112,7 @@ struct ErasureFile {
         var (head, checksum): (ErasureFile?, String?) = (nil, nil)
         var erasures: [Erasure] = []
         let lines = text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        // Skip the lines that have only spaces and control characters.
         for (index, line) in lines.enumerated() where line.contains(where: { $0 > 0x20 }) {
             do {
                 guard checksum == nil else { throw ControlFailure.bad("text after the checksum") }
@@ -143,6 +147,7 @@ struct ErasureFile {
         guard found == version else {
             throw .bad("a list of version \(found), and this clusterctl reads \(version)")
         }
+        // 2^47 milliseconds are over 4,000 years, so a larger number is no plausible time.
         let (times, since) = (Int64(0)..<1 << 47, value["since"]?.integer)
         guard let cluster = value["cluster"]?.string, let time = value["time"]?.integer,
             times.contains(time), times.contains(since ?? 0)

@@ -24,7 +24,10 @@ struct ErasureList {
     private var deletedAccounts: Set<UserID> = []
     /// Each erased user, with the number of message groups that have carried the erasure out.
     private var erasedUsers: [UserID: Int] = [:]
+    /// The deleted chats.
     private var chats: Set<ChatID> = []
+    /// The deleted messages of each chat, each with a time by which it was written. After a
+    /// restore, that time tells it from a newer message with the same `seq`.
     private var messages: [ChatID: [SequenceNumber: WallTime]] = [:]
 
     init(in backup: StoredBackup) throws(ControlFailure) {
@@ -93,6 +96,7 @@ struct ErasureList {
         guard let groups = try ask(groupsQuery, endpoints)?.groups,
             groups.contains(where: GroupNumbers.storesMessages)
         else { throw .bad("the nodes name no message groups") }
+        // The answer names membership groups only if `g1` was split.
         let isSplit = groups.contains(where: GroupNumbers.storesAccounts)
         return isSplit ? groups : [GroupNumbers.membership] + groups
     }
@@ -117,6 +121,7 @@ struct ErasureList {
             }
             let isFirst = query == groupsQuery
             if !isFirst, try !allGroups(endpoints).contains(query.group) { return nil }
+            // A node of an earlier release does not know this query, so retrying would not help.
             let isEarlier = isFirst && worst.isNotFound
             guard !isEarlier, SystemClock.instant() < deadline else {
                 let hint = worst.isNotFound ? " (earlier versions need a backup and --from)" : ""

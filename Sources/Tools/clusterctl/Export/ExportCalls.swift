@@ -3,7 +3,7 @@ import Base
 import HTTPWire
 import SystemIO
 
-/// Reads the data of one user through the admin ports.
+/// Reads the data of one user through the admin ports, for `clusterctl user export`.
 struct ExportCalls {
     enum Entries {
         case page(EntriesPage)
@@ -26,12 +26,14 @@ struct ExportCalls {
     /// The longest step of the search for the end of an unreadable range. So the range that it
     /// finds may include readable entries, but fewer than this in a row.
     private static let strideMaximum: UInt64 = 256
+    /// The search gives up after this many unreadable entries in a row.
     private static let lostEntriesMaximum: UInt64 = 1 << 27
 
     let user: UserID
     private let endpoints: AdminEndpoints
     /// The index of the node that answered last.
     private var current = 0
+    /// Whether an entry or a file has stayed unreadable. Later calls then give up sooner.
     private var hasMetLoss = false
 
     init(_ endpoints: AdminEndpoints, for user: UserID) {
@@ -59,8 +61,10 @@ struct ExportCalls {
         return try view(query, within: hasMetLoss ? Self.retryAfterLoss : Self.retryMaximum)
     }
 
+    /// Reads the next page of the entries that the user has added to any chat.
     mutating func entries(from cursor: EntriesCursor?) throws(ControlFailure) -> Entries {
         let answer = try askForEntries(from: cursor)
+        // The limit on `seq` keeps the search for the end of the range from overflowing.
         if answer.hasUnreadableEntry, let cursor, let chat = cursor.chat,
             cursor.seq.rawValue < Int64.max / 2
         {

@@ -7,7 +7,7 @@ import Base
 /// user's own, or if it only names a chat or a person and the user may still see it.
 struct ExportedFields {
     private let names: Set<String>
-    /// For the fields that hold objects of the protocol, or lists of them.
+    /// The filters for those fields that hold objects of the protocol themselves, or lists of them.
     private let nested: [String: ExportedFields]
 
     private init(names: Set<String>, nested: [String: ExportedFields] = [:]) {

@@ -2,7 +2,8 @@ import AdminWire
 import Base
 import SystemIO
 
-/// Prints the `ExportedFields` of the client protocol's objects, one page at a time.
+/// Prints a user's data as JSON lines, for `clusterctl user export`. It reads the client API as
+/// that user, one page at a time, and keeps only the fields that `ExportedFields` lists.
 struct UserExport {
     /// The account's log-ins and identities, as the operator sees them. The user's own list leaves
     /// out the ids of apps and imports.
@@ -14,6 +15,7 @@ struct UserExport {
     /// The chats whose lines have been printed.
     private var chats: Set<ChatID> = []
     private var entriesCount = 0
+    /// False once a page of the chat list was incomplete.
     private var hasAllChats = true
     /// Whether something could not be read. Standard error names it.
     private(set) var hasLosses = false
@@ -95,6 +97,7 @@ struct UserExport {
             if case .bytes(let body) = try calls.view("/v1/chats?limit=100" + cursor) {
                 page = try ExportCalls.parse(body, from: "the list of chats")
             }
+            // A page has no `unread_total` if a message group has not answered.
             if page["unread_total"] == nil, hasAllChats {
                 hasAllChats = false
                 recordLoss(

@@ -28,8 +28,9 @@ struct ChatReport {
     ]
 
     let name: String
+    /// The chat's id in the export, which the cluster stores as its external id.
     let external: String
-    /// Nil for a new chat in a dry run.
+    /// The chat's id in the cluster; nil for a new chat in a dry run.
     let id: String?
     let isNew: Bool
     let owner: String?

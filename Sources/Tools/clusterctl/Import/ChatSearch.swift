@@ -1,15 +1,19 @@
 import Base
 import ChatExports
 
-/// Where a chat of the export goes.
+/// Where a chat of another messenger's export goes in the cluster. An external id is the id that a
+/// chat or a person has in the export.
 struct ChatDestination {
     /// The id of the stored chat; nil for a new chat.
     var id: String?
     /// The external id that a new chat gets.
     var external: String
-    /// `MessageMatch` explains these three properties.
+    /// For each message whose id has changed since an earlier import: the hash of its stored id, by
+    /// the hash of its id in this export.
     var storedKeys: [UInt64: UInt64] = [:]
+    /// The accounts of authors whom an earlier export has named differently, by external id.
     var renamed: [String: String] = [:]
+    /// How many messages an earlier import has stored in another time zone.
     var shiftedCount = 0
 }
 
@@ -26,7 +30,8 @@ struct ChatSearch {
         case chat(String)
     }
 
-    private enum Verdict { case same, doubtful, different }
+    /// Whether a stored chat is the chat of the export.
+    private enum Verdict { case same, uncertain, different }
 
     private struct Candidate {
         let stored: StoredChat
@@ -41,6 +46,7 @@ struct ChatSearch {
     private var storedChats: [String: StoredChat] = [:]
     /// The messages of the chat that is looked for.
     private var messages: [MessageMatch.Message] = []
+    /// The accounts of that chat's people, by external id.
     private var users: [String: String] = [:]
 
     init(_ history: OldHistory, _ cluster: ImportCluster, _ choice: Choice?) {
@@ -53,6 +59,7 @@ struct ChatSearch {
             if id == nil { id = try cluster.directChat(like: chat) }
             return ChatDestination(id: id, external: chat.external)
         }
+        // Different chats with the same external id are stored with a number appended to it.
         var named: [String] = []
         while let id = try cluster.chat(chat.external(number: named.count + 1)) { named.append(id) }
         var destination = ChatDestination(external: chat.external(number: named.count + 1))
@@ -88,22 +95,24 @@ struct ChatSearch {
             return try compare(chat, with: [id], named: [id]).first
         }
         guard choice == nil else { return nil }
+        // The external id may have changed, so look at all other chats of the export's people.
         var others: Set<String> = []
         for user in users.values {
             let chats = try cluster.chats(of: user)
             others.formUnion(chats.filter { $0.partner == nil || users.count <= 2 }.map(\.id))
         }
+        // These chats have the external id, but none of the export's people is a member.
         let closed = named.filter { id in !candidates.contains { $0.stored.id == id } }
         candidates += try compare(chat, with: others.subtracting(named).sorted(), named: named)
         let same = candidates.filter { $0.verdict == .same }
         if same.count == 1 { return same[0] }
-        let doubts =
+        let possible =
             candidates.filter { $0.verdict != .different }.map(Self.description)
             + closed.map { "chat \($0), which begins alike but has none of its people" }
-        guard !doubts.isEmpty else { return nil }
+        guard !possible.isEmpty else { return nil }
         throw ControlFailure(
             chat.origin.failure(
-                "\(history.name(of: chat)) may continue \(doubts.joined(separator: ", or ")). "
+                "\(history.name(of: chat)) may continue \(possible.joined(separator: ", or ")). "
                     + (history.chats.count > 1 ? "Import this chat alone, and give" : "Give")
                     + " --chat ID to continue a chat, or --chat new"))
     }
@@ -113,6 +122,7 @@ struct ChatSearch {
             + " \(candidate.match.sharedCount.groupedDigits) of its messages"
     }
 
+    /// Reads the stored chats `ids`, and judges for each whether it is `chat`.
     private mutating func compare(
         _ chat: OldChat, with ids: [String], named: [String]
     ) throws(ControlFailure) -> [Candidate] {
@@ -135,6 +145,11 @@ struct ChatSearch {
         return candidates
     }
 
+    /// Decides whether `stored` is the export's `chat`, by the messages that they share.
+    ///
+    /// The two chats are the two sides. A side agrees if most of its messages in the common period
+    /// are on the other side too. A stranger is the author of a stored message whom the export does
+    /// not know.
     private func judge(
         _ chat: OldChat, _ stored: StoredChat, _ match: MessageMatch, named: [String]
     ) throws(ControlFailure) -> Verdict {
@@ -149,6 +164,8 @@ struct ChatSearch {
         }
         if hasTwoAuthors, sharesEnough, sidesCount == 2 { return .same }
         let hasSameName = try hasSameName(chat, stored)
+        // The export can be a continuation: the two sides do not diverge, or they share more
+        // messages than the export lacks, and no stranger wrote one of those that it lacks.
         let goesOn = !match.diverges || match.sharedCount > match.missingCount && !match.hasStranger
         if named.contains(stored.id), goesOn, hasSameName || hasTwoAuthors { return .same }
         // With another name, shared messages are not enough, because one author may have sent the
@@ -156,11 +173,11 @@ struct ChatSearch {
         guard hasSameName else {
             let isPersonal = chat.isDirect || stored.isDirect
             let isAlike = hasTwoAuthors || goesOn && (!isPersonal || !match.renamed.isEmpty)
-            return isAlike && sidesCount > 0 ? .doubtful : .different
+            return isAlike && sidesCount > 0 ? .uncertain : .different
         }
         let hasNewMembers = chat.members.contains { stored.roles[users[$0] ?? ""] == nil }
         if goesOn, sidesCount == 2, !hasNewMembers { return .same }
-        return stored.title.isEmpty && !stored.isDirect && sidesCount == 0 ? .different : .doubtful
+        return stored.title.isEmpty && !stored.isDirect && sidesCount == 0 ? .different : .uncertain
     }
 
     /// Whether the export's people fit into the stored chat. A direct chat takes no third person.

@@ -2,12 +2,14 @@ import Base
 import ChatExports
 import HTTPWire
 
-/// Creates or opens one chat, and brings its entries, members and settings.
+/// Imports one chat of another messenger's export. It creates the chat in the cluster, or opens the
+/// one of an earlier import, and adds its entries, members and settings.
 struct ChatUpload {
     private typealias Opened = (chat: StoredChat, isNew: Bool)
 
     let chat: OldChat
     let destination: ChatDestination
+    /// The import that this chat belongs to. Its `tally` has the counts for the report.
     let upload: HistoryUpload
 
     init(_ chat: OldChat, to destination: ChatDestination, _ upload: HistoryUpload) {
@@ -40,6 +42,7 @@ struct ChatUpload {
             messagesCount: upload.tally[.messages].stored - countBefore, moved: entries.moved)
     }
 
+    /// The id of the account of the person who has this id in the export.
     func user(_ external: String) -> String? {
         destination.renamed[external] ?? upload.users[external]
     }
@@ -54,6 +57,7 @@ struct ChatUpload {
     private func open() throws(ControlFailure) -> Opened? {
         if let id = destination.id { return try read(id).map { ($0, false) } }
         if let target = upload.target { return try create(in: target) }
+        // A dry run has no `target`, so it only predicts the chat that would be created.
         let members = users(chat.members)
         let blocked = try upload.blockedUsers(of: members)
         // A block by either side prevents a direct chat. A group chat needs a creator whom no
@@ -76,8 +80,8 @@ struct ChatUpload {
         guard let cluster = upload.cluster, var stored = try cluster.open(id, for: people),
             !stored.isDirect || people.allSatisfy({ stored.roles[$0] != nil })
         else { return nil }
-        // The export's direct chat may have been stored as a group chat of one. Do not continue it
-        // if a third person has joined.
+        // An earlier import may have stored this direct chat as a group chat with one member. Do
+        // not continue that group chat if a third person has joined it.
         if chat.isDirect, !chat.isOf(.whatsapp), !stored.roles.keys.allSatisfy(people.contains) {
             return nil
         }

@@ -3,12 +3,20 @@ import ChatExports
 import ChatWire
 import HTTPWire
 
-/// Sends those entries of a chat that the cluster lacks, in batches.
+/// Imports those entries of an exported chat that the cluster lacks, in batches.
+///
+/// An entry's `source` is its id in the export, and its key is a hash of that id. `chat.seqs` has
+/// the `seq` of each stored entry by its key. That `seq` is negated once this import has met the
+/// entry, so the positive ones are the stored entries that the export has not shown yet.
+///
+/// A dry run has no `upload.target`, and only predicts what the cluster would do. `upload.tally`
+/// collects the counts and remarks (notes) for the report.
 struct EntryUpload {
     /// What is remembered of an entry while its call is under way.
     private struct Sent {
         let key: UInt64
         let time: Int64
+        /// Whether the entry refers to a message that the chat does not have.
         let hasLostReply: Bool
     }
 
@@ -17,6 +25,7 @@ struct EntryUpload {
     private static let overtakingsMaximum = 100
 
     private(set) var chat: StoredChat
+    /// The messages that had to take a later time than they have in the export.
     private(set) var moved = ChatReport.MovedTimes()
     /// Whether the export is older than an earlier import: it has nothing new, and ends earlier.
     private(set) var isOutdated = false
@@ -69,8 +78,8 @@ struct EntryUpload {
             && missing.contains { $0.kind == .message && $0.time > lastTime }
     }
 
-    /// Re-keys the stored messages under the ids that they have in this export. All old keys are
-    /// removed first, because one message's new id may be another's old id.
+    /// Gives the stored messages the keys that they have in this export. All old keys are removed
+    /// first, because one message's new key may be another's old key.
     private mutating func adoptChangedIDs() {
         let (storedKeys, seqs) = (source.destination.storedKeys, chat.seqs)
         for storedKey in storedKeys.values { chat.seqs[storedKey] = nil }
@@ -93,8 +102,9 @@ struct EntryUpload {
         upload.tally.note("messages have another text in this export, and stay as they are")
     }
 
-    /// Puts a bot's name before its message if its account has another name. A bridge's account
-    /// keeps the name from an earlier export, which may be somebody else's.
+    /// Puts a bot's name before its message if its account has another name. A bot that relays
+    /// another chat service posts under many names, and its account keeps the name from an earlier
+    /// export, which may be somebody else's.
     private func sign(_ entry: inout OldEntry, key: UInt64) {
         guard let name = upload.otherNames[entry.from],
             upload.history.unsignedBotMessages.contains(key)
@@ -104,6 +114,7 @@ struct EntryUpload {
     }
 
     private mutating func add(_ entry: OldEntry, key: UInt64) throws(ControlFailure) {
+        // The 100 bytes are an allowance for the entry's other fields in JSON.
         let bytes = 100 + entry.source.utf8.count + entry.text.utf8.count + (entry.data?.count ?? 0)
         if batch.count == ImportRequest.entriesMaximum
             || batchBytes + bytes > Self.batchBytesMaximum
@@ -117,6 +128,7 @@ struct EntryUpload {
         batchFilesCount += entry.attachments.count
     }
 
+    /// Sends the batch, or in a dry run predicts its result.
     private mutating func flush() throws(ControlFailure) {
         if let target = upload.target {
             try flush(to: target)
@@ -148,6 +160,8 @@ struct EntryUpload {
         count(entry, storedAs: sent)
     }
 
+    /// Sends the batch until it is empty. The field that the cluster names in an error decides
+    /// whether the first entry is retried, is left out, or stops the import.
     private mutating func flush(to target: ImportCluster) throws(ControlFailure) {
         var overtakings = 0
         while !batch.isEmpty {
@@ -166,6 +180,7 @@ struct EntryUpload {
             } else if error["field"] == "thread", let thread = entry.thread {
                 if closedThreads.insert(thread).inserted { continue }
             } else if entry.kind != .message {
+                // An error about `on` means that the reaction or pin would change nothing.
                 let isSame = error["field"] == "on"
                 upload.tally.leaveOut(batch.removeFirst(), isSame ? "they change nothing" : reason)
                 continue

@@ -2,9 +2,11 @@ import Base
 import ChatExports
 import HTTPWire
 
-/// Uploads the files of a message in the name of its author, so that the author can delete them
-/// later.
+/// Uploads the files of an imported message in the name of its author, so that the author can
+/// delete them later.
 struct FileUpload {
+    /// The running import. Its `target` is the cluster, or nil in a dry run. Its `tally` has the
+    /// counts for the report.
     let upload: HistoryUpload
 
     /// Gives the message the ids and descriptions of its files, or the names of those left out.
@@ -57,6 +59,8 @@ struct FileUpload {
     private func send(_ file: OldFile, to id: String, in target: ImportCluster, as user: String?)
         throws(ControlFailure)
     {
+        // `start` is the offset of the current piece, and `stored` is how many bytes the cluster
+        // has.
         var (content, start, stored) = (FileContent?.none, 0, 0)
         func nextPiece() throws(ControlFailure) -> Bytes? {
             do throws(ExportFailure) {

@@ -1,11 +1,14 @@
 import ChatExports
 
-/// Finds out whether an earlier release has imported this export with garbled texts.
+/// Finds out whether an earlier release has imported this export of another messenger with garbled
+/// texts.
 ///
-/// Those releases applied `--encoding` also to UTF-8 in a zip file whose names need the option. Ids
-/// that are made from text came out differently, so the correct reading would store all again.
+/// A zip file may need `--encoding` for the names of its files, although their contents are UTF-8.
+/// Earlier releases applied the option to the contents too, which garbled them. Some ids are made
+/// from texts, so they came out differently. An import that read the export correctly would not
+/// recognize them, and would store everything again.
 enum GarbledImport {
-    /// Returns the reading of the export that continues what the cluster has.
+    /// Returns `history`, or its garbled version if the cluster has chats from a garbled import.
     static func reading(
         of history: OldHistory, for cluster: ImportCluster, _ console: inout some Console
     ) throws(ControlFailure) -> OldHistory {
@@ -39,6 +42,7 @@ enum GarbledImport {
         return history
     }
 
+    /// The hashes of the ids of the chat's messages.
     private static func keys(of chat: OldChat, in history: OldHistory) throws(ControlFailure)
         -> Set<UInt64>
     {

@@ -2,13 +2,15 @@ import Base
 import ChatExports
 import HTTPWire
 
-/// Gives a group chat the title, the settings, the members and the roles that the export shows.
-/// What people have changed in Rookery stays, and the report counts it.
+/// The last step of importing a group chat: gives it the title, the settings, the members and the
+/// roles that the other messenger's export shows. What people have changed in Rookery stays, and
+/// the report counts it in a remark (`tally.note`).
 struct GroupUpdate {
     private(set) var stored: StoredChat
     private let source: ChatUpload
     /// The changes in the stored chat that the import must not undo.
     private let kept: StoredChat.Changes
+    /// Whether the export is older than one that was imported before.
     private let isOutdated: Bool
 
     init(_ source: ChatUpload, after entries: EntryUpload) {
@@ -19,7 +21,7 @@ struct GroupUpdate {
     private var chat: OldChat { source.chat }
     private var upload: HistoryUpload { source.upload }
     /// Whether the export lists all members. If not, somebody whom it does not name may still be a
-    /// member or an admin.
+    /// member or an admin. An export in JSON lines (`lines`) need not be complete.
     private var listsEverybody: Bool {
         !chat.countsAuthorsAsMembers && upload.history.service != .lines && !isOutdated
     }
@@ -57,6 +59,8 @@ struct GroupUpdate {
                 body.set(key, to: .text(text))
             }
         }
+        // An archived chat becomes a chat in which only admins can post, and which each member has
+        // archived.
         if chat.isArchived != (stored.settings["post"] == "admins"),
             chat.isArchived || listsEverybody, !kept.settings.contains("post")
         {

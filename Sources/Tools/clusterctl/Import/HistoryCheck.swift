@@ -5,10 +5,12 @@ import ChatWire
 import Credentials
 import Settings
 
-/// Checks a history against the cluster's limits, before anything is stored.
+/// Checks the people, chats, entries and files of another messenger's export (its history) against
+/// the cluster's limits, before an import stores anything.
 struct HistoryCheck {
-    /// These two limits are the same in every cluster.
+    /// The most chats that one user can have. It is the same in every cluster.
     private static let userChatsMaximum = 10_000
+    /// A smaller file still takes this much of its owner's quota, in every cluster.
     private static let quotaBytesMinimum: Int64 = 64 << 10
 
     /// Why the cluster would refuse a file, by its path.
@@ -17,8 +19,9 @@ struct HistoryCheck {
     let limits: ImportLimits
     private let progress: ProgressLines
     private var entriesCount = 0
-    /// Totals for each person, by external id.
+    /// The bytes of each person's files so far, by the person's id in the export.
     private var uploadedBytes: [String: Int64] = [:]
+    /// The number of each person's chats so far, by the same id.
     private var chatsCounts: [String: Int] = [:]
 
     init(_ history: OldHistory, _ limits: ImportLimits, _ progress: ProgressLines) {
@@ -73,6 +76,8 @@ struct HistoryCheck {
             let entry = try history.entry(number, of: chat)
             entriesCount += 1
             progress.show("checked \(entriesCount.groupedDigits) entries")
+            // `source` is the entry's id in the export. The import leaves out a second entry with
+            // it.
             guard sources.insert(OldEntry.key(of: entry.source)).inserted else { continue }
             try check(entry)
             for file in entry.files { try check(file, of: entry) }

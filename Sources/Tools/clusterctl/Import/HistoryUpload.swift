@@ -6,7 +6,10 @@ import ChatExports
 /// It keeps nothing between runs. Each step asks the cluster what is there and adds the rest, so an
 /// interrupted import and a newer export are the same case. A dry run takes the same steps without
 /// a `target`, so that its report is that of the import.
+///
+/// A person's or a chat's external id is its id in the export.
 final class HistoryUpload {
+    /// The content of the other messenger's export.
     let history: OldHistory
     let limits: ImportLimits
     /// Why the cluster would refuse a file, by its path.
@@ -14,6 +17,7 @@ final class HistoryUpload {
     let progress: ProgressLines
     /// The cluster, for look-ups. Nil in a dry run that reaches no cluster.
     let cluster: ImportCluster?
+    /// The counts and remarks for the report.
     var tally: Tally
     /// Rookery's user ids, by external id. A dry run makes up the ids of new people.
     var users: [String: String] = [:]
@@ -57,6 +61,7 @@ final class HistoryUpload {
             newPeople: people.created, chats: chats, links: links)
     }
 
+    /// Reads an entry of the export, and shows the progress.
     func entry(_ number: Int, of chat: OldChat) throws(ControlFailure) -> OldEntry {
         let messages = tally[.messages]
         progress.show(
@@ -66,7 +71,8 @@ final class HistoryUpload {
         return try history.readEntry(number, of: chat)
     }
 
-    /// Everybody whom one of `blockers` has blocked. New accounts cost no call.
+    /// Everybody whom one of `blockers` has blocked. The cluster is not asked about accounts that
+    /// this run has created, because they have blocked nobody.
     func blockedUsers(of blockers: [String]) throws(ControlFailure) -> Set<String> {
         guard let cluster else { return [] }
         var blocked: Set<String> = []

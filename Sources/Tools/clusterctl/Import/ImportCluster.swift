@@ -7,6 +7,9 @@ import HTTPWire
 import SystemIO
 
 /// An import's access to the cluster: its server key, and look-ups that change nothing.
+///
+/// A person's or a chat's external id is its id in the other messenger's export. The cluster stores
+/// it, so that a later import finds the same account or chat.
 final class ImportCluster {
     enum Purpose { case dryRun, upload }
 
@@ -18,6 +21,7 @@ final class ImportCluster {
     private let token = ServerKeyToken(
         secret: Bytes(SystemRandom.bytes(ServerKeyToken.secretBytes)))
     private var calls: UserCalls
+    /// The id of the server key; nil until `createKey`.
     private var key: DeviceID?
     /// The profiles looked up so far, by external id; null for a person without an account.
     private var profiles: [String: JSONValue] = [:]
@@ -61,6 +65,8 @@ final class ImportCluster {
         }
     }
 
+    /// Calls the client API with the server key, as `user` if one is given. A refusal is returned
+    /// in the answer, and not thrown.
     func attempt(
         _ method: HTTPMethod, _ target: String, _ body: Bytes = Bytes(), as user: String? = nil
     ) throws(ControlFailure) -> UserCalls.Answer {
@@ -95,6 +101,7 @@ final class ImportCluster {
         return users
     }
 
+    /// The id of the stored chat with this external id.
     func chat(_ external: String) throws(ControlFailure) -> String? {
         let answer = try attempt(.get, "/v1/chats/ext:\(PercentText.encode(external))")
         return answer.status == 404 ? nil : try answer.get()["chat"]?.string
@@ -144,6 +151,7 @@ final class ImportCluster {
         return chat
     }
 
+    /// Revokes one key of the import's bot, or with nil all of them.
     private func revoke(_ key: DeviceID?) throws(ControlFailure) {
         _ = try accounts.ask(AdminRoutes.revokeKeys(KeyRevocation(name: Self.bot, key: key)))
     }

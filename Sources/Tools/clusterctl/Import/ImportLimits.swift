@@ -4,11 +4,12 @@ import Configuration
 import Settings
 import SystemIO
 
-/// What the cluster accepts.
+/// The cluster's limits, against which `clusterctl import` checks an export.
 struct ImportLimits {
     private(set) var chats = MachineLimits()
     private(set) var attachments = AttachmentSettings()
-    /// The setting `accounts.strict`.
+    /// The setting `accounts.strict`, with which the cluster has stricter rules for passwords and
+    /// log-ins.
     private(set) var isStrict = false
     /// Whether files that the cluster would refuse are left out. Otherwise such a file stops the
     /// import before it begins.

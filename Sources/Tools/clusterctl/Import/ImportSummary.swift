@@ -4,6 +4,7 @@ import ChatExports
 
 /// What `clusterctl import` prints at its end.
 struct ImportSummary {
+    /// A link (`address`) at which an imported person sets a first password.
     typealias Link = (account: UserStatus, email: String?, address: String)
 
     private static let peopleColumns: [Table.Column] = [
@@ -40,8 +41,10 @@ struct ImportSummary {
     let isDryRun: Bool
     /// Whether the cluster was reached. If not, everything counts as new.
     let knowsCluster: Bool
+    /// How many items of each kind were read, stored, present already or left out, and the remarks
+    /// (notes) on items that the import has changed.
     let tally: Tally
-    /// The external ids of the people who get new accounts.
+    /// The people who get new accounts, by their ids in the export.
     let newPeople: Set<String>
     let chats: [ChatReport]
     let links: [Link]

@@ -9,8 +9,9 @@ struct MattermostRenames {
 
     private let history: OldHistory
     private let cluster: ImportCluster
-    /// The accounts of the export's people, by external id.
+    /// The accounts of the export's people, by external id, which is a person's id in the export.
     private var users: [String: String] = [:]
+    /// The existing accounts of renamed people, by their new external ids.
     private var renamed: [String: String] = [:]
     /// Stored chats by id, each with only its first page of entries.
     private var beginnings: [String: StoredChat] = [:]
@@ -88,6 +89,8 @@ struct MattermostRenames {
         return nil
     }
 
+    /// Adds to `renamed` the author of each post that has no account yet, if a stored entry has the
+    /// post's time and text.
     private mutating func learnNames(from entries: [StoredChat.Entry], _ posts: Posts) {
         for entry in entries {
             guard let found = posts[entry.time], found.count == 1, let post = found.first,
@@ -97,7 +100,8 @@ struct MattermostRenames {
         }
     }
 
-    /// The stored key of each post of a renamed author, by the post's key in the export.
+    /// The stored key of each post of a renamed author, by the post's key in the export. A key is
+    /// the hash of a post's id.
     private func keys(of entries: [StoredChat.Entry], _ posts: Posts) -> [UInt64: UInt64] {
         var keys: [UInt64: UInt64] = [:]
         for entry in entries {

@@ -7,13 +7,15 @@ import ChatExports
 /// not match are paired by time, author and text. Each stored message is paired once at most.
 struct MessageMatch {
     struct Message {
+        /// The hash of the message's id.
         let key: UInt64
         var time: Int64
         /// Whether `time` was moved into the time zone of an earlier import.
         var isShifted = false
-        /// The author's external id.
+        /// The author's external id, which is the author's id in the export.
         let from: String
         let textHash: UInt64
+        /// Whether the message has a file, or a text that stands for a file.
         let isFile: Bool
 
         init(_ entry: OldEntry) {
@@ -35,8 +37,9 @@ struct MessageMatch {
     /// How many deleted messages may lie between two that are paired by their order.
     private static let gapMaximum = 16
 
-    /// The messages with the same time and text on both sides, and their authors.
+    /// How many messages the export and the stored chat both have, with the same time and text.
     private(set) var sharedCount = 0
+    /// The external ids of the authors of those messages.
     private(set) var sharedAuthors: Set<String> = []
     /// The accounts of authors whom an earlier export has named differently, by external id.
     private(set) var renamed: [String: String] = [:]
@@ -46,6 +49,7 @@ struct MessageMatch {
     private let periods: [ClosedRange<Int64>]
     /// For each of `messages`, the index of its partner in `stored`.
     private var pairs: [Int?]
+    /// For each of `stored`, whether it has a partner.
     private var isTaken: [Bool]
     /// The accounts of the export's people.
     private let known: Set<String>
@@ -79,13 +83,13 @@ struct MessageMatch {
         return keys
     }
 
-    /// The messages that the chat has in another time zone.
+    /// How many messages the stored chat has in another time zone.
     var shiftedCount: Int {
         let changed = storedKeys
         return messages.count { $0.isShifted && changed[$0.key] != nil }
     }
 
-    /// The stored messages that the export lacks, although it reaches back to them.
+    /// How many stored messages the export lacks, although it reaches back to their time.
     var missingCount: Int {
         zip(stored, isTaken).count { !$1 && $0.time >= messages.first?.time ?? 0 }
     }
@@ -124,6 +128,8 @@ struct MessageMatch {
         }
     }
 
+    /// Pairs messages by time and text with the stored messages of authors whom the export does not
+    /// know. If all pairs of an author lead to one such account, the author was renamed.
     private mutating func pairRenamed() {
         let (known, end) = (known, stored.last?.time ?? 0)
         pair(
@@ -155,6 +161,7 @@ struct MessageMatch {
         }
     }
 
+    /// Pairs the messages whose texts differ: files, edited messages, and those of erased accounts.
     private mutating func pairChanged(users: [String: String]) {
         pair(
             exported: { $0.isFile ? Likeness(from: users[$0.from]) : nil },

@@ -1,6 +1,7 @@
 /// How the time of one message can differ between two exports of WhatsApp. All times are in
 /// milliseconds.
 enum MessageTimes {
+    /// A message's author and the hash of its text.
     private typealias Likeness = MessageMatch.Likeness
     /// A message that is certainly the same in the export and in the stored chat, and by how much
     /// its stored time is later.
@@ -16,9 +17,10 @@ enum MessageTimes {
     /// For each stored message, the times that an export can give it. They include its whole
     /// minute, because Android gives no seconds.
     static func periods(of stored: [StoredChat.Entry]) -> [ClosedRange<Int64>] {
-        // In a burst of equal lines, such as an album, jitter can give each line the id of its
-        // neighbor. The line that is left over must then match the other end of the burst, so each
-        // period covers its whole burst.
+        // A message's id is a digest of its line, which includes the time. In a burst of equal
+        // lines, such as an album, jitter can therefore give each line the id of its neighbor. The
+        // line that is left over must then match the other end of the burst, so each period covers
+        // its whole burst.
         func burstEnds(_ entries: [StoredChat.Entry]) -> [Int64] {
             var bursts: [Likeness: (end: Int64, latest: Int64)] = [:]
             return entries.map { entry in

@@ -7,12 +7,13 @@ import SystemIO
 /// Creates accounts for `import` and `user import`, and links at which people without a password
 /// can set one.
 struct NewAccounts {
+    /// How long a link for setting a password is valid.
     static let linkDays = 7
 
     private let endpoints: AdminEndpoints
     /// The hash for accounts without a password. No password matches it, and a wrong guess takes as
     /// long as for any other account.
-    private var closedHash: String?
+    private var decoyHash: String?
     private var isFormatChecked: Bool = false
 
     init(_ endpoints: AdminEndpoints) { self.endpoints = endpoints }
@@ -46,11 +47,11 @@ struct NewAccounts {
     }
 
     private mutating func hash(of account: AccountFile.Account) throws(ControlFailure) -> String {
-        if let hash = account.hash ?? closedHash { return hash }
+        if let hash = account.hash ?? decoyHash { return hash }
         do throws(SystemCallFailure) {
             let cost = endpoints.configuration.settings.passwords.hashCost
             let hash = try PasswordHasher(cost: cost).decoyHash
-            closedHash = hash
+            decoyHash = hash
             return hash
         } catch { throw .bad("\(error)") }
     }

@@ -3,16 +3,20 @@ import Base
 import ChatExports
 import HTTPWire
 
-/// Gives each person of a history one account. An existing account is found only by the external
-/// id. If names or addresses counted, anybody could register a colleague's name and get that
-/// colleague's chats.
+/// Gives each person in another messenger's export one account. An existing account is found only
+/// by the external id, which is the person's id in the export. If names or addresses counted,
+/// anybody could register a colleague's name and get that colleague's chats.
 struct PeopleUpload {
+    /// How many names with a number appended are tried if a person's name is taken.
     private static let otherNamesCount: UInt64 = 8
 
     /// The accounts of people whom an earlier export named differently, by external id. These
     /// people get no second account.
     var renamed: [String: String] = [:]
+    /// The running import. Its `target` is the cluster, or nil in a dry run. Its `tally` has the
+    /// counts and remarks (notes) for the report.
     private let upload: HistoryUpload
+    /// The external ids of the people who get new accounts.
     private(set) var created: Set<String> = []
 
     init(_ upload: HistoryUpload) { self.upload = upload }
@@ -29,6 +33,7 @@ struct PeopleUpload {
                     upload.knownUsers.insert(known)
                     upload.tally[.people].present += 1
                 } else {
+                    // A dry run creates no account, and uses this made-up id.
                     var user: String? = "new:\(created.count)"
                     if let target = upload.target {
                         user = try create(person, in: target, &console)
@@ -89,6 +94,8 @@ struct PeopleUpload {
         return list.identities.contains { $0.linked != nil }
     }
 
+    /// Creates the account, and returns its id. A person with a password in plain text, or without
+    /// a name, is created through the client API. The others are imported through the admin port.
     private func create(
         _ person: Person, in target: ImportCluster, _ console: inout some Console
     ) throws(ControlFailure) -> String? {

@@ -2,15 +2,17 @@ import Base
 import ChatExports
 import HTTPWire
 
-/// What the cluster has of a chat, as its entries show.
+/// What the cluster has of a chat that is being imported, as the chat's entries show.
 struct StoredChat {
     /// A message, a reaction or a pin of an earlier import.
     struct Entry {
+        /// The hash of the entry's id in the export. The import has put it into the entry's client
+        /// id.
         let key: UInt64
         let seq: Int64
         let time: Int64
         let from: String
-        /// Nil if it was edited or deleted here.
+        /// Nil if the message was edited or deleted in Rookery.
         let textHash: UInt64?
         let kind: OldEntry.Kind
         let filesCount: UInt8
@@ -25,6 +27,7 @@ struct StoredChat {
     struct Changes {
         /// Users who have joined or left.
         var members: Set<String> = []
+        /// Users whose role has changed.
         var roles: Set<String> = []
         /// Keys of settings, and `title`.
         var settings: Set<Bytes> = []
@@ -42,20 +45,22 @@ struct StoredChat {
     ]
 
     let id: String
+    /// The `seq` of the newest entry that was read or added.
     var head: Int64 = 0
     /// The time of the newest entry.
     var time: Int64 = 0
     /// The `seq` of each stored entry, by `OldEntry.key`. The value is negated once this import has
     /// met the entry, which saves a second table.
     var seqs: [UInt64: Int64] = [:]
+    /// The role of each member, by user id.
     var roles: [String: String] = [:]
     /// The chat as `GET /v1/chats/{id}` returns it.
     var settings = JSONValue.null
     /// The entries of earlier imports, by ascending `seq`.
     private(set) var imported: [Entry] = []
-    /// The deleted messages, which take no reactions. `threadless` has those that cannot begin a
-    /// thread.
+    /// The `seq` of each deleted message. Such a message takes no reactions.
     private(set) var deleted: Set<Int64> = []
+    /// The `seq` of each message that cannot begin a thread.
     private(set) var threadless: Set<Int64> = []
     /// For each message of an imported thread, the `seq` of the thread's first message.
     private(set) var threads: [Int64: Int64] = [:]
@@ -63,6 +68,7 @@ struct StoredChat {
     /// The changes that people have made in Rookery. Those of imports are left out, as far as their
     /// times show which they are.
     private(set) var ownChanges = Changes()
+    /// The time of the last change that a person has made; nil if a message has followed it.
     private var ownChangeTime: Int64?
 
     init(id: String) { self.id = id }
@@ -123,6 +129,7 @@ struct StoredChat {
         if let id = entry["client_id"]?.bytes.flatMap({ ClientMessageID(text: $0) }) {
             return follow(entry, id: id, after: previousTime)
         }
+        // An entry without a client id is a change of the chat, except the first, which creates it.
         guard head > 1 else { return }
         allChanges.add(entry)
         // A change with the time of the entry before it was made by an import, unless it is the

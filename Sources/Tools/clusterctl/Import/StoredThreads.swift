@@ -2,9 +2,15 @@ import ChatExports
 
 /// Continues the threads of an earlier import when an export lacks their beginning, as one for a
 /// range of dates does.
+///
+/// An entry's `source` is its id in the export, and `OldEntry.key` is a hash of that id.
+/// `chat.seqs` has the `seq` of each stored entry by that key, negated once this import has met the
+/// entry.
 struct StoredThreads {
     private let isOfDiscord: Bool
     private let isOfTelegram: Bool
+    /// If a thread's first message was deleted, its first reply takes that place in the export.
+    /// This maps the id of each such reply to the id of the deleted message.
     private let deletedStarts: [String: String]
     /// For each new message in a topic of Telegram, by its `OldEntry.key`: the made-up source of
     /// the topic's title (see `inheritTopic`).
@@ -29,6 +35,8 @@ struct StoredThreads {
         }
         if isOfTelegram, entry.thread == nil { inheritTopic(&entry, in: &chat) }
         guard isOfDiscord else { return true }
+        // If an export of Discord lacks a thread's first message, the thread's name stands in for
+        // it, under the id of that message with this suffix.
         let suffix = OldEntry.threadNameSuffix
         if let thread = entry.thread, chat.seqs[OldEntry.key(of: thread + suffix)] != nil {
             entry.thread = thread + suffix
@@ -40,7 +48,9 @@ struct StoredThreads {
         return false
     }
 
-    /// A message in a topic replies to the topic's title, or to another message in it.
+    /// Puts a message of Telegram into the thread of the message that it replies to. Telegram calls
+    /// such threads topics: a message in a topic replies to the topic's title, or to another
+    /// message in it.
     private mutating func inheritTopic(_ entry: inout OldEntry, in chat: inout StoredChat) {
         guard let target = entry.reference.map({ OldEntry.key(of: $0) }) else { return }
         entry.thread = topics[target]

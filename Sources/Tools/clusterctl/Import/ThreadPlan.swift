@@ -2,13 +2,15 @@ import Base
 import ChatExports
 import ChatTypes
 
-/// Decides which replies of one chat go into threads. The others become ordinary replies.
+/// Decides which replies of one imported chat go into threads. The others become ordinary replies.
 struct ThreadPlan {
-    /// The replies in threads, and the number of replies to each first message, both by
-    /// `OldEntry.key`.
+    /// The replies that are in threads. Messages are named by `OldEntry.key`, a hash of their id in
+    /// the export (`source`).
     private var replies: Set<UInt64> = []
+    /// The number of replies in each thread, by its first message.
     private var repliesCounts: [UInt64: Int] = [:]
 
+    /// The report's remark on replies that were taken out of their threads.
     static func note(_ reason: String) -> String {
         "replies in threads become ordinary replies: \(reason)"
     }

@@ -7,12 +7,14 @@ import Settings
 /// are for the whole cluster, and rates for the peak. A node's "first thread" runs all its logic,
 /// and `NodeOverhead` is the work that grows with the cluster's size.
 struct CapacityPlan {
+    /// What can determine the number of nodes.
     enum Limit: String, CaseIterable { case replicas, memory, disks, processors, connections }
 
     /// Half of memory and of processor time stays free, for snapshots and for the loss of a node.
     private static let reserveFactor = 2.0
     /// One thread runs all of a node's logic, so further cores need further nodes.
     private static let coresPerNode = 4.0
+    /// Each user is assumed to log in with a password this often.
     private static let daysBetweenLogIns = 30.0
     /// An allowance for a socket in the kernel, which a node's resident memory does not show.
     private static let socketBytes = 4_096.0
@@ -22,7 +24,7 @@ struct CapacityPlan {
     private static let diskBytesPerNode = Double(13 << 30)
     private static let diskBlockBytes = 4_096.0
 
-    /// A membership group splits at so many times `controller.splitStateBytes`.
+    /// A membership group splits when its state is this many times `controller.splitStateBytes`.
     private static let membershipSplitFactor = 8.0
     private static let partitions = Double(Limits.partitionsCount)
 
@@ -83,6 +85,7 @@ struct CapacityPlan {
 
     // MARK: The bucket
 
+    /// The attachments in the S3 bucket. They are called cold.
     var bucketBytes: Double { coldFiles * load[.fileBytes] }
     var bucketObjects: Double { coldFiles * partsPerFile }
 
@@ -143,6 +146,7 @@ struct CapacityPlan {
             + bucketObjects * PlanCosts.coldPartMemoryBytes
     }
 
+    /// How much the history files of one replica of all groups grow in a year.
     private var runBytesPerYear: Double { messagesPerDay * 365 * withText(.messageDisk) }
     private var indexBytesPerYear: Double { runBytesPerYear * PlanCosts.searchIndexShare }
 
@@ -157,18 +161,21 @@ struct CapacityPlan {
         return historyBytesPerYear * load[.years] + recent
     }
 
+    /// The memory for accounts, chats, attachments and connections, without any reserve.
     private var stateBytes: Double {
         (membershipBytes + fileListBytes) * load[.replicas]
             + connections * (costs[.connectionMemory] + Self.socketBytes)
             + connections * tlsShare * costs[.tlsConnectionMemory]
     }
 
-    /// The state counts twice, because a new snapshot is written beside the old one.
+    /// The history, search indexes and snapshots of all replicas. The state counts twice, because a
+    /// new snapshot is written beside the old one.
     private var storedBytes: Double {
         let indexBytes = indexBytesPerYear * load[.years]
         return (historyBytes + indexBytes + 2 * (membershipBytes + fileListBytes)) * load[.replicas]
     }
 
+    /// The disk space in use, without the room for rebuilding replicas.
     private var filledDiskBytes: Double { storedBytes + nodes * Self.diskBytesPerNode }
 
     /// Whether a lost replica can be rebuilt. That takes a surviving majority of the group, and a
@@ -179,7 +186,8 @@ struct CapacityPlan {
 
     // MARK: Processors
 
-    /// The first threads' time for each operation. A connect includes its share of the overhead.
+    /// The first threads' time for each operation. A connect, which opens a session, includes the
+    /// time in which each node records that session.
     var firstThreadTimes: OperationTimes {
         var times = countedTimes
         times.connect += costs[.connectTime] * firstThreadShare + nodes * PlanCosts.Overhead.session
@@ -189,6 +197,8 @@ struct CapacityPlan {
 
     private var firstThreadShare: Double { min(1, costs[.firstThreadPercent] / 100) }
 
+    /// The times that the measurements on three nodes leave out. They come from counts in clusters
+    /// of several sizes (`PlanCosts.counted`), and are scaled to this machine.
     private var countedTimes: OperationTimes {
         // A direct chat has two members.
         let size = ClusterSize(
@@ -199,7 +209,8 @@ struct CapacityPlan {
             message: times.message * slowness, notification: times.notification * slowness)
     }
 
-    /// An app syncs its chat list after each connect.
+    /// The cores for `countedTimes`. Each connect counts with a sync, because an app then syncs its
+    /// chat list.
     private var countedCores: Double {
         let times = countedTimes
         let messages =
@@ -254,6 +265,7 @@ struct CapacityPlan {
         load[.users] / Self.daysBetweenLogIns / 86_400 * load[.peakFactor] * costs[.logInTime] / 1e6
     }
 
+    /// A cost in bytes, plus the bytes of an average text.
     private func withText(_ cost: PlanCosts.Cost) -> Double { costs[cost] + load[.textBytes] }
 
     // MARK: Overhead
@@ -265,6 +277,7 @@ struct CapacityPlan {
     /// The share of each node's first thread that the overhead takes. It can exceed 1.
     var overheadShare: Double { overhead.firstThreadShare(nodes: nodes, groups: allGroups) }
 
+    /// The cores for the work that each replica does every second, whatever the load is.
     private var heartbeatCores: Double {
         allGroups * load[.replicas] * PlanCosts.Overhead.replica / 1e6
     }
@@ -295,6 +308,7 @@ struct CapacityPlan {
         storedBytes / usableDiskBytes + (rebuildsReplicas(among: nodes) ? 1 : 0)
     }
 
+    /// The limit that needs the most nodes.
     var limit: Limit { Limit.allCases.max { nodes(for: $0) < nodes(for: $1) } ?? .replicas }
     private var nodesNeeded: Double { Limit.allCases.map { nodes(for: $0) }.max() ?? 1 }
 
@@ -377,6 +391,7 @@ struct CapacityPlan {
 
     private var usableDiskBytes: Double { machineDiskBytes - Self.diskBytesPerNode }
 
+    /// The memory of one machine that `stateBytes` may fill.
     private var usableBytes: Double {
         (machineBytes - fixedBytesPerNode) / Self.reserveFactor
     }

@@ -1,16 +1,21 @@
 import AdminWire
 import Glibc
 
-/// The size of a cluster, as far as the time of an operation depends on it.
+/// The size of a cluster, as far as the time of an operation depends on it. `clusterctl plan` uses
+/// it for its estimates.
 struct ClusterSize {
     let nodes: Double
     let messageGroups: Double
     /// The chats in which one user is a member.
     let memberships: Double
 
-    /// The times that the measurements on three nodes leave out: all of a sync and of a
-    /// notification, and the extra time of a message and of a connect. Those measurements had few
-    /// groups, and their connects came in a burst, so more work shared a batch.
+    /// The microseconds of the nodes' event loops (their first threads) that `PlanCosts.measured`
+    /// leaves out, in a cluster of this size. They are derived from `PlanCosts.counted`.
+    ///
+    /// The measurements on three nodes have no sync of a chat list and no push notification, so all
+    /// of their time is here. Of a message and of a connect, which opens a session, only the extra
+    /// time is here. The measurements had few groups, and their connects came in a burst, so more
+    /// work shared a batch.
     var countedTimes: OperationTimes {
         let measured = PlanCosts.measured
         let share = measured[.firstThreadPercent] / 100
@@ -26,8 +31,9 @@ struct ClusterSize {
             notification: reach * interpolated { $1.notification / $0.reach })
     }
 
-    /// How many groups and nodes a chat list or a badge asks: the user's membership group, the
-    /// message groups of the user's chats, and their leaders on other nodes.
+    /// How many groups and nodes must be asked for a user's chat list, or for the unread count in a
+    /// notification. They are the user's membership group, the message groups of the user's chats,
+    /// and their leaders on other nodes.
     private var reach: Double {
         let leaders = reached(among: min(nodes, messageGroups))
         return 1 + reached(among: messageGroups) + leaders * (1 - 1 / nodes)

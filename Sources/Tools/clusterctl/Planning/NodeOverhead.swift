@@ -3,10 +3,12 @@ import AdminWire
 /// What each node spends on keeping track of all nodes, groups and sessions of its cluster.
 /// Further nodes do not share this work: each of them repeats it.
 struct NodeOverhead {
-    /// A plan is refused if the overhead takes more of a node's first thread or memory.
+    /// `clusterctl plan` says that a workload does not fit if the overhead takes more than this
+    /// share of a node's memory, or of the time of its event loop (its first thread).
     static let shareMaximum = 0.5
 
-    /// A closed session can be resumed for so long, and stays in the tables meanwhile.
+    /// A session that has lost its connection can be resumed for this long, and stays in the tables
+    /// of sessions meanwhile.
     private static let suspendedSeconds = 120.0
     /// The bytes of a session in a hash table that has just grown.
     private static let sessionBytes = 11.0
@@ -16,12 +18,13 @@ struct NodeOverhead {
     let connections: Double
     let connectsPerSecond: Double
 
-    /// The tables that say which users are connected to which node.
+    /// The memory of the tables that say which users are connected to which node.
     var memoryBytes: Double {
         (connections + connectsPerSecond * Self.suspendedSeconds) * Self.sessionBytes
             + connectsPerSecond * Self.closingByteSeconds
     }
 
+    /// The share of its event loop's time that each node spends on the overhead. It can exceed 1.
     func firstThreadShare(nodes: Double, groups: Double) -> Double {
         let microseconds =
             nodes * PlanCosts.Overhead.node + groups * PlanCosts.Overhead.group

@@ -3,9 +3,9 @@
 struct OperationTimes {
     /// Opening and closing a session.
     var connect: Double
-    /// A chat list without changes.
+    /// A `sync` of a chat list in which nothing has changed.
     var sync: Double
     var message: Double
-    /// What a notification and its badge add to their message.
+    /// What a push notification, with the unread count for the app's badge, adds to its message.
     var notification: Double
 }

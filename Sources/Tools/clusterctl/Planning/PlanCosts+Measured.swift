@@ -1,9 +1,13 @@
 import AdminWire
 
+// The built-in costs of `clusterctl plan`. A connect is the opening of a session, and a node's
+// first thread is the one that runs its event loop. Times are in microseconds.
+//
 // The manual's page on sizing says how each cost was measured, and on which machine. After a
 // change, `REWRITE=1 scripts/test clusterctl` updates the figures of that page.
 extension PlanCosts {
-    /// The figures of `scripts/bench --messenger` on three nodes, each named by case and figure.
+    /// The figures of `scripts/bench --messenger` on three nodes. Each comment names the
+    /// benchmark's case, and then the figures from its output.
     private enum Messenger {
         /// `idle`: `srv_cpu_pct` and `socket_kb`.
         static let idle = (percent: 6.3, socketKibibytes: 1.9)
@@ -33,6 +37,7 @@ extension PlanCosts {
         let (idle, idleTLS) = (Messenger.idle, Messenger.idleTLS)
         let (ratios, busy) = (Messenger.directRatios, Messenger.directBusy)
         costs[.connectionMemory] = idle.socketKibibytes * 1_024
+        // 1 % of a core is 10,000 microseconds a second, and the case `idle` has 18,000 sockets.
         costs[.connectionTime] = idle.percent * 10_000 / 18_000
         costs[.connectTime] = Messenger.connect
         costs[.deliveryTime] = Messenger.groupDelivery
@@ -40,12 +45,14 @@ extension PlanCosts {
         costs.divideDirectMessage(microseconds: busy.message, plainShare: ratios.plain, replicas: 3)
         costs[.tlsConnectTime] = idleTLS.connect - Messenger.connect
         costs[.tlsConnectionMemory] = (idleTLS.socketKibibytes - idle.socketKibibytes) * 1_024
+        // A direct message has two deliveries: to its sender and to its receiver.
         costs[.tlsDeliveryTime] = busy.message * (ratios.tls - 1) / 2
         return PlanCosts(
             costs.values.mapValues { $0 < 10 ? ($0 * 10).rounded() / 10 : $0.rounded() })
     }
 
-    /// What `scripts/costs --phone` counts at the plan's rates, ascending by nodes.
+    /// The times of operations in clusters of three sizes, ascending by nodes. `scripts/costs
+    /// --phone` counts them, at the rates that the plan assumes.
     static let counted: [(size: ClusterSize, times: OperationTimes)] = [
         (
             ClusterSize(nodes: 3, messageGroups: 12, memberships: 20),

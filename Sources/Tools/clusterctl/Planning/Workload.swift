@@ -25,6 +25,7 @@ struct Workload {
         case nodes = "--nodes"
         case messageGroups = "--shards"
 
+        /// The option's default, its allowed values and its help.
         var rule: (usual: Double, range: ClosedRange<Double>, help: String) {
             switch self {
             case .users: (10_000, 1...1e10, "active users")
@@ -55,6 +56,7 @@ struct Workload {
             }
         }
 
+        /// Whether the value must be a whole number.
         var isWhole: Bool {
             [.users, .replicas, .machineCores, .nodes, .messageGroups].contains(self)
         }
@@ -87,6 +89,7 @@ struct Workload {
 
     subscript(input: Input) -> Double { given[input] ?? input.rule.usual }
 
+    /// Reads a number that may end in k, M or B, for thousand, million or billion.
     private static func number(_ text: String) -> Double? {
         let exponent = ["k": "e3", "M": "e6", "B": "e9"][text.suffix(1)]
         return Double(exponent.map { text.dropLast() + $0 } ?? text)
