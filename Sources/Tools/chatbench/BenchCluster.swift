@@ -23,7 +23,7 @@ struct BenchCluster {
         }
     }
 
-    /// Makes an admin request to a node.
+    /// Encodes a request for a node's admin port. A `CallPool` sends it.
     func call<Answer>(_ call: AdminCall<Answer>, to node: NodeConfiguration) throws(BenchFailure)
         -> PooledCall
     {
@@ -43,7 +43,7 @@ struct BenchCluster {
         }
     }
 
-    /// Makes a client request to a node.
+    /// Encodes a request for a node's client port. A `CallPool` sends it.
     func call(_ call: HTTPCall, to node: NodeID) throws(BenchFailure) -> PooledCall {
         let node = try self.node(node)
         let host = ServerAddress(host: node.host, port: node.clientPort)

@@ -87,6 +87,8 @@ enum BenchProgram {
         return line.isComplete
     }
 
+    /// Runs `send`, `latency` or `deliver`: creates users and chats, sends messages, and then reads
+    /// all chats to check them against the record of what was sent (the ledger).
     private static func measure(
         _ settings: LoadSettings, config: String
     ) throws(BenchFailure) -> BenchReport {

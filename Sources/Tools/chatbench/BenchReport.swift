@@ -1,6 +1,11 @@
 public import Base
 
-/// The figures of a run, named like those of the systems in the comparison.
+/// The figures of a run of `chatbench send`, `latency` or `deliver`. They have the same names as
+/// the figures of the other systems that Rookery is compared with. In those names, `srv` stands for
+/// the servers and `gen` for this program, the load generator.
+///
+/// The measured window is the time after the warm-up. A fan-out is a run of `deliver`, in which
+/// each message goes to many members.
 public struct BenchReport: Sendable {
     /// Resources that all servers together used in the measured window.
     public struct Servers: Hashable, Sendable {
@@ -18,8 +23,10 @@ public struct BenchReport: Sendable {
     public var settings: LoadSettings
     /// Length of the measured window.
     public var seconds = 0.0
+    /// The times from sending a message to its acknowledgement.
     public var latencies = Histogram()
-    /// Nil unless receivers are online.
+    /// The times from sending a message to its arrival at a receiver; nil unless receivers are
+    /// online.
     public var deliveries: Histogram?
     /// Nil if the servers do not run on this machine.
     public var servers: Servers?
@@ -27,6 +34,7 @@ public struct BenchReport: Sendable {
     public var ownCPUSeconds = 0.0
     /// The longest iteration of any node's event loop since that node's start.
     public var longestTurnMicroseconds: UInt64 = 0
+    /// The result of comparing the chats with the acknowledgements.
     public var verdict = MessageLedger.Verdict()
     /// Entries whose `seq` does not follow the previous entry's.
     public var holesCount = 0

@@ -40,6 +40,7 @@ struct CallPool: ~Copyable {
     /// The connections, by their keys in `loop`.
     private var slots: [UInt64: Slot] = [:]
 
+    /// The most connections to one server.
     private let slotsPerServer: Int
     private let retryPause: Duration
     private var answers: [Answer] = []
@@ -74,7 +75,7 @@ struct CallPool: ~Copyable {
         return responses
     }
 
-    /// Adds a call. It leaves with the next `collect`.
+    /// Adds a call. The next `collect` sends it.
     mutating func begin(_ call: PooledCall, number: Int) {
         waiting.append(Attempt(call: call, number: number))
     }
@@ -148,16 +149,16 @@ struct CallPool: ~Copyable {
         slot.call = nil
         let answer = Answer(number: call.number, response: response)
         answers.append(answer)
-        if answer.isTemporary { repeatLater(call) }
+        if answer.isTemporary { retryLater(call) }
     }
 
     /// Closes the connection and retries its call later.
     private mutating func drop(_ key: UInt64) {
         loop.close(key)
-        if let call = slots.removeValue(forKey: key)?.call { repeatLater(call) }
+        if let call = slots.removeValue(forKey: key)?.call { retryLater(call) }
     }
 
-    private mutating func repeatLater(_ attempt: Attempt) {
+    private mutating func retryLater(_ attempt: Attempt) {
         let notBefore = SystemClock.instant() + retryPause
         waiting.append(Attempt(call: attempt.call, number: attempt.number, notBefore: notBefore))
     }

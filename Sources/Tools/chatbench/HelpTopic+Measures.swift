@@ -1,4 +1,5 @@
-/// Help texts of the commands that do not load direct chats.
+/// The help texts of `chatbench deliver` and of most further commands. Those of `send` and
+/// `latency` are with the type itself.
 extension HelpTopic {
     static let deliverText = """
         usage: chatbench [--config FILE] [--json] deliver [OPTIONS]

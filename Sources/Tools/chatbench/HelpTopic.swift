@@ -19,6 +19,7 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
     case failover
     case compare
 
+    /// The command's name on the command line.
     var word: String? {
         switch self {
         case .program: nil
@@ -42,7 +43,8 @@ public enum HelpTopic: CaseIterable, Hashable, Sendable {
         }
     }
 
-    /// The options of a command that accepts only some of the load's options; nil for the others.
+    /// The options of a command that accepts only some of those for `LoadSettings`; nil for the
+    /// other commands.
     var options: [String]? {
         switch self {
         case .members, .logIns: ["--connections", "--seconds", "--warm-up"]

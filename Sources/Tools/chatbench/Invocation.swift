@@ -2,6 +2,7 @@ import Base
 
 /// The parsed command line.
 public struct Invocation: Hashable, Sendable {
+    /// `HelpTopic` has the text that describes each of these commands.
     public enum Command: Hashable, Sendable {
         case help(HelpTopic)
         case version
@@ -61,6 +62,7 @@ public struct Invocation: Hashable, Sendable {
                 try Self.set(argument, to: value, for: topic, in: &settings)
             default:
                 topic = try Self.command(argument, after: topic)
+                // Some commands have other defaults than `LoadSettings`.
                 if topic == .deliver { settings.prepareFanOut() }
                 if topic == .retryStorm {
                     (settings.connections, settings.inFlight, settings.seconds) = (1_000, 64, 60)

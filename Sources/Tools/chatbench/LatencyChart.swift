@@ -4,7 +4,8 @@ public import Base
 public enum LatencyChart {
     private static let barWidth: UInt64 = 50
 
-    /// One line with a bar for each non-empty step of 1, 2, 5, 10, ...
+    /// One line with a bar for each range of latencies that is not empty. The ranges end at 1, 2,
+    /// 5, 10, 20, ... microseconds, which are called steps.
     public static func lines(of histogram: Histogram) -> [String] {
         var lines: [String] = []
         var before: UInt64 = 0
@@ -23,7 +24,8 @@ public enum LatencyChart {
         return lines
     }
 
-    /// 1, 2, 5, 10, 20, ...; the last step covers the longest value, whatever its bucket rounds to.
+    /// The steps up to the first one that covers `longest`. A margin of 1/16 is added, because the
+    /// histogram rounds its values.
     private static func stepsCovering(_ longest: UInt64) -> [UInt64] {
         var steps: [UInt64] = []
         var power: UInt64 = 1

@@ -2,7 +2,8 @@ import Base
 import HTTPWire
 import SystemIO
 
-/// One client of a run, with the state of its connection.
+/// One simulated client of a benchmark run, with the state of its connection. It outlives its
+/// sockets, each of which is a `LoadLink`.
 final class LoadConnection {
     enum Phase {
         /// Not connected; connects at this moment.
@@ -18,7 +19,8 @@ final class LoadConnection {
 
     let index: Int
     let token: Bytes
-    /// The conversations to which this client writes in turn; empty for a receiver.
+    /// The chats to which this client writes in turn, as indices into the run's chats. Empty for a
+    /// client that only receives.
     let conversations: [Int]
     let transport: LoadSettings.Transport
     var server: SocketAddress
@@ -26,11 +28,15 @@ final class LoadConnection {
     var tls: (host: String, trust: TLSTrust)?
     var phase: Phase
     var link: LoadLink?
-    /// Number of links so far. The poll's key contains it, so events of earlier links are ignored.
+    /// How many sockets this client has had. A socket's key in the poll contains this number, so
+    /// events of earlier sockets are ignored.
     var generation: UInt64 = 0
+    /// The number of the last frame that the server has pushed. The next ping reports it.
     var lastPush: UInt64 = 0
     var unacknowledgedCount = 0
+    /// Selects the element of `conversations` that gets the current messages.
     private var turn = 0
+    /// How many more messages go to that chat.
     private var burstCount = 0
 
     init(
@@ -70,13 +76,16 @@ final class LoadLink {
 
     let key: UInt64
     let socket: StreamSocket
+    /// The random key of the WebSocket handshake.
     let nonce: Bytes
     var out = OutgoingBytes()
+    /// Decodes the response to the WebSocket handshake.
     var upgrade = HTTPResponseDecoder()
     var frames: SocketScanner
     var answers = AnswerScanner()
     /// Numbers of the messages whose HTTP responses are outstanding, in the order of the responses.
     var pendingNumbers: [UInt64] = []
+    /// Whether the poll also reports when the socket can be written.
     var awaitsWriting = true
     var tls: TLSSession?
     private var encrypted = OutgoingBytes()

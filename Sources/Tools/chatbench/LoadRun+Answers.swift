@@ -2,8 +2,11 @@ import Base
 import ChatWire
 import HTTPWire
 
-/// Responses to `POST` of messages.
+/// Reads the responses to messages that the benchmark's clients have sent by HTTP `POST`. A message
+/// is known by its number in the run.
 extension LoadRun {
+    /// Handles the responses that have arrived on `link`, the client's socket. It stops if that
+    /// socket is closed meanwhile (`lost`).
     mutating func readAnswers(
         _ connection: LoadConnection, _ link: LoadLink, at now: Instant
     ) throws(BenchFailure) {
@@ -29,6 +32,7 @@ extension LoadRun {
         }
     }
 
+    /// Decodes a response that the fast `AnswerScanner` has not recognized.
     private mutating func receiveWhole(
         _ response: HTTPResponse, to number: UInt64, on connection: LoadConnection,
         at now: Instant

@@ -3,7 +3,8 @@ import ChatWire
 import HTTPWire
 import SystemIO
 
-/// Frames that clients and servers exchange over WebSockets.
+/// Writes and reads the WebSocket frames of the benchmark's clients. `ledger` records each message
+/// under a number, and `tally` has the run's counts and latencies.
 extension LoadRun {
     mutating func sendHello(on connection: LoadConnection) {
         var hello = Hello(id: .number(0), token: connection.token)
@@ -77,6 +78,7 @@ extension LoadRun {
         }
     }
 
+    /// Keeps a received frame for the caller, if the caller collects `arrivals`.
     private mutating func record(
         _ found: Arrival.Found, on connection: LoadConnection, at now: Instant
     ) {
@@ -95,6 +97,7 @@ extension LoadRun {
         if isSending { sendNext(on: connection, at: now) }
     }
 
+    /// Decodes a frame that the fast `SocketScanner` has not recognized.
     private mutating func receiveWhole(
         _ bytes: Bytes, on connection: LoadConnection, at now: Instant
     ) throws(BenchFailure) {
@@ -128,18 +131,21 @@ extension LoadRun {
         }
     }
 
+    /// The connection is ready. Sends its unacknowledged messages again.
     mutating func opened(_ connection: LoadConnection) {
         connection.phase = .open
         dialsCount -= 1
         openCount += 1
         guard isSending || outstandingCount > 0 else { return }
         for number in ledger.unanswered(of: connection.index) {
-            order?.doubt(number)
-            repeats.cancel(number)
+            order?.markUncertain(number)
+            pendingRetries.cancel(number)
             send(number, on: connection)
         }
     }
 
+    /// Counts a pushed entry, and records how long its delivery took.
+    ///
     /// - Parameter id: nil for an entry that is only counted.
     private mutating func delivered(_ id: ClientMessageID?, at now: Instant) {
         tally.pushesCount += 1
@@ -149,6 +155,8 @@ extension LoadRun {
         tally.deliveries.record(microseconds: Self.microseconds(now - record.sentAt))
     }
 
+    /// Handles an error as its code says: retries the message, reconnects, or ends the run.
+    ///
     /// - Parameter number: the rejected message, or nil if the error is not about a message.
     mutating func refused(
         _ number: UInt64?, _ report: ErrorReport, on connection: LoadConnection, at now: Instant
@@ -167,8 +175,8 @@ extension LoadRun {
                 return
             }
             let pause = Duration.milliseconds(report.afterMilliseconds ?? 20)
-            if report.code != .overloaded { order?.doubt(number) }
-            repeats.set(number, atNanoseconds: (now + pause).nanoseconds)
+            if report.code != .overloaded { order?.markUncertain(number) }
+            pendingRetries.set(number, atNanoseconds: (now + pause).nanoseconds)
         }
     }
 

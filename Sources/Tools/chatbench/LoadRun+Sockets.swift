@@ -2,7 +2,8 @@ import Base
 import HTTPWire
 import SystemIO
 
-/// Connecting, including the upgrade to a WebSocket, and reconnecting.
+/// Connects the benchmark's clients, upgrades their connections to WebSockets, and reconnects them.
+/// A `LoadConnection` is a client, and a `LoadLink` is its current socket.
 extension LoadRun {
     private static let subprotocol = "rookery.v1"
 
@@ -16,6 +17,8 @@ extension LoadRun {
 
     private mutating func dial(_ connection: LoadConnection, at now: Instant) {
         connection.generation += 1
+        // The lower half of the key finds the client. The upper half tells this socket from the
+        // client's earlier ones.
         let key = connection.generation << 32 | UInt64(connection.index)
         var nonce = ByteWriter(reserving: 16)
         nonce.write(random.next())
@@ -135,10 +138,13 @@ extension LoadRun {
         waitingCount += 1
     }
 
+    /// Writes the client's queued bytes. The poll watches for free space only while bytes are left.
     mutating func flush(_ connection: LoadConnection) {
         guard let link = connection.link else { return }
         if case .connecting = connection.phase { return }
         do {
+            // The poll must change if all is written while it waits for space, or the other way
+            // round.
             guard try link.flush(using: buffer) == link.awaitsWriting else { return }
             link.awaitsWriting.toggle()
             try poll.change(
@@ -149,6 +155,6 @@ extension LoadRun {
         }
     }
 
-    /// Source: RFC 6455 §5.3 — clients mask their frames.
+    /// A random masking key. Clients must mask their frames (RFC 6455 §5.3).
     mutating func mask() -> UInt32 { UInt32(truncatingIfNeeded: random.next()) }
 }

@@ -3,14 +3,16 @@ import ChatWire
 import Configuration
 import SystemIO
 
-/// Connects a run's clients and keeps them sending, with one thread and one poll.
+/// Connects the simulated clients of a benchmark run and keeps them sending, with one thread and
+/// one poll.
 struct LoadRun: ~Copyable {
     /// A frame that a client has received.
     struct Arrival {
         enum Found {
             case acknowledgement
+            /// A chat's entry, with its client id if that was read.
             case pushed(ClientMessageID?, seq: UInt64)
-            /// Any frame that the scanner has not recognized.
+            /// Any frame that the fast `SocketScanner` has not recognized.
             case frame(ServerFrame)
         }
 
@@ -27,26 +29,31 @@ struct LoadRun: ~Copyable {
     static let redialPause: Duration = .milliseconds(100)
 
     let settings: LoadSettings
+    /// The run's users, and its chats (conversations).
     let population: Population
     var poll: EventPoll
     let buffer = ReadBuffer()
     private var ready: [EventPoll.Ready] = []
     let connections: [LoadConnection]
-    /// One template for each conversation of the population.
+    /// For each chat, a message that is encoded in advance.
     let templates: [SendTemplate]
     var random: SeededRandom
 
+    /// The record of every message that was sent.
     var ledger: MessageLedger
     var tally = RunTally()
     var openCount = 0
+    /// The clients that are connecting now.
     var dialsCount = 0
     /// Connections in `.waiting`.
     var waitingCount = 0
+    /// Whether each acknowledgement triggers the next message.
     var isSending = false
     var isMeasuring = false
+    /// The messages that wait for their acknowledgement.
     var outstandingCount = 0
-    /// Messages that were rejected for now, and when to retry them.
-    var repeats = DeadlineQueue<UInt64>()
+    /// The numbers of the messages that were rejected for now, and when to retry them.
+    var pendingRetries = DeadlineQueue<UInt64>()
     /// Nil unless the caller checks the order of the messages.
     var order: SendOrder?
     /// When all clients ping next; nil if the caller makes them ping.
@@ -54,6 +61,8 @@ struct LoadRun: ~Copyable {
     /// The frames received since the caller last emptied this array; nil if the caller does not
     /// need them.
     var arrivals: [Arrival]?
+    /// Whether sessions ask for summaries of delivery and read receipts, instead of each member's
+    /// receipt.
     var asksForSummaries = false
     /// Whether a message that gets `overloaded` is given up, which keeps the offered rate fixed.
     var givesUpOverloaded = false
@@ -198,7 +207,7 @@ struct LoadRun: ~Copyable {
 
     mutating func turn(timeout: Duration = .milliseconds(50)) throws(BenchFailure) {
         do throws(SystemCallFailure) {
-            let isWaiting = waitingCount > 0 || !repeats.isEmpty
+            let isWaiting = waitingCount > 0 || !pendingRetries.isEmpty
             try poll.wait(
                 timeout: isWaiting ? min(timeout, .milliseconds(5)) : timeout, into: &ready)
         } catch {
@@ -207,7 +216,7 @@ struct LoadRun: ~Copyable {
         for event in ready { try handle(event) }
         let now = SystemClock.instant()
         if waitingCount > 0 { dialWaiting(at: now) }
-        if !repeats.isEmpty { sendRepeats(at: now) }
+        if !pendingRetries.isEmpty { sendRetries(at: now) }
         if let due = pingAt, now >= due {
             pingAt = now + Self.pingInterval
             for connection in connections where connection.transport == .socket {
@@ -217,6 +226,7 @@ struct LoadRun: ~Copyable {
     }
 
     private mutating func handle(_ event: EventPoll.Ready) throws(BenchFailure) {
+        // The lower half of a key is the client's index. The whole key tells its sockets apart.
         let connection = connections[Int(event.key & 0xFFFF_FFFF)]
         guard let link = connection.link, link.key == event.key else { return }
         if case .connecting = connection.phase {
@@ -227,9 +237,9 @@ struct LoadRun: ~Copyable {
         flush(connection)
     }
 
-    private mutating func sendRepeats(at now: Instant) {
+    private mutating func sendRetries(at now: Instant) {
         var written: [LoadConnection] = []
-        while let number = repeats.popDue(atNanoseconds: now.nanoseconds) {
+        while let number = pendingRetries.popDue(atNanoseconds: now.nanoseconds) {
             guard let record = ledger.record(number) else { continue }
             let connection = connections[Int(record.connection)]
             // A connection that is not open yet sends all its unacknowledged messages when it

@@ -1,5 +1,6 @@
 extension LoadSettings {
-    /// Sets the defaults of `deliver`, but keeps options that came before the command.
+    /// Sets the defaults of `chatbench deliver`: one group chat, with 100 connected members besides
+    /// the sender. A `--chats` that came before the command is kept.
     mutating func prepareFanOut() {
         if chats == LoadSettings().chats { chats = 1 }
         audience = 100

@@ -49,9 +49,9 @@ public struct LoadSettings: Hashable, Sendable {
     public var inFlight = 1
     /// Messages that a connection sends to one chat before it goes on to the next.
     public var burst = 1
-    /// Length of the measured window.
+    /// How long the load is measured.
     public var seconds = 10
-    /// Load before the measured window.
+    /// How long the load runs before it is measured.
     public var warmUpSeconds = 2
     /// Number of chats, shared among the senders.
     public var chats = 64
@@ -82,11 +82,11 @@ public struct LoadSettings: Hashable, Sendable {
     /// theirs.
     public var sendersCount: Int { min(connections, chats) }
 
-    /// Whether the run measures deliveries.
+    /// Whether each message goes to many members of a group chat. The run then measures deliveries.
     public var isFanOut: Bool { audience > 0 }
 
-    /// The name of the case in the comparison: connections x messages in flight, or for a fan-out
-    /// members x messages in flight.
+    /// The name of this load in the printed figures, such as `8x32`: connections x messages in
+    /// flight. For a fan-out it is members x messages in flight.
     public var caseName: String {
         if isFanOut { return "fanout\(audience)x\(connections * inFlight)" }
         return "\(connections)x\(inFlight)" + (transport == .http ? "_http" : "")

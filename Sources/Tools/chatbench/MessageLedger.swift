@@ -5,11 +5,13 @@ public import Base
 public struct MessageLedger: Sendable {
     /// One message. Numbers start at 1 and follow the order of the first sending.
     public struct Record: Sendable {
+        /// The chat's index among the chats of the run.
         public let conversation: UInt32
+        /// The index of the client that sends the message.
         public let connection: UInt32
         /// When it was first sent.
         public let sentAt: Instant
-        /// 0 until it is acknowledged.
+        /// The message's position in its chat; 0 until it is acknowledged.
         public fileprivate(set) var seq: UInt64 = 0
         /// How many entries with this message the chats hold at the end.
         fileprivate var found: UInt32 = 0
@@ -35,13 +37,16 @@ public struct MessageLedger: Sendable {
         public var isGood: Bool { lost == 0 && doubled == 0 && changed == 0 }
     }
 
+    /// The low bits of a client id hold the message's number, and the bits above them hold `tag`.
     private static let numberBits: UInt64 = 36
     private static let tagBits: UInt64 = 26
 
+    /// Tells this run's client ids from those of other runs.
     private let tag: UInt64
     private let start: Moment
     private let text: BenchText
     private var records: [Record] = []
+    /// The count for `Verdict.changed`.
     private var changed = 0
     /// The number of leading records that are all acknowledged, which `unanswered` can skip.
     private var answeredCount = 0

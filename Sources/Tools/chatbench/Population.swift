@@ -1,7 +1,8 @@
 import Base
 import SystemIO
 
-/// The users and chats of a run.
+/// The users and chats that a benchmark run has created. Senders write messages, and receivers only
+/// get them.
 struct Population {
     /// A user account with an access token.
     struct Person {

@@ -1,7 +1,8 @@
 import ChatWire
 import ClientCore
 
-/// Group chats.
+/// Creates the group chats of a benchmark run. Each has one sender, who writes, and the same
+/// receivers, who only read. `settings.audience` is the number of receivers.
 extension PopulationBuilder {
     /// Creates a group chat for each sender whose index is in `senders`, with all receivers as
     /// members.

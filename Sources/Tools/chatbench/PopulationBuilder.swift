@@ -6,7 +6,8 @@ import Configuration
 import HTTPWire
 import SystemIO
 
-/// Creates the accounts and chats of a run.
+/// Creates the accounts and chats (conversations) of a benchmark run. Senders write messages, and
+/// receivers only get them.
 struct PopulationBuilder: ~Copyable {
     /// No password matches this hash, since crypt(3) never produces an empty digest.
     private static let lockedHash = "$y$j9T$"
@@ -14,6 +15,7 @@ struct PopulationBuilder: ~Copyable {
 
     let cluster: BenchCluster
     let settings: LoadSettings
+    /// The beginning of all account names of this run.
     let prefix: String
     var pool: CallPool
     private var accountsCount = 0
@@ -67,6 +69,8 @@ struct PopulationBuilder: ~Copyable {
 
     // MARK: Accounts
 
+    /// With `--at leaders`, a sender's home node must lead a message group. So users are created,
+    /// for up to 64 rounds, until enough of them have such a home node.
     private mutating func makeSenders() throws(BenchFailure) -> [Population.Person] {
         let count = settings.sendersCount
         guard settings.place == .leaders else { return try makePeople(count) }
@@ -81,6 +85,7 @@ struct PopulationBuilder: ~Copyable {
         return Array(senders.prefix(count))
     }
 
+    /// Creates accounts, gives each a token, and looks up its home node.
     mutating func makePeople(_ count: Int) throws(BenchFailure) -> [Population.Person] {
         let names = try makeAccounts(count).map(\.name)
         var calls: [PooledCall] = []
@@ -140,6 +145,9 @@ struct PopulationBuilder: ~Copyable {
 
     // MARK: Chats
 
+    /// Creates the chats, for the senders in turn. With `--at leaders`, a chat is used only if its
+    /// sender's home node leads the chat's group. Otherwise that sender gets another chat, for up
+    /// to 64 rounds.
     private mutating func makeConversations(
         of population: inout Population
     ) throws(BenchFailure) {
@@ -216,6 +224,7 @@ struct PopulationBuilder: ~Copyable {
         return groups
     }
 
+    /// The leading replica of each message group.
     private mutating func groups() throws(BenchFailure) -> [GroupStatus] {
         try replicas().filter { $0.kind == .messages && $0.role == .leader }
     }

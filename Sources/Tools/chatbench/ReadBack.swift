@@ -2,8 +2,10 @@ import Base
 import ChatWire
 import ClientCore
 
-/// Reads all chats of a run and compares them with the acknowledgements.
+/// Reads all chats at the end of a benchmark run, so that the record of the sent messages (the
+/// ledger) can compare them with the acknowledgements.
 struct ReadBack: ~Copyable {
+    /// How far a chat has been read: its index among the run's chats, and the last `seq` read.
     private struct Place {
         let conversation: Int
         var after: UInt64

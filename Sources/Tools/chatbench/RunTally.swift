@@ -1,10 +1,11 @@
 import Base
 
-/// Counts and latencies of a run.
+/// The counts and latencies of a benchmark run. The measured window is the time after the warm-up.
 struct RunTally {
-    /// From sending to acknowledgement, of messages acknowledged in the measured window.
+    /// The times from sending to acknowledgement, for messages acknowledged in the measured window.
     var latencies = Histogram()
-    /// From sending to the receiver, of messages delivered in the measured window.
+    /// The times from sending to the arrival at a receiver, for messages delivered in the measured
+    /// window.
     var deliveries = Histogram()
     /// Length of the measured window.
     var duration: Duration = .zero
@@ -15,9 +16,9 @@ struct RunTally {
     var givenUpCount = 0
     /// Entries pushed to senders' devices and to receivers.
     var pushesCount = 0
-    /// Chats that a client must fetch itself, because it read too slowly.
+    /// The `gap` frames, which tell a client that reads too slowly to fetch entries itself.
     var gapsCount = 0
-    /// Messages still unacknowledged when `drain()` timed out.
+    /// Messages that were still unacknowledged when the run stopped waiting for them.
     var unansweredCount = 0
 
     var retriesCount: Int { retries.values.reduce(0, +) }

@@ -21,6 +21,7 @@ struct ServerProcesses {
         var firstThreadPercent: Double { 100 * firstThreadMicroseconds / max(1, microseconds) }
     }
 
+    /// The process ids.
     let processes: [Int32]
 
     init(_ nodes: [NodeStatus]) { processes = nodes.map(\.pid) }
@@ -41,7 +42,8 @@ struct ServerProcesses {
         return usage
     }
 
-    /// Nil if one of the processes has ended or runs on another machine, or if `start` is nil.
+    /// The processor time used since `start`. Nil if one of the processes has ended or runs on
+    /// another machine, or if `start` is nil.
     func threadTimes(since start: ThreadTimes? = ThreadTimes()) -> ThreadTimes? {
         guard let start else { return nil }
         var times = ThreadTimes(
@@ -54,6 +56,7 @@ struct ServerProcesses {
             times.microseconds += Double(time.tv_sec) * 1e6 + Double(time.tv_nsec) / 1e3
             do throws(SystemCallFailure) {
                 let text = try ProcessUsage.text(of: "schedstat", in: Folder("/proc/\(process)"))
+                // The first field is the time that the main thread has run, in nanoseconds.
                 times.firstThreadMicroseconds += (Double(text.prefix { $0 != " " }) ?? 0) / 1e3
             } catch {
                 return nil

@@ -8,6 +8,7 @@ import SystemIO
 
 /// Creates many accounts, each with a password hash and a device, and measures their memory.
 enum AccountsRun {
+    /// The members of each group chat that `--memberships` creates.
     private static let groupSize = 10
 
     static func measure(
@@ -29,6 +30,8 @@ enum AccountsRun {
             people.append(try BenchCluster.decode(response, of: "token", IssuedToken.decode))
         }
         var last = before
+        // Records how much each node's memory has grown since the last call, for each of `count`
+        // items.
         func record(_ figure: String, count: Int) {
             guard let earlier = last, let after = servers.usage() else { return }
             figures[figure] =
@@ -49,6 +52,7 @@ enum AccountsRun {
                 + (people.isEmpty ? "" : "x\(settings.memberships)"), values: figures)
     }
 
+    /// Puts each of `people` into `settings.memberships` group chats.
     private static func createGroups(
         of people: [IssuedToken], _ settings: LoadSettings, _ cluster: BenchCluster
     ) throws(BenchFailure) {
@@ -67,6 +71,8 @@ enum AccountsRun {
         }
     }
 
+    /// Makes one admin call for each account's number. Returns the rate and the latencies of the
+    /// calls.
     private static func forEachAccount<Answer>(
         _ settings: LoadSettings, _ cluster: BenchCluster, _ request: (Int) -> AdminCall<Answer>,
         answered: (HTTPResponse?) throws(BenchFailure) -> Void = { _ in }

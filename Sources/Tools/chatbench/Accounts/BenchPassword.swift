@@ -1,7 +1,8 @@
 import Base
 import SystemIO
 
-/// A random password, hashed at the default cost whatever the measured cluster is set to.
+/// A random password with its hash. The hash has the default cost, whatever cost the measured
+/// cluster is configured with.
 struct BenchPassword {
     let text = Bytes("\(SystemRandom.seed())-\(SystemRandom.seed())")
     let hash: String

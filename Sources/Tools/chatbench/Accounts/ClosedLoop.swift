@@ -27,7 +27,7 @@ struct ClosedLoop: ~Copyable {
         return figures
     }
 
-    /// Runs until no client has another call.
+    /// Runs until no client has another call, and returns the latencies of the calls.
     mutating func latencies(_ next: Next) throws(BenchFailure) -> Histogram {
         let start = SystemClock.instant()
         var sentAt = [Instant](repeating: start, count: clientsCount)

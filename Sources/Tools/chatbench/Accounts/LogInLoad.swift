@@ -9,6 +9,7 @@ struct LogInLoad: ~Copyable {
     private static let accountsCount = 60
 
     private let perSecond: Int
+    /// One log-in for each account. They are used in turn.
     private let calls: [PooledCall]
     private var pool: CallPool
 

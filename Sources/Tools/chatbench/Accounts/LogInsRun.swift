@@ -17,6 +17,7 @@ enum LogInsRun {
         let nodes = cluster.configuration.nodes
         var loop = try ClosedLoop(clientsCount: requests.count)
         var figures: [String: Double] = [:]
+        // The first round is the warm-up, whose figures the second round replaces.
         for seconds in [settings.warmUpSeconds, settings.seconds] {
             let end = SystemClock.instant() + .seconds(seconds)
             figures = try loop.run { (client, response) throws(BenchFailure) in

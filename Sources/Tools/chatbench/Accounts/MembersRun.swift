@@ -7,6 +7,7 @@ import SystemIO
 /// The owners of group chats remove a member and add it again, as fast as the cluster answers.
 struct MembersRun {
     private let cluster: BenchCluster
+    /// The users and chats of this run.
     private let population: Population
     /// The `members_version` of each chat. The member who is removed and added is in the chat while
     /// the version is odd.
@@ -16,6 +17,7 @@ struct MembersRun {
         _ settings: LoadSettings, _ cluster: BenchCluster
     ) throws(BenchFailure) -> FigureLine {
         var shape = settings
+        // Each client owns one group chat, which has 8 further members.
         (shape.chats, shape.audience) = (settings.connections, 8)
         var builder = try PopulationBuilder(cluster, shape, seed: SystemRandom.seed())
         var run = MembersRun(
@@ -23,6 +25,7 @@ struct MembersRun {
             versions: Array(repeating: 1, count: shape.chats))
         var loop = try ClosedLoop(clientsCount: shape.chats)
         var figures: [String: Double] = [:]
+        // The first round is the warm-up, whose figures the second round replaces.
         for seconds in [settings.warmUpSeconds, settings.seconds] {
             let end = SystemClock.instant() + .seconds(seconds)
             figures = try loop.run { (client, response) throws(BenchFailure) in

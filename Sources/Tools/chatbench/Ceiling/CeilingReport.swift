@@ -11,7 +11,7 @@ public struct CeilingReport: Sendable {
         self.figures = figures
     }
 
-    /// Runs the measurement. The calling thread writes.
+    /// Runs the measurement. It writes to the sockets or the file on the calling thread.
     public static func measure(_ settings: CeilingSettings) throws(BenchFailure) -> CeilingReport {
         switch settings.kind {
         case .fanOut: try FanOutCeiling.measure(settings)

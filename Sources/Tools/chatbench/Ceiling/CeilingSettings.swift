@@ -23,7 +23,7 @@ public struct CeilingSettings: Hashable, Sendable {
     public static let frameBytesDefault = 200
     public static let syncBytesDefault = 4_096
 
-    /// The name of the case in the comparison.
+    /// The name under which `chatbench compare` finds this measurement, such as `fanout1000`.
     public var caseName: String {
         switch kind {
         case .fanOut:

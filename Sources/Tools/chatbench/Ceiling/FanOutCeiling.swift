@@ -74,6 +74,8 @@ final class FanOutCeiling {
     private func measure(_ reader: FanOutReader) throws(SystemCallFailure) -> CeilingReport {
         try write(for: Self.warmUp)
 
+        // In the figures' names, the writing thread stands for a server (`srv`), and the reading
+        // thread for the load generator (`gen`).
         let start = SystemClock.instant()
         let (readBefore, own, both) = (
             reader.bytesRead, ProcessorClock.ofThisThread(), ProcessorClock.ofThisProcess()

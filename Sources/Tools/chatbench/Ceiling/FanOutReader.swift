@@ -16,6 +16,7 @@ final class FanOutReader: ThreadBody {
 
     private let address: SocketAddress
     private let connections: Int
+    /// The bytes read so far.
     private let count = Atomic<Int>(0)
     private let isStopped = Atomic<Bool>(false)
     private let storedFailure = Mutex<SystemCallFailure?>(nil)

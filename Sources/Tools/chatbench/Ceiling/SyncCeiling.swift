@@ -42,6 +42,7 @@ enum SyncCeiling {
             let now = SystemClock.instant()
             latencies.record(microseconds: LoadRun.microseconds(now - last))
             last = now
+            // Start again at the file's beginning if the next block would not fit.
             offset = offset + 2 * count <= fileBytes ? offset + count : 0
         }
         return latencies

@@ -2,7 +2,9 @@ import SystemIO
 import Base
 
 extension BenchProgram {
-    /// Prints the comparison. Returns false if `--check` was given and a target is missed.
+    /// `chatbench compare`: reads files with measured figures, and prints Rookery's figures beside
+    /// those of other systems (peers). Returns false if `--check` was given and a performance
+    /// target is missed.
     static func compare(
         _ settings: CompareSettings, isJSON: Bool
     ) throws(BenchFailure) -> Bool {

@@ -10,6 +10,7 @@ public enum Comparison {
         public let others: [Other]
     }
 
+    /// One benchmark case of one system.
     public struct Other: Hashable, Sendable {
         public let peer: String
         public let caseName: String
@@ -22,6 +23,8 @@ public enum Comparison {
     /// The name for the machine's own limits, as measured by `chatbench ceiling`.
     public static let ceilingName = "ceiling"
 
+    /// In the names of cases, `8x32` means 8 connections with 32 requests in flight each. A peer's
+    /// case that ends in `_all3` spreads its connections over all nodes.
     public static let rows = [
         Row(
             caseName: "256x1",
@@ -79,6 +82,7 @@ public enum Comparison {
             others: [other("postgres", "search_rare")]),
     ]
 
+    /// The peers' cases with 256 requests in flight, over many connections.
     private static let by256 = [
         other("etcd", "put_c256"), other("zookeeper", "set_256x1"),
         other("rabbitmq", "pub_256x1"), other("rabbitmq", "pub_64x4"),

@@ -1,14 +1,17 @@
 public import Base
 
-/// Our figures beside those of others, as a table in Markdown and as JSON.
+/// Rookery's benchmark figures beside those of other systems (peers), as tables in Markdown and as
+/// JSON. The other system may also be another checkout of Rookery, for which `PairReport` has the
+/// ratios.
 public struct ComparisonReport: Sendable {
+    /// One benchmark case of one system, which may be Rookery itself.
     private typealias Other = Comparison.Other
 
     private let table: FigureTable
 
     public init(_ table: FigureTable) { self.table = table }
 
-    /// A line for each target that is missed, or was not measured.
+    /// A line for each performance target that is missed, or was not measured.
     public var shortfalls: [String] {
         PairReport(table)?.shortfalls ?? TargetReport(table).shortfalls
     }
@@ -29,6 +32,7 @@ public struct ComparisonReport: Sendable {
 
     // MARK: For people
 
+    /// The figures that the table also shows as a ratio of Rookery's value to the peer's.
     private static let ratedFigures = ["ops_s", "p50_us", "srv_cpu_s_100k"]
 
     /// The report: remarks, the comparison, Rookery's own figures, and the targets. A comparison
@@ -90,6 +94,7 @@ public struct ComparisonReport: Sendable {
         median(figure, of).map { "\(Figure.hundredths($0)) s" } ?? "-"
     }
 
+    /// A table with further figures of Rookery's cases, which are not compared.
     private var ownLines: [String] {
         var lines = [
             "| case | rate/s | p99.9 | deliveries/s | delivery p50 | own CPU, of a core"
@@ -115,7 +120,8 @@ public struct ComparisonReport: Sendable {
         MessengerSettings.cases.contains { $0.name == caseName }
     }
 
-    /// The cases of `chatbench messenger`, also those of other systems, and an empty line.
+    /// A table with the cases of `chatbench messenger`, also those of other systems, and an empty
+    /// line after it.
     private var messengerLines: [String] {
         let percent = { (value: Double) in "\(Figure.hundredths(value)) %" }
         let columns: [(title: String, figure: String, text: (Double) -> String)] = [

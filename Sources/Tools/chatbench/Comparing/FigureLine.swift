@@ -1,8 +1,10 @@
 public import Base
 
-/// The figures of one case of one system, as `chatbench` and the kit that measures other systems
-/// print them: `peer=etcd case=put_c1 ops_s=850 p50_us=1130 ...`.
+/// The figures of one benchmark case of one system, as one line: `peer=etcd case=put_c1 ops_s=850
+/// p50_us=1130 ...`. `chatbench` prints such lines, and so do the programs that measure other
+/// systems.
 public struct FigureLine: Hashable, Sendable {
+    /// The name of the measured system, such as `rookery` or `etcd`.
     public let peer: String
     public let caseName: String
     /// The figures by name. Values that are not numbers are left out.

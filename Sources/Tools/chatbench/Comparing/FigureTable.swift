@@ -1,4 +1,5 @@
-/// What was measured in several rounds: figures by system and case, and remarks.
+/// The benchmark figures of several rounds, by measured system (peer) and case, and the remarks
+/// between them.
 public struct FigureTable: Sendable {
     private struct Key: Hashable {
         let peer: String
@@ -56,7 +57,9 @@ public struct FigureTable: Sendable {
         return values.count % 2 == 1 ? values[middle] : (values[middle - 1] + values[middle]) / 2
     }
 
-    /// Our figure divided by the other checkout's, for each pair of runs; ascending.
+    /// Compares this checkout of Rookery with another one that was measured in the same rounds.
+    /// Returns our figure divided by the other checkout's, for each pair of runs, in ascending
+    /// order.
     ///
     /// The first runs of both are a pair, then the second ones, and so on. If one side has more
     /// runs, it is unknown which belong together, and there are no ratios.

@@ -1,6 +1,6 @@
-/// Compares this checkout with another checkout. For each case it takes the ratios between runs
-/// that directly followed each other, so a drift in the machine's speed cancels out, and reports
-/// their median.
+/// Compares the benchmark figures of this checkout of Rookery with those of another checkout. For
+/// each case it takes the ratios between runs that directly followed each other, so a drift in the
+/// machine's speed cancels out, and reports their median.
 struct PairReport {
     private struct RatioTarget {
         let figure: String
@@ -23,8 +23,10 @@ struct PairReport {
             rangeText: "at least \(least)")
     }
 
-    /// The single target that replaces `targets` if this checkout has more groups in this case, or
-    /// if the case sends no messages; nil for other cases.
+    /// The single target that replaces `targets` in some cases; nil for the others. In a case with
+    /// `split` or `shards` in its name, this checkout runs more replica groups than the other one,
+    /// so it may be slower. The cases `members` and `logins` send no messages, so only their rate
+    /// counts.
     private static func ownTarget(of caseName: String) -> RatioTarget? {
         let words = caseName.split(separator: "_")
         if words.contains(where: { $0.hasPrefix("split") }) { return rate(atLeast: 0.5) }

@@ -12,9 +12,12 @@ public struct Target: Sendable {
         case stated
     }
 
-    /// The cases that can meet the target, the one with the most work first. It is enough if one of
-    /// them does. The table shows the result for each.
+    /// The benchmark cases that can meet the target, the one with the most work first. It is enough
+    /// if one of them does. The report shows the result for each. A name such as `8x32` means 8
+    /// connections with 32 messages in flight each.
     public let caseNames: [String]
+    /// The figure's name in the benchmark's output. `ops_s` is the rate, and `srv_cpu_s_100k` the
+    /// servers' CPU seconds for 100,000 operations.
     public let figure: String
     public let bound: Bound
 
@@ -26,7 +29,7 @@ public struct Target: Sendable {
 
     /// The targets that `--check` checks.
     public static let all =
-        beside + [
+        againstPeers + [
             Target(["256x1"], "srv_cpu_s_100k", .atMost(4)),
             Target(["8x32"], "srv_cpu_s_100k", .atMost(4)),
             Target(["1x256"], "srv_cpu_s_100k", .atMost(4)),
@@ -48,7 +51,7 @@ public struct Target: Sendable {
         Target(
             ["search_rare"], "ops_s",
             .timesAtLeast(0.75, Comparison.other("postgres", "search_rare"))),
-        // The two should cost the same. The factor 0.8 allows for the noise between rounds.
+        // `sync10000` should be as fast as `sync100`. The factor 0.8 allows for noise.
         Target(
             ["sync10000"], "ops_s",
             .timesAtLeast(0.8, Comparison.other(Comparison.ourName, "sync100"))),
@@ -62,6 +65,7 @@ public struct Target: Sendable {
         Target(["uploads4"], "upload_alone_mb_s", .stated),
     ]
 
+    /// The targets for deliveries, idle sockets, the loss of a node, searches and chat lists.
     private static let live = [
         Target(
             ["fanout100x8"], "ops_s",
@@ -88,7 +92,7 @@ public struct Target: Sendable {
         Target(["accounts1000000"], "node_restart_us", .stated),
     ]
 
-    private static let beside = [
+    private static let againstPeers = [
         Target(by256, "ops_s", .timesAtLeast(5, Comparison.other("etcd", "put_c256"))),
         Target(by256, "ops_s", .timesAtLeast(2, Comparison.other("zookeeper", "set_256x1"))),
         Target(["8x32"], "ops_s", .timesAtLeast(5, Comparison.other("etcd", "put_8x32"))),
@@ -106,5 +110,6 @@ public struct Target: Sendable {
             ["1x1", "1x1_http"], "p50_us", .timesAtMost(1, Comparison.other("etcd", "put_c1"))),
     ]
 
+    /// The cases with 256 connections.
     private static let by256 = ["256x1", "256x1_http"]
 }

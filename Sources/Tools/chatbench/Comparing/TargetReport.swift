@@ -1,7 +1,9 @@
 import Base
 
-/// Compares the measured figures with the targets, case by case.
+/// Compares Rookery's benchmark figures with its performance targets, case by case. Some targets
+/// are relative to the figure of another system, a peer.
 struct TargetReport {
+    /// The result of one target in one case.
     struct Line {
         let target: Target
         let caseName: String

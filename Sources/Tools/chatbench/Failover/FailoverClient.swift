@@ -11,8 +11,9 @@ final class FailoverClient {
 
     private let server: SocketAddress
     private let loop: SocketLoop
-    /// The connection's key in the loop; nil until `dialAt`.
+    /// The connection's key in `loop`; nil while the client is not connected.
     private var key: UInt64?
+    /// When to connect again.
     private var dialAt = Instant(nanoseconds: 0)
     private var decoder = ZooKeeperReplyDecoder()
     private var session = CoordinationSessionID.none
@@ -35,14 +36,14 @@ final class FailoverClient {
     func handle(_ event: SocketLoop.Event, of key: UInt64, at now: Instant) {
         guard key == self.key else { return }
         switch event {
-        case .connected: greet()
-        case .closed: lose(at: now)
+        case .connected: sendHandshake()
+        case .closed: disconnect(at: now)
         case .received(let bytes):
             decoder.append(bytes)
             do throws(ZooKeeperStreamFailure) {
                 while let output = try decoder.next() { receive(output, at: now) }
             } catch {
-                lose(at: now)
+                disconnect(at: now)
             }
         }
     }
@@ -53,20 +54,20 @@ final class FailoverClient {
             session = response.session
             password = response.password
             // The session has expired. Create a new one on a new connection.
-            guard response.timeoutMilliseconds > 0 else { return lose(at: now) }
+            guard response.timeoutMilliseconds > 0 else { return disconnect(at: now) }
             send(.create(CreateRequest(path: Self.path, data: Bytes(), mode: .persistent)), at: now)
         case .reply(let reply):
             switch reply.header.error {
             case nil: acceptedSentAt = sentAt
             case .nodeExists: break
-            default: return lose(at: now)
+            default: return disconnect(at: now)
             }
             send(.setData(SetDataRequest(path: Self.path, data: "x")), at: now)
         case .event: break
         }
     }
 
-    private func greet() {
+    private func sendHandshake() {
         var writer = ByteWriter()
         writer.write(
             connect: ConnectRequest(
@@ -83,7 +84,7 @@ final class FailoverClient {
         if let key { loop.send(writer.take(), over: key) }
     }
 
-    private func lose(at now: Instant) {
+    private func disconnect(at now: Instant) {
         if let key = key.take() { loop.close(key) }
         decoder = ZooKeeperReplyDecoder()
         dialAt = now + Self.redialPause

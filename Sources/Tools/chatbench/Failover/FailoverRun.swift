@@ -2,8 +2,8 @@ import Base
 import Glibc
 import SystemIO
 
-/// Kills a leader while clients of the surviving nodes write. Measures the time until one of them
-/// has a write accepted that it sent afterwards.
+/// Kills the leader of a coordination service while ZooKeeper clients of the surviving nodes write.
+/// Measures the time from the kill until a write is accepted that was sent after the kill.
 struct FailoverRun {
     private static let warmUp: Duration = .seconds(2)
     private static let timeout: Duration = .seconds(60)

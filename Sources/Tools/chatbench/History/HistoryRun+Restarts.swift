@@ -5,19 +5,22 @@ import ClientCore
 import Configuration
 import SystemIO
 
-/// Restarts of one node under full load.
+/// The part of `chatbench history` that restarts one node under full load. `own` has the nodes'
+/// processes, and `table` prints each figure beside its target.
 extension HistoryRun {
+    /// How the node's process ends.
     private enum Ending: String {
         case kill = "kill -9"
         case stop = "a clean stop"
 
         var name: String { self == .kill ? "crash_restart" : "restart" }
+        /// How soon the node should serve again after its start.
         var target: Duration { self == .kill ? .seconds(2) : .milliseconds(500) }
     }
 
     mutating func measureRestarts() throws(BenchFailure) {
         guard let node = own.nodes.last else { return }
-        table.note("restarting \(node.id) under load")
+        table.log("restarting \(node.id) under load")
         try restart(node, after: .kill)
         try restart(node, after: .stop)
         try load.drainAll()
@@ -52,6 +55,7 @@ extension HistoryRun {
         let caughtUp = SystemClock.instant() - start
         try own.awaitSettled(meanwhile: work)
         let after = try own.leaders(meanwhile: work)
+        // A restart should not make the other nodes lose the groups that they lead.
         let lost = before.filter { old in
             old.node != node.id && !after.contains { $0.group == old.group && $0.term == old.term }
         }

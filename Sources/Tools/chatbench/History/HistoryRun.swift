@@ -7,12 +7,15 @@ import SystemIO
 struct HistoryRun: ~Copyable {
     /// The bytes of an encoded entry besides its text.
     private static let entryOverheadBytes = 24
-    /// The pages that are read between two evictions from the kernel's cache. They are too few to
-    /// warm it.
+    /// How many pages of messages are read between two evictions of the history files from the
+    /// kernel's cache. They are too few to warm that cache.
     private static let roundPagesCount = 1_000
 
+    /// The nodes, which this process starts itself.
     let own: OwnNodes
+    /// Prints each figure beside its target.
     let table: HistoryTable
+    /// The clients that send the messages. Their `ledger` records each message.
     var load: LoadRun
     private let settings: HistoryRunSettings
 
@@ -46,11 +49,11 @@ struct HistoryRun: ~Copyable {
         // Use enough senders that none comes near the limit of 10,000 chats for a user.
         shape.connections = min(settings.chats, max(24, settings.chats / 5_000))
         (shape.chats, shape.inFlight, shape.burst) = (settings.chats, 40, 10)
-        table.note("creating \(settings.chats) chats")
+        table.log("creating \(settings.chats) chats")
         let seed = SystemRandom.seed()
         var builder = try PopulationBuilder(own.cluster, shape, seed: seed)
         let population = try builder.populatePairs()
-        table.note("sending \(settings.messages) messages")
+        table.log("sending \(settings.messages) messages")
         load = try LoadRun.prepare(own.cluster, shape, population, seed: seed)
         self.settings = settings
         self.own = own
@@ -61,7 +64,7 @@ struct HistoryRun: ~Copyable {
         let turnBefore = try longestTurn()
         let writtenBefore = try own.diskBytes().written
         try fill()
-        table.note("waiting for the merges")
+        table.log("waiting for the merges")
         let reports = try own.awaitMerges(limit: .seconds(120))
         try measureDisk(writtenBytes: try own.diskBytes().written - writtenBefore, reports)
         measureRows(reports)
@@ -85,7 +88,7 @@ struct HistoryRun: ~Copyable {
         var rates: [Double] = []
         for tenth in 1...10 {
             rates.append(try load.load(through: settings.messages * tenth / 10, on: own))
-            table.note("\(load.ledger.count) messages, \(Int(rates[tenth - 1]))/s")
+            table.log("\(load.ledger.count) messages, \(Int(rates[tenth - 1]))/s")
         }
         try load.drainAll()
         let share = rates[9] / rates[0]
@@ -110,7 +113,7 @@ struct HistoryRun: ~Copyable {
         table.values["written_per_byte"] = written
         table.add(
             "bytes written for each byte of entries, log included",
-            "\(Figure.hundredths(written)); seals \(perByte(\.flushedBytes)),"
+            "\(Figure.hundredths(written)); flushes \(perByte(\.flushedBytes)),"
                 + " merges \(perByte(\.mergedBytes))" + reports.mergeDebtRemark,
             .init("under \(writtenMaximum)", isMet: written < writtenMaximum))
         var (logBytes, otherBytes) = (0, 0)
@@ -127,6 +130,7 @@ struct HistoryRun: ~Copyable {
             .init("under 1.15 times, and the log", isMet: stored < 1.15))
     }
 
+    /// Measures the size of a row, which is the packed state of a chat without its entries.
     private func measureRows(_ reports: [StorageStatus]) {
         let groups = reports.flatMap(\.groups)
         let chatsCount = groups.reduce(0) { $0 + Double($1.chats) }
@@ -142,12 +146,15 @@ struct HistoryRun: ~Copyable {
 
     // MARK: Reading
 
+    /// Reads random pages of messages twice: first from the disk (cold), and then from the kernel's
+    /// cache.
+    ///
     /// - Returns: the number of pages that it checked.
     private func measurePages() throws(BenchFailure) -> Int {
         var reader = try PageReader(load, own)
         var (cold, cached) = (PageReader.Result(), PageReader.Result())
         var readBytes = 0
-        table.note("reading pages")
+        table.log("reading pages")
         while cold.duration + cached.duration < .seconds(settings.seconds) {
             let requests = reader.anyPages(Self.roundPagesCount, limit: 50)
             for node in own.nodes { try node.dropRunsFromCache() }
@@ -189,6 +196,7 @@ struct HistoryRun: ~Copyable {
 
     // MARK: Processes
 
+    /// Measures the nodes' memory, and the longest iteration (turn) of their event loops.
     private func measureProcesses(turnBefore: UInt64) throws(BenchFailure) {
         let (bytes, peakBytes) = try own.memory()
         table.values["node_rss_mb"] = BenchReport.megabytes(bytes)

@@ -2,7 +2,8 @@
 public struct HistoryRunSettings: Hashable, Sendable {
     public var messages = 20_000_000
     public var chats = 100_000
-    /// The length of each measurement of pages. The normal sends are measured for twice as long.
+    /// The length of each measurement of reading pages of messages. The sends before a replica
+    /// joins are measured for twice as long.
     public var seconds = 3
     /// Whether the run loads `messages`, reads them and restarts a node.
     public var measuresLoad = true

@@ -19,6 +19,7 @@ final class HistoryTable {
 
     /// The figures for programs, by name.
     var values: [String: Double] = [:]
+    /// Whether the table is not printed, because `--json` was given.
     private let isSilent: Bool
     private let start = SystemClock.instant()
     private var hasHead = false
@@ -35,7 +36,7 @@ final class HistoryTable {
     }
 
     /// Reports progress on standard error.
-    func note(_ text: String) {
+    func log(_ text: String) {
         let seconds = Int(BenchProgram.seconds(SystemClock.instant() - start))
         StandardError.write("chatbench: \(seconds) s: \(text)\n")
     }

@@ -3,7 +3,11 @@ import Base
 import Configuration
 import SystemIO
 
-/// A follower's node is away while one group grows. Measures how it catches up beside sends.
+/// `chatbench history --catch-up`: a follower's node is stopped while one message group grows.
+/// Measures how the node catches up while clients send messages.
+///
+/// There are two loads: `filling` writes long texts to build up history, and `sending` writes short
+/// ones at a fixed rate. `own` has the nodes' processes.
 extension JoinRun {
     /// The history that the follower has before it stops, as a fraction of what it then misses. The
     /// other replicas merge the two into the same history files.
@@ -16,7 +20,7 @@ extension JoinRun {
         let ownBytes = bytes * Self.ownShare.numerator / Self.ownShare.denominator
         try filling.connect()
         try fill(&filling, through: ownBytes)
-        table.note("stopping \(follower.id)")
+        table.log("stopping \(follower.id)")
         _ = try own.awaitMerges(limit: .zero)
         let before = try runBytes(on: follower, meanwhile: own.idle)
         try own.stop(follower, meanwhile: own.idle)
@@ -29,8 +33,9 @@ extension JoinRun {
         }
         let start = SystemClock.instant()
         dueAt = start
-        table.note("starting \(follower.id)")
+        table.log("starting \(follower.id)")
         try own.start(follower)
+        // Allow two minutes, and a second for each 8 MiB.
         try own.wait(
             for: "\(follower.id) to catch up", timeout: .seconds(120 + bytes >> 23),
             interval: .milliseconds(200), meanwhile: work
@@ -54,6 +59,7 @@ extension JoinRun {
         return try hasJoined(through: commit, meanwhile: work)
     }
 
+    /// The size of the node's history files (runs).
     private func runBytes(
         on node: NodeConfiguration, meanwhile work: OwnNodes.Work
     ) throws(BenchFailure) -> Int {

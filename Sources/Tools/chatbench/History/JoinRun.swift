@@ -4,13 +4,20 @@ import Configuration
 import Placement
 import SystemIO
 
-/// Fills one group of a new cluster, wipes a follower, and measures sends while it joins again.
+/// Fills one message group of a new cluster, deletes a follower's data, and measures the latency of
+/// sends while that follower joins again.
+///
+/// There are two loads: `filling` writes long texts to build up history, and `sending` writes short
+/// ones at a fixed rate.
 struct JoinRun {
     private static let textBytes = 10_000
-    /// A fixed rate: a closed loop would send nothing during a stall, and so hide it.
+    /// The sends have a fixed rate. Clients that wait for each acknowledgement would send nothing
+    /// during a stall, and so hide it.
     static let sendInterval: Duration = .milliseconds(1)
 
+    /// The nodes, which this process starts itself.
     let own: OwnNodes
+    /// Prints each figure beside its target.
     let table: HistoryTable
     let group: ReplicaGroupID
     let leader: NodeConfiguration
@@ -31,7 +38,7 @@ struct JoinRun {
         var filling = try prepareFilling()
         try filling.connect()
         try fill(&filling, through: bytes)
-        table.note("waiting for the merges")
+        table.log("waiting for the merges")
         _ = try own.awaitMerges(limit: .seconds(45))
         var sending = try prepareSending()
         try sending.connect()
@@ -57,11 +64,12 @@ struct JoinRun {
         let (first, last) = (filling.ledger.count, bytes / Self.textBytes)
         for tenth in 1...10 {
             let rate = try filling.load(through: first + (last - first) * tenth / 10, on: own)
-            table.note("\(filling.ledger.count) long texts in \(group), \(Int(rate))/s")
+            table.log("\(filling.ledger.count) long texts in \(group), \(Int(rate))/s")
         }
         try filling.drainAll()
     }
 
+    /// Checks that the new replica returns the messages that both loads have sent.
     func checkPages(long filling: borrowing LoadRun, short sending: borrowing LoadRun)
         throws(BenchFailure)
     {
@@ -101,6 +109,7 @@ struct JoinRun {
     ) throws(BenchFailure) {
         var dueAt = SystemClock.instant()
         func work() throws(BenchFailure) { try run.pace(every: Self.sendInterval, next: &dueAt) }
+        // The first second is a warm-up.
         for seconds in [1, normalSeconds] {
             run.tally.latencies = Histogram()
             let end = SystemClock.instant() + .seconds(seconds)
@@ -112,7 +121,7 @@ struct JoinRun {
             "1000 sends a second",
             table.percentiles(of: normal, named: "normal") + stored.mergeDebtRemark)
 
-        table.note("wiping \(follower.id)")
+        table.log("wiping \(follower.id)")
         try own.stop(follower, meanwhile: work)
         try run.drainAll()
         let former = try own.status(of: leader, meanwhile: own.idle).groups
@@ -121,6 +130,7 @@ struct JoinRun {
         (dueAt, run.tally.latencies) = (start, Histogram())
         try own.start(follower)
         let commit = former.first { $0.group == group }?.commit ?? .zero
+        // Allow two minutes, and a second for each 8 MiB.
         try own.wait(
             for: "\(follower.id) to join", timeout: .seconds(120 + bytes >> 23),
             interval: .milliseconds(200), meanwhile: work

@@ -6,7 +6,7 @@ import SystemIO
 extension NodeConfiguration {
     private var folder: DataFolder { DataFolder(Folder(dataDirectory)) }
 
-    /// Empty if there is no directory.
+    /// The names of the node's files; empty if there is no directory.
     func files() throws(BenchFailure) -> [String] {
         do throws(SystemCallFailure) {
             return try folder.names()
@@ -27,7 +27,7 @@ extension NodeConfiguration {
         }
     }
 
-    /// 0 for a file that is gone.
+    /// The file's size in bytes; 0 for a file that is gone.
     func size(of name: String) throws(BenchFailure) -> Int {
         var status = stat()
         if stat(folder.path(of: name), &status) == 0 { return Int(status.st_size) }
@@ -64,6 +64,7 @@ extension NodeConfiguration {
         }
     }
 
+    /// Throws unless the last system call has failed because the file is gone.
     private func expectRemoved(_ call: String, _ name: String) throws(BenchFailure) {
         let code = errno
         guard code != ENOENT else { return }

@@ -5,8 +5,8 @@ import SystemIO
 /// What the kernel has counted for the nodes' processes and disks.
 extension OwnNodes {
     /// The bytes that the nodes' disks have read and written, for all programs. The counters of a
-    /// process are not used, because they count a small write as the whole large page that it
-    /// changes.
+    /// process are not used, because they count a small write as the whole large page of the
+    /// kernel's cache that it changes.
     func diskBytes() throws(BenchFailure) -> (read: Int, written: Int) {
         var sum = (read: 0, written: 0)
         var devices: [dev_t] = []
@@ -19,13 +19,15 @@ extension OwnNodes {
             guard !devices.contains(status.st_dev) else { continue }
             devices.append(status.st_dev)
             let counters = try Self.counters(of: status.st_dev)
-            // Source: the kernel's Documentation/block/stat.rst — sectors of 512 bytes.
+            // Fields 2 and 6 count the sectors of 512 bytes that were read and written. Source: the
+            // kernel's Documentation/block/stat.rst.
             sum = (sum.read + 512 * counters[2], sum.written + 512 * counters[6])
         }
         return sum
     }
 
     private static func counters(of device: dev_t) throws(BenchFailure) -> [Int] {
+        // This is MAJOR:MINOR, as Linux packs the two numbers into a `dev_t`.
         let name = "\(device >> 8 & 0xFFF):\(device & 0xFF | device >> 12 & 0xFFF00)"
         let text: String
         do throws(SystemCallFailure) {

@@ -18,10 +18,11 @@ final class OwnNodes {
     }
 
     private static let timeout: Duration = .seconds(60)
-    private static let lookInterval: Duration = .milliseconds(20)
+    private static let pollInterval: Duration = .milliseconds(20)
 
     let cluster: BenchCluster
     private let config: String
+    /// The cluster's state directory, which has the nodes' log files and process ids.
     private let state: Folder
     private var running: [NodeID: Running] = [:]
     private var pool: CallPool
@@ -47,7 +48,7 @@ final class OwnNodes {
 
     // MARK: Processes
 
-    /// Starts a new cluster and waits until its leaders stay.
+    /// Starts a new cluster, and waits until the preferred leaders lead all groups.
     func startAll() throws(BenchFailure) {
         for node in nodes { try start(node) }
         try awaitSettled()
@@ -59,7 +60,8 @@ final class OwnNodes {
         for node in nodes { try node.wipe() }
     }
 
-    /// Keeps the log and the process id where `scripts/cluster` does, so that it can end the node.
+    /// Starts the node. Its log and its process id go where `scripts/cluster` keeps them, so that
+    /// this script can stop the node too.
     func start(_ node: NodeConfiguration) throws(BenchFailure) {
         do throws(SystemCallFailure) {
             try state.create()
@@ -121,7 +123,7 @@ final class OwnNodes {
     func idle() throws(BenchFailure) { try pool.awaitActivity(timeout: .milliseconds(2)) }
 
     func wait(
-        for what: String, timeout: Duration = timeout, interval: Duration = lookInterval,
+        for what: String, timeout: Duration = timeout, interval: Duration = pollInterval,
         meanwhile work: Work, until isDone: () throws(BenchFailure) -> Bool
     ) throws(BenchFailure) {
         let deadline = SystemClock.instant() + timeout
@@ -199,13 +201,13 @@ final class OwnNodes {
 
     func leaders() throws(BenchFailure) -> [GroupStatus] { try leaders(meanwhile: idle) }
 
-    /// Waits until all flushes are written, and up to `limit` until all merges are done. Returns
-    /// the nodes' reports.
+    /// Waits until all flushes are written, and up to `limit` until no history files are left to
+    /// merge (`mergeDebtBytes`). Returns the nodes' reports.
     func awaitMerges(limit: Duration) throws(BenchFailure) -> [StorageStatus] {
         let end = SystemClock.instant() + limit
         var reports: [StorageStatus] = []
         try wait(
-            for: "the last seals", timeout: limit + Self.timeout, interval: .milliseconds(200),
+            for: "the last flushes", timeout: limit + Self.timeout, interval: .milliseconds(200),
             meanwhile: idle
         ) { () throws(BenchFailure) in
             reports = []

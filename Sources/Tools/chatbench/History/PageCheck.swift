@@ -1,7 +1,9 @@
 public import ChatWire
 import Base
 
-/// Compares single pages with what was sent and acknowledged.
+/// Compares pages of a chat's entries with what the benchmark has sent and the cluster has
+/// acknowledged. A conversation is a chat's index among the benchmark's chats, and a position is an
+/// entry's `seq`.
 public struct PageCheck: Sendable {
     /// A request for a page of one conversation.
     public struct Request: Sendable {
@@ -21,7 +23,7 @@ public struct PageCheck: Sendable {
     public let heads: [UInt64]
     private let ledger: MessageLedger
 
-    /// - Parameter ledger: all its messages must be acknowledged.
+    /// - Parameter ledger: the record of all sent messages. They must all be acknowledged.
     public init(_ ledger: MessageLedger, conversations: Int) {
         self.ledger = ledger
         heads = ledger.heads(conversations: conversations).map { max($0, 1) }

@@ -7,7 +7,8 @@ import Placement
 import Configuration
 import SystemIO
 
-/// Reads pages at the leaders' nodes, measures how long they take, and checks them.
+/// Reads pages of chats' entries at the nodes that lead their groups, measures how long that takes,
+/// and checks the pages against what was sent.
 struct PageReader: ~Copyable {
     struct Result {
         var latencies = Histogram()
@@ -17,6 +18,7 @@ struct PageReader: ~Copyable {
     }
 
     private let cluster: BenchCluster
+    /// The benchmark's users, and its chats (conversations).
     private let population: Population
     private let check: PageCheck
     /// The leader of each conversation's group.

@@ -1,15 +1,16 @@
 import ChatWire
 import ClientCore
 
-/// Very many chats among few accounts.
+/// Creates very many direct chats among few accounts, for `chatbench history`.
 extension PopulationBuilder {
-    /// Gives each sender a direct chat with each of the same users, who stay offline. So 100,000
-    /// chats need some thousand accounts.
+    /// Creates the senders and a set of users who stay offline, and gives each sender a direct chat
+    /// with each of those users. So 100,000 chats need only a few thousand accounts.
     mutating func populatePairs() throws(BenchFailure) -> Population {
         let senders = try makePeople(settings.sendersCount)
         let (cluster, chatsCount) = (cluster, settings.chats)
         let others = try makeAccounts((chatsCount + senders.count - 1) / senders.count)
         var population = Population(senders: senders)
+        // 256 calls run at a time. This is the sender of each client's current call.
         var pendingSenders = [Int](repeating: 0, count: 256)
         var numbers = (0..<chatsCount).makeIterator()
         var loop = try ClosedLoop(clientsCount: pendingSenders.count)

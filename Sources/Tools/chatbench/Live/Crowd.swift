@@ -31,6 +31,7 @@ struct Crowd: ~Copyable {
     mutating func takeTurn() throws(BenchFailure) -> [(client: Int, ChatClientReport)] {
         let loop = loop
         try BenchFailure.catching { try loop.wait(timeout: .milliseconds(10)) { handle($0, $1) } }
+        // Fire a limited number of timers, so that the sockets are read again soon.
         for _ in 0..<256 {
             guard let client = deadlines.popDue(atNanoseconds: SystemClock.instant().nanoseconds)
             else { break }
@@ -55,6 +56,7 @@ struct Crowd: ~Copyable {
         call(client) { $0.handle(event, at: $1, into: &$2) }
     }
 
+    /// Runs `body` on one client, and carries out the directives that it returns.
     private mutating func call(
         _ client: Int,
         _ body: (inout ChatClientInstance, Moment, inout [ChatClientDirective]) -> Void

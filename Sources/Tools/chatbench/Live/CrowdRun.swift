@@ -10,16 +10,21 @@ import SystemIO
 /// One process cannot open enough sockets for a whole cluster. So one process runs for each node,
 /// and the processes wait for each other between their steps.
 struct CrowdRun: ~Copyable {
+    /// How many users send messages while a node is killed. They are the first clients, and each
+    /// has a chat with one partner.
     private static let talkersCount = 16
     private static let talkInterval: Duration = .milliseconds(50)
     private static let timeout: Duration = .seconds(120)
 
     private let settings: LoadSettings
     private let nodes: [NodeConfiguration]
+    /// The node to which this process connects its users.
     private let own: NodeStatus
     private let population: Population
     private var crowd: Crowd
+    /// The clients that have a session.
     private var welcomed: Set<Int> = []
+    /// How many sessions have lost their connection.
     private var lossesCount = 0
     /// When the talking users send their next messages; nil while all users are idle.
     private var nextTalk: Instant?
@@ -67,6 +72,7 @@ struct CrowdRun: ~Copyable {
                 nodes: servers.shuffled(using: &order), token: person.token)
             (client.home, client.following) = (servers[home], .pushes)
             crowd.add(client)
+            // Let at most 128 clients connect at a time.
             try wait("to connect") { $0.crowd.count - $0.welcomed.count < 128 }
         }
         try wait("to connect") { $0.welcomed.count == people.count }
@@ -92,6 +98,9 @@ struct CrowdRun: ~Copyable {
         ]
     }
 
+    /// Measures the loss of the node `settings.victim`. That node's process kills it, and measures
+    /// how soon its users are connected again. The other processes measure the longest time in
+    /// which one of their users got no message.
     private mutating func measureLoss() throws(BenchFailure) -> [String: Double] {
         guard settings.victim == own.node else {
             nextTalk = SystemClock.instant()
@@ -143,6 +152,7 @@ struct CrowdRun: ~Copyable {
         }
     }
 
+    /// Runs the clients for this time.
     private mutating func pass(_ span: Duration) throws(BenchFailure) {
         let end = SystemClock.instant() + span
         while SystemClock.instant() < end { try takeTurn() }
@@ -160,6 +170,7 @@ struct CrowdRun: ~Copyable {
         }
     }
 
+    /// Runs one iteration of the clients' event loop, and sends the messages that are due.
     private mutating func takeTurn() throws(BenchFailure) {
         let reports = try crowd.takeTurn()
         let now = SystemClock.instant()

@@ -10,7 +10,8 @@ struct ReadingRuns {
     private let cluster: BenchCluster
     private let person: Population.Person
 
-    /// An operation is the first page of the list, as an app asks for it at its start.
+    /// `chatbench lists`: one measured operation fetches the first page of the chat list, as an app
+    /// does at its start.
     static func measureLists(_ settings: LoadSettings, _ cluster: BenchCluster) throws(BenchFailure)
         -> FigureLine
     {
@@ -20,8 +21,10 @@ struct ReadingRuns {
             try cluster.call(list, to: node.id)
         }
         var loop = try ClosedLoop(clientsCount: settings.connections)
+        // The last body that was checked. An equal body needs no decoding.
         var checked: Bytes?
         var figures: [String: Double] = [:]
+        // The first round is the warm-up, whose figures the second round replaces.
         for seconds in [settings.warmUpSeconds, settings.seconds] {
             let end = SystemClock.instant() + .seconds(seconds)
             figures = try loop.run { (client, response) throws(BenchFailure) in
@@ -42,7 +45,8 @@ struct ReadingRuns {
             peer: Comparison.ourName, caseName: "lists\(settings.chats)", values: figures)
     }
 
-    /// An operation is one page of a search for a word that no message has.
+    /// `chatbench search`: one measured operation fetches one page of a search for a word that no
+    /// message has.
     static func measureSearch(_ settings: LoadSettings, _ cluster: BenchCluster)
         throws(BenchFailure) -> FigureLine
     {

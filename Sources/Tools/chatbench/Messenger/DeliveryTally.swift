@@ -2,21 +2,24 @@ import Base
 
 /// Counts which members of the chats have received a range of messages, and how long that took.
 struct DeliveryTally {
+    /// The numbers under which the benchmark has recorded these messages.
     private let numbers: Range<Int>
+    /// The number of members of each chat.
     private let members: Int
     /// A bit for each message and member.
     private var arrived: [UInt64]
-    /// From the moment at which a message was due to its arrival at another member.
+    /// The times from the moment at which a message was to be sent to its arrival at another
+    /// member.
     private(set) var deliveries = Histogram()
     private(set) var doubledCount = 0
-    /// From the moment at which a message was due to its sender's first delivery or read receipt
-    /// for it.
+    /// The times from the moment at which a message was to be sent to its sender's first delivery
+    /// or read receipt for it.
     var receipts = Histogram()
+    /// All frames that the users have received, except pongs.
     var framesCount = 0
     /// The calls that mark messages as delivered or read, and that the nodes have confirmed.
     var callsCount = 0
 
-    /// - Parameter numbers: those of the messages in the `MessageLedger`.
     init(numbers: Range<Int>, members: Int) {
         self.numbers = numbers
         self.members = members

@@ -4,6 +4,9 @@ import Configuration
 import SystemIO
 
 /// Measures what the work of a messenger costs: many sockets, small chats, typing and receipts.
+///
+/// In the names of the figures, `srv` stands for the servers and `gen` for this program, the load
+/// generator. A node's first thread runs its event loop.
 struct MessengerRun: ~Copyable {
     /// Descriptors for other things than the users' sockets.
     private static let spareDescriptorsCount = 200
@@ -16,7 +19,8 @@ struct MessengerRun: ~Copyable {
     private let servers: ServerProcesses
     private var users: MessengerUsers
     private var figures: [String: Double]
-    /// The servers' memory, and the sockets that were opened after it was read.
+    /// The servers' memory when a third of the sockets was open, and how many sockets were opened
+    /// afterwards.
     private let baseline: (usage: ServerProcesses.Usage?, socketsCount: Int)
 
     static func measure(
@@ -33,6 +37,7 @@ struct MessengerRun: ~Copyable {
             try run.measureMessages()
         }
         if settings.hasPhones {
+            // Also measure syncs of chat lists and push notifications.
             var day = try PhoneDay(settings, run.servers)
             let measured = try day.measure(with: &run.users.load)
             for (name, value) in measured { run.figures[name] = value }
@@ -108,6 +113,7 @@ struct MessengerRun: ~Copyable {
         guard let used = servers.threadTimes(since: before), let after = servers.usage(),
             let first = baseline.usage
         else { throw .unreachable("not every node runs on this machine") }
+        // 1 % of a core is 10,000 microseconds a second.
         figures["srv_cpu_pct"] = used.microseconds / Double(settings.seconds) / 10_000
         figures["socket_kb"] =
             max(0, Double(after.residentBytes - first.residentBytes))
@@ -170,8 +176,9 @@ struct MessengerRun: ~Copyable {
         figures["message_net_cpu_us"] = max(0, all - idle)
     }
 
-    /// A member's first message or read accepts the chat, which costs a second commit. So each
-    /// chat first gets one message that all members read, and then the load itself runs.
+    /// A new chat is a chat request for its other members. A member's first message or read mark
+    /// accepts it, which costs a second commit. So each chat first gets one message that all
+    /// members read. Then the load itself runs for the time of the warm-up.
     private mutating func warmUp() throws(BenchFailure) {
         users.settings = settings.with(\.rate, Self.openingRate).with(\.hasTyping, false)
         (users.settings.receipts, users.settings.marks) = (.summary, .frames)

@@ -3,8 +3,11 @@ public struct MessengerSettings: Hashable, Sendable {
     /// Whether receivers mark messages as delivered and read, and which receipts their sessions ask
     /// for.
     public enum Receipts: String, Hashable, Sendable {
+        /// Receivers send no marks.
         case off
+        /// Sessions get each member's receipt.
         case each
+        /// Sessions get summaries of the receipts.
         case summary
     }
 
@@ -12,8 +15,9 @@ public struct MessengerSettings: Hashable, Sendable {
     public enum Marks: String, Hashable, Sendable {
         /// As the JavaScript library does: `delivered` in a group chat by frame, all else by call.
         case library
+        /// Each mark is a `mark` frame.
         case frames
-        /// Each is a `call` on the socket, which the node answers after the commit.
+        /// Each mark is a `call` on the socket, which the node answers after the commit.
         case calls
     }
 
@@ -37,7 +41,7 @@ public struct MessengerSettings: Hashable, Sendable {
     public var warmUpSeconds = 2
     /// The multiple of the cluster's capacity that is offered; nil for the fixed `rate`.
     public var overloadFactor: Int?
-    /// Whether a `PhoneDay` follows the messages.
+    /// Whether the run also measures syncs of chat lists and push notifications (`PhoneDay`).
     var hasPhones = false
     /// Where the `NotificationHook` listens; nil if no notifications are measured.
     var hookPort: UInt16?
@@ -70,6 +74,7 @@ public struct MessengerSettings: Hashable, Sendable {
     }
 
     private func typing() -> Self { with(\.hasTyping, true) }
+    /// These settings with receivers who mark messages as delivered and read.
     private func marking() -> Self { with(\.receipts, .summary) }
     private func encrypted() -> Self { with(\.usesTLS, true) }
 

@@ -1,13 +1,17 @@
 import Base
 import SystemIO
 
-/// Finding a cluster's capacity, and offering it more than that.
+/// `chatbench messenger --overload`: finds the highest rate of messages that a cluster serves,
+/// which is its capacity, and then sends a multiple of that rate.
 extension MessengerUsers {
     /// What happened at one rate. All rates are per second.
     private struct Phase {
+        /// The planned rate of messages.
         let wantedRate: Double
+        /// The rate at which this program has really sent them.
         let offeredRate: Double
         let acknowledgedRate: Double
+        /// The typing indicators that users have received, one for each message.
         let typingRate: Double
         let refusedRate: Double
         let p99Microseconds: Double
@@ -51,7 +55,8 @@ extension MessengerUsers {
         ]
     }
 
-    /// Raises the rate until two steps in a row are not served, since one may have met a stall.
+    /// Raises the rate until two steps in a row are not served. A single step may fail only because
+    /// of a short stall.
     ///
     /// - Returns: the highest rate that was served, and the highest that was acknowledged.
     private mutating func findCapacity() throws(BenchFailure) -> (Double, Double) {

@@ -10,7 +10,7 @@ struct MessengerUsers: ~Copyable {
         case type(user: Int, message: Int)
         case send(user: Int, message: Int)
         case read(user: Int)
-        case repeatMark(user: Int, Position)
+        case retryMark(user: Int, Position)
         case ping(user: Int)
     }
 
@@ -31,7 +31,7 @@ struct MessengerUsers: ~Copyable {
     private static let typingTime: Duration = .seconds(1)
     /// The pause before a refused mark is retried, unless the refusal names a time. The JavaScript
     /// library uses the same pause.
-    private static let repeatPauseMilliseconds = 250
+    private static let retryPauseMilliseconds = 250
     private static let pingInterval: Duration = .seconds(30)
     /// The poll waits in whole milliseconds, so this much of a delay is caused by this program, and
     /// is not counted against the servers.
@@ -41,6 +41,7 @@ struct MessengerUsers: ~Copyable {
     private static let settlingTimeout: Duration = .seconds(60)
 
     var settings: MessengerSettings
+    /// The users' connections, and the record (`ledger`) of their messages.
     var load: LoadRun
     private var users: [User]
     private var timetable = DeadlineQueue<Step>()
@@ -98,10 +99,12 @@ struct MessengerUsers: ~Copyable {
         plan(.send(user: user, message: plannedCount), at: due)
     }
 
+    /// Lets the users go on until `end`.
     mutating func pass(until end: Instant) throws(BenchFailure) {
         while SystemClock.instant() < end { try takeTurn() }
     }
 
+    /// Whether all messages are acknowledged and delivered, and no further frame is expected.
     private var isQuiet: Bool {
         // Nodes hold receipts and `chat` frames back for up to a second.
         let silence = Duration.milliseconds(settings.receipts == .off ? 300 : 1_200)
@@ -110,6 +113,8 @@ struct MessengerUsers: ~Copyable {
             && SystemClock.instant() - lastFrameAt > silence
     }
 
+    /// Runs one iteration of the event loop: performs the steps that are due, and handles the
+    /// frames that have arrived.
     private mutating func takeTurn() throws(BenchFailure) {
         let now = SystemClock.instant()
         var next = now + Self.planningLead / 2
@@ -135,13 +140,13 @@ struct MessengerUsers: ~Copyable {
             if settings.hasTyping { write(.typing(chat: chat(of: user), isOn: false), by: user) }
             load.sendNext(on: load.connections[user], at: due)
             load.flush(load.connections[user])
-            // If the neighbour's `read` is still pending, this message gets its receipt only with
-            // that `read`, so the receipt is not timed.
+            // Another member of the chat may still have to read an earlier message. This message
+            // then gets its receipt only with that `read`, so the receipt is not timed.
             let neighbor = user.isMultiple(of: settings.members) ? user + 1 : user - 1
             guard !timetable.contains(.read(user: neighbor)) else { return }
             users[user].awaitedMessage = UInt64(load.ledger.count)
         case .read(let user): mark(.read, by: user)
-        case .repeatMark(let user, let position): mark(position, by: user)
+        case .retryMark(let user, let position): mark(position, by: user)
         case .ping(let user):
             if load.connections[user].isOpen { load.ping(load.connections[user]) }
             plan(step, at: due + Self.pingInterval)
@@ -189,8 +194,8 @@ struct MessengerUsers: ~Copyable {
         case .frame(.typing(_, _, isOn: true)): typingCount += 1
         case .frame(.error(.number(let id), let report)):
             guard let position = Position(rawValue: id) else { break }
-            let pause = report.afterMilliseconds ?? Self.repeatPauseMilliseconds
-            plan(.repeatMark(user: user, position), at: arrival.time + .milliseconds(pause))
+            let pause = report.afterMilliseconds ?? Self.retryPauseMilliseconds
+            plan(.retryMark(user: user, position), at: arrival.time + .milliseconds(pause))
         case .frame(.receipt(let receipt)): receive(receipt, in: arrival)
         case .frame(.ok(_, .called)): tally.callsCount += 1
         case .frame(.gap): fetch(after: users[user].head, by: user)
@@ -238,6 +243,7 @@ struct MessengerUsers: ~Copyable {
         tally.receipts.record(microseconds: LoadRun.microseconds(arrival.time - record.sentAt))
     }
 
+    /// Each chat has `settings.members` users with consecutive numbers.
     private func chat(of user: Int) -> ChatID {
         load.population.conversations[user / settings.members].chat
     }
@@ -246,5 +252,6 @@ struct MessengerUsers: ~Copyable {
         timetable.set(step, atNanoseconds: time.nanoseconds)
     }
 
+    /// A random number from 0 up to 1.
     private mutating func fraction() -> Double { Double.random(in: 0..<1, using: &load.random) }
 }

@@ -2,14 +2,16 @@ import Base
 import HTTPWire
 import SystemIO
 
-/// A hook on the loopback interface, which counts the notifications that nodes post to it.
+/// A small HTTP server on the loopback interface. The nodes use it as their webhook for push
+/// notifications, and it counts the notifications that they post.
 struct NotificationHook {
     /// A push provider that no node serves itself, so that no real push service gets a request.
     static let provider = "chatbench"
 
     private let loop: SocketLoop
     private var decoders: [UInt64: HTTPRequestDecoder] = [:]
-    /// The number of notifications that had a badge.
+    /// The number of notifications that had the user's unread count, for the badge on the app's
+    /// icon.
     private(set) var badgesCount = 0
 
     init(port: UInt16) throws(BenchFailure) {

@@ -12,10 +12,12 @@ struct PhoneDay {
     private let settings: MessengerSettings
     private let servers: ServerProcesses
     private var hook: NotificationHook?
+    /// For each user, the cursor from the last sync.
     private var cursors: [Bytes?]
     /// When each unanswered sync was sent, by the id of its frame.
     private var syncs: [Int64: Instant] = [:]
     private var syncTimes = Histogram()
+    /// The chats that syncs have listed.
     private var rowsCount = 0
     private var figures: [String: Double] = [:]
 
@@ -33,6 +35,7 @@ struct PhoneDay {
     }
 
     private mutating func measureSyncs(_ load: inout LoadRun) throws(BenchFailure) {
+        // Each user's first sync lists all chats, so it is not measured.
         try sync(count: settings.connections, &load)
         (syncTimes, rowsCount) = (Histogram(), 0)
         let count = settings.messagesCount(inSeconds: settings.seconds)
@@ -82,6 +85,7 @@ struct PhoneDay {
         }
     }
 
+    /// Waits until operation `number` is due, at the rate of `settings`.
     private mutating func awaitTurn(
         _ number: Int, since start: Instant, _ load: inout LoadRun
     ) throws(BenchFailure) {

@@ -3,7 +3,8 @@ import ChatWire
 import ClientCore
 import HTTPWire
 
-/// Chats in which every member writes.
+/// Creates the users and chats for benchmarks in which every member of a chat writes. Users who
+/// write are called senders.
 extension PopulationBuilder {
     /// Calls are made in batches of this size, because the time that a `CallPool` takes grows with
     /// the square of the calls that it holds.
@@ -42,8 +43,8 @@ extension PopulationBuilder {
         }
     }
 
-    /// Appends `count` direct chats for each sender, with as many new users as there are senders.
-    /// The new users stay offline, and have push tokens.
+    /// Gives each sender `count` more direct chats, with users who stay offline and have push
+    /// tokens. It creates as many such users as there are senders.
     mutating func addAbsentUsers(
         chatsEach count: Int, to population: inout Population
     ) throws(BenchFailure) {

@@ -12,6 +12,7 @@ struct PlanCostsRun {
     private let servers: ServerProcesses
     private var costs = PlanCosts()
 
+    /// Each node has a replica of every group, so this is the number of nodes.
     private var replicas: Double { Double(servers.processes.count) }
     private var textBytes: Double { Double(settings.textBytes) }
 
@@ -52,10 +53,12 @@ struct PlanCostsRun {
         crowd.place = .node(cluster.configuration.nodes[0].id)
         let figures = try CrowdRun.measure(crowd, cluster)
         costs[.connectionMemory] = try Self.figure("socket_bytes", of: figures)
+        // 1 % of a core is 10,000 microseconds a second.
         costs[.connectionTime] =
             try Self.figure("idle_cpu_percent", of: figures) * 10_000 / Double(crowd.connections)
     }
 
+    /// Measures the memory of an account and of a chat.
     private mutating func measureMembership() throws(BenchFailure) {
         var shape = settings
         (shape.accounts, shape.chats, shape.connections) = (30_000, 100, 1)
@@ -71,6 +74,7 @@ struct PlanCostsRun {
         costs[.chatMemory] = grown / Double(rounds * shape.chats) - costs[.accountMemory]
     }
 
+    /// Measures the network traffic of a message and of a delivery, and a message's space on disk.
     private mutating func measureBytes() throws(BenchFailure) {
         var shape = settings
         shape.warmUpSeconds = 1
@@ -89,8 +93,9 @@ struct PlanCostsRun {
         costs[.messageDisk] = try storedBytesPerEntry() - textBytes
     }
 
-    /// Measures CPU times with the loads of `chatbench messenger`. A closed loop into a few chats
-    /// makes larger batches than real users do, so its times would be too low.
+    /// Measures CPU times with the loads of `chatbench messenger`. Clients that write to a few
+    /// chats as fast as they can cause larger batches than real users do, so their times would be
+    /// too low.
     private mutating func measureTimes() throws(BenchFailure) {
         let (group, busy, direct) = (try talk(.group), try talk(.directBusy), try talk(.direct))
         costs[.deliveryTime] = try Self.figure("delivery_cpu_us", of: group)
@@ -150,7 +155,7 @@ struct PlanCostsRun {
         }
         let entries = newest.values.reduce(0) { $0 + $1.rawValue }
         guard bytes > 0, entries > 0 else {
-            throw .usage("too few messages for a run: raise --seconds")
+            throw .usage("too few messages for a history file: raise --seconds")
         }
         return Double(bytes) / Double(entries)
     }

@@ -12,6 +12,7 @@ struct ReconnectRun: ~Copyable {
     private static let text: Bytes = "Are you back?"
 
     private let population: Population
+    /// The clients. Those with even numbers write, each to the next client.
     private var crowd: Crowd
     /// The clients that have lost their connection. Nil until all have connected for the first
     /// time.
@@ -19,8 +20,10 @@ struct ReconnectRun: ~Copyable {
     private var firstLossAt: Instant?
     /// The clients that have caught up, and have not lost their node since.
     private var synced: Set<Int> = []
+    /// The clients that have got their partner's message.
     private var readers: Set<Int> = []
     private var doubledCount = 0
+    /// The failed attempts to connect again.
     private var failuresCount = 0
 
     static func measure(_ settings: LoadSettings, _ cluster: BenchCluster) throws(BenchFailure)
@@ -85,6 +88,7 @@ struct ReconnectRun: ~Copyable {
         let isWriter = client.isMultiple(of: 2)
         switch report {
         case .caughtUp: synced.insert(client)
+        // The node has only sent the client to its home node, which is no loss.
         case .disconnected(.goneAway(.ring)): break
         case .disconnected:
             synced.remove(client)

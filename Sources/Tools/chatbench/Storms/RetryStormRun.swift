@@ -5,7 +5,8 @@ import SystemIO
 /// protocol says. Measures what is acknowledged meanwhile, and how soon the cluster recovers.
 struct RetryStormRun: ~Copyable {
     private static let factor = 3.0
-    /// The messages in flight of each connection, in the closed loop that finds the best rate.
+    /// The messages in flight of each connection while the best rate is measured. Several at once
+    /// let the nodes form larger batches.
     private static let batchedWindow = 4
     /// A node stops shedding load within this time after an overload.
     private static let settlingTime: Duration = .seconds(3)
@@ -14,6 +15,7 @@ struct RetryStormRun: ~Copyable {
     private static let recoveryTimeout: Duration = .seconds(30)
     private static let turnTimeout: Duration = .milliseconds(2)
 
+    /// The clients, with the record (`ledger`) of their messages.
     private var load: LoadRun
     private var nextConnection = 0
     private var figures: [String: Double] = [:]
@@ -46,6 +48,7 @@ struct RetryStormRun: ~Copyable {
 
     // MARK: Phases
 
+    /// The rate of acknowledgements while each connection keeps `window` messages in flight.
     private mutating func closedLoopRate(window: Int) throws(BenchFailure) -> Double {
         try keep(window, for: .seconds(1))
         load.tally.latencies = Histogram()
@@ -72,6 +75,8 @@ struct RetryStormRun: ~Copyable {
 
     /// Measures how soon the backlog is gone and the latency is normal again. The figure of a step
     /// that does not end in time is left out.
+    ///
+    /// - Parameter calmMicroseconds: the 99th percentile of the latency before the overload.
     private mutating func recover(at rate: Double, calmMicroseconds: Double) throws(BenchFailure) {
         let start = SystemClock.instant()
         // The backlog counts as gone when no more than half a second's messages are outstanding.
@@ -109,7 +114,7 @@ struct RetryStormRun: ~Copyable {
 
     // MARK: Sending
 
-    /// A closed loop with `window` unacknowledged messages on each connection.
+    /// Keeps `window` unacknowledged messages on each connection.
     private mutating func keep(_ window: Int, for duration: Duration) throws(BenchFailure) {
         let end = SystemClock.instant() + duration
         while SystemClock.instant() < end {
@@ -124,7 +129,8 @@ struct RetryStormRun: ~Copyable {
         }
     }
 
-    /// An open loop over all connections in turn. A client whose queue is full skips its message.
+    /// Sends at a fixed rate over all connections in turn, without waiting for acknowledgements. A
+    /// client whose queue is full skips its message.
     private mutating func offer(_ rate: Double, for duration: Duration) throws(BenchFailure) {
         var due = SystemClock.instant()
         let (end, interval) = (due + duration, Duration.seconds(1 / rate))

@@ -4,8 +4,10 @@
 /// message is left out if an earlier attempt may have stored it.
 public struct SendOrder: Sendable {
     private struct Attempt: Sendable {
+        /// The attempt's position among all sends of the run.
         var place: Int
-        var isInDoubt = false
+        /// Whether an earlier attempt may have stored the message.
+        var isUncertain = false
     }
 
     /// The last attempt of each message, at the message's number in the `MessageLedger` minus one.
@@ -23,8 +25,8 @@ public struct SendOrder: Sendable {
 
     /// Records that the outcome of the message's last attempt is unknown, so its order is not
     /// checked.
-    public mutating func doubt(_ number: UInt64) {
-        if number <= attempts.count { attempts[Int(number) - 1].isInDoubt = true }
+    public mutating func markUncertain(_ number: UInt64) {
+        if number <= attempts.count { attempts[Int(number) - 1].isUncertain = true }
     }
 
     /// The number of acknowledged messages that are stored before a message that was sent earlier.
@@ -32,7 +34,7 @@ public struct SendOrder: Sendable {
         var heads: [UInt32: UInt64] = [:]
         var count = 0
         for index in attempts.indices.sorted(by: { attempts[$0].place < attempts[$1].place }) {
-            guard !attempts[index].isInDoubt, let record = ledger.record(UInt64(index) + 1),
+            guard !attempts[index].isUncertain, let record = ledger.record(UInt64(index) + 1),
                 record.seq > 0
             else { continue }
             if record.seq < heads[record.conversation, default: 0] {

@@ -1,7 +1,8 @@
 import Base
 public import HTTPWire
 
-/// Reads responses to `POST` of messages at the least cost.
+/// Reads the responses to `POST` of messages with as little CPU time as possible, because the
+/// benchmark shares its machine with the servers.
 ///
 /// Parses `HTTP/1.1 201 ...` with a length and a body of `{"seq":12,...` in place. Passes every
 /// other response to the strict `HTTPResponseDecoder`.
@@ -12,9 +13,13 @@ public struct AnswerScanner: Sendable {
         case response(HTTPResponse)
     }
 
+    /// What the first bytes that are not parsed yet contain.
     private enum Front {
+        /// A whole acknowledgement. `bytes` is its length, with the head.
         case acknowledged(seq: UInt64, bytes: Int)
+        /// The response has not arrived completely.
         case partial
+        /// A response that only the strict decoder can read.
         case notPlain
     }
 
@@ -23,6 +28,7 @@ public struct AnswerScanner: Sendable {
 
     private var arrived = ArrivedBytes()
     private var decoder = HTTPResponseDecoder()
+    /// Whether arriving bytes go to the strict `decoder` at present.
     private var isStrict = false
 
     public init() {}
@@ -81,8 +87,10 @@ public struct AnswerScanner: Sendable {
         for place in head.indices where head[place] == UInt8(ascii: "\n") {
             let line = UnsafeRawBufferPointer(rebasing: head[start..<place])
             start = place + 1
-            // Header names ignore case, but servers of this project write them this way.
             guard let first = line.first else { return nil }
+            // Only `Connection`, `Content-Length` and `Transfer-Encoding` matter, so look at the
+            // first letter, in lower case. Any spelling that Rookery's servers do not use is left
+            // to the strict decoder.
             switch first | 0x20 {
             case UInt8(ascii: "c"):
                 var scan = ByteScan(line)

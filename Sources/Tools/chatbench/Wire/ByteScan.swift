@@ -4,6 +4,7 @@ struct ByteScan {
     private static let digitsMaximum = 16
 
     let bytes: UnsafeRawBufferPointer
+    /// The offset of the next byte to read.
     private(set) var place = 0
 
     init(_ bytes: UnsafeRawBufferPointer) { self.bytes = bytes }

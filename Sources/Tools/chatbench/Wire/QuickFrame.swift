@@ -1,9 +1,10 @@
 public import Base
 
-/// The two most frequent frames, read by their first JSON fields only.
+/// The two most frequent frames from a server, read by their first JSON fields only, to save the
+/// benchmark's CPU time.
 ///
-/// `{"op":"ok","id":7,"seq":12,...` and `{"op":"entry","push":3,...`, as servers write them. For
-/// other frames the initializers return nil, and the caller decodes the whole frame.
+/// They begin with `{"op":"ok","id":7,"seq":12,` and `{"op":"entry","push":3,`. For other frames
+/// the initializers return nil, and the caller decodes the whole frame.
 public enum QuickFrame: Hashable, Sendable {
     /// The server has stored the message of the request `id`, at the position `seq` of its chat.
     case acknowledged(id: UInt64, seq: UInt64)
@@ -37,7 +38,8 @@ public enum QuickFrame: Hashable, Sendable {
         return scan.skip(through: #""seq":"#, within: clientIDPlaceMaximum) ? scan.member() : nil
     }
 
-    /// The client id of an entry; nil if there is none before the text.
+    /// The client id of an entry; nil if there is none before the text. It is a UUID: 36
+    /// characters, of which those at the offsets 8, 13, 18 and 23 are dashes.
     public static func clientID(inEntry frame: UnsafeRawBufferPointer) -> ClientMessageID? {
         var scan = ByteScan(frame)
         guard scan.skip(through: #""client_id":""#, within: clientIDPlaceMaximum),

@@ -7,11 +7,12 @@ import HTTPWire
 ///
 /// The `id` of frames is `idBase` plus the message's number, so all have the same length.
 public struct SendTemplate: Sendable {
-    /// Larger than every message's number.
+    /// Makes every frame's id ten digits long.
     public static let idBase: UInt64 = 1_000_000_000
 
     private let bytes: [UInt8]
-    /// Where the masked payload begins, after the key; nil if nothing is masked.
+    /// The offset in `bytes` at which a WebSocket frame's masked payload begins, after the masking
+    /// key; nil for a `POST`.
     private let payloadPlace: Int?
     /// Where the ten digits of the frame's id begin; nil if there is none.
     private let idPlace: Int?
@@ -19,6 +20,7 @@ public struct SendTemplate: Sendable {
     private let textPlace: Int
     private let text: BenchText
 
+    /// The client id in the template, which each message overwrites.
     private static let probe = ClientMessageID(time: WallTime(milliseconds: 0), random: (0, 0))
 
     /// Encodes a `send` frame for a WebSocket.
@@ -59,11 +61,13 @@ public struct SendTemplate: Sendable {
         guard let clientID = Self.place(after: probe, in: bytes),
             let textPlace = Self.place(after: "\"text\":\"", in: bytes)
         else { unreachable("the encoded message has no client id or no text") }
+        // Go back over the closing quotation mark and the 36 characters of the UUID.
         clientIDPlace = clientID - 37
         self.textPlace = textPlace
     }
 
-    /// Source: RFC 6455 §5.2.
+    /// The length of a masked frame's header, which depends on how the payload's length is encoded
+    /// (RFC 6455 §5.2).
     private static func payloadPlace(of frame: [UInt8]) -> Int {
         switch frame[1] & 0x7F {
         case 127: 14
@@ -110,6 +114,7 @@ public struct SendTemplate: Sendable {
         }
     }
 
+    /// Writes the client id as a UUID in lower case. The template's dashes stay where they are.
     private static func write(
         _ id: ClientMessageID, at place: Int, in frame: UnsafeMutableRawBufferPointer
     ) {

@@ -101,7 +101,8 @@ public struct SocketScanner: Sendable {
         }
     }
 
-    /// Source: RFC 6455 §5.2.
+    /// Parses the header of the first frame (RFC 6455 §5.2). The first byte 0x81 marks a whole text
+    /// message. The second byte is the length, or 126 if the next two bytes hold the length.
     private static func front(
         of bytes: UnsafeRawBufferPointer, readsClientIDs: Bool
     ) -> Front {

@@ -14,7 +14,7 @@ struct SendOrderTests {
         }
         var order = SendOrder()
         for number in sends { order.sent(number) }
-        for number in doubted { order.doubt(number) }
+        for number in doubted { order.markUncertain(number) }
         return order.reorderedCount(in: ledger)
     }
 
