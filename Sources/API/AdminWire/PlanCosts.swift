@@ -3,8 +3,9 @@ public import Base
 /// The unit costs of a cluster. `chatbench plan-costs` measures them, and `clusterctl plan`
 /// multiplies them by a workload.
 public struct PlanCosts: AdminShape {
-    /// Each cost is in bytes or in microseconds of processor time, as its raw value says. The costs
-    /// of accounts, chats and messages are for one replica. Bytes do not include a message's text.
+    /// The end of a raw value is its unit: bytes, microseconds of processor time (`cpu_us`), or
+    /// percent. The costs of accounts, chats and messages are for one replica. Bytes do not include
+    /// a message's text.
     public enum Cost: String, CaseIterable, Sendable {
         case accountMemory = "account_memory_bytes"
         case chatMemory = "chat_memory_bytes"

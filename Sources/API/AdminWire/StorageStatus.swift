@@ -10,8 +10,9 @@ public struct StorageStatus: AdminShape {
         public var unwrittenFlushes: UInt64 = 0
         /// Flushes that no intact history file covers.
         public var missingFlushes: UInt64 = 0
-        /// The number of history files, and in `runBytes` their size.
+        /// The number of history files.
         public var runs: UInt64 = 0
+        /// The size of all history files.
         public var runBytes: UInt64 = 0
         /// The size of the entries in memory that are not flushed yet.
         public var openBytes: UInt64 = 0

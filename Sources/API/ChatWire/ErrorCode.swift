@@ -34,7 +34,8 @@ public enum ErrorCode: String, CaseIterable, Sendable {
     /// The request names the sender's previous message in `follows`, and that message is not in the
     /// chat yet.
     case outOfOrder = "out_of_order"
-    /// The request expects another version of a value. The error's `version` is the stored one.
+    /// The request expects another version of a stored value, or another number of MLS commits in a
+    /// sealed chat. The error's `version` has the present number.
     case versionConflict = "version_conflict"
     /// The time in the `client_id`, which is a UUID of version 7, is too far in the future. The
     /// error's `time` is the cluster's time.

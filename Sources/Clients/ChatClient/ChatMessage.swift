@@ -5,7 +5,7 @@ public struct ChatMessage: Hashable, Sendable {
     public let text: String
     let entry: EntryFrame
 
-    /// Nil if the entry is not a message, or has no text because it was deleted.
+    /// Nil if the entry is not a message, or has no text because it was deleted or has expired.
     public init?(_ entry: EntryFrame) {
         guard entry.kind == .message, let text = entry.text?.text else { return nil }
         self.text = text

@@ -1,5 +1,5 @@
-/// Passing news for the app, such as typing. Unlike the entries in a `ChatEvent`, notices are not
-/// fetched again after a lost connection.
+/// Short-lived information for the app, such as typing. Unlike the entries in a `ChatEvent`,
+/// notices are not fetched again after a lost connection.
 ///
 /// Later releases may add cases, so give your `switch` a `default`.
 public enum ChatNotice: Hashable, Sendable {

@@ -113,8 +113,8 @@ public struct Inbox: AsyncSequence, Sendable {
                 }
             }
             // Fetch the entry at the position again. If it is gone or has another digest, the
-            // cluster was restored from a backup. Then go on after the last entry that is not newer
-            // than it.
+            // cluster was restored from a backup. Then go on after the last entry whose time is not
+            // after `position.time`.
             let before = SequenceNumber(Swift.max(position.seq.rawValue, 1) - 1)
             var found = try await client.entries(of: chat, .after(before))
             let isReplaced = found.entries.contains {

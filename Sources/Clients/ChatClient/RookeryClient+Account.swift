@@ -9,8 +9,8 @@ extension RookeryClient {
         try await changeAccount(change, proof: Proof())
     }
 
-    /// Like `changeAccount(_:)`. If `proof` has the user's password, a new `email` also becomes the
-    /// address that gets the codes for resetting the password.
+    /// Like `changeAccount(_:)`. With a valid `proof`, such as the user's password, a new `email`
+    /// also becomes the address that gets the codes for resetting the password.
     public func changeAccount(
         _ change: ProfileRequest, proof: Proof
     ) async throws(ChatClientFailure) {

@@ -2,9 +2,9 @@ import ClientCore
 
 // Begins, keeps and ends the log-in.
 extension RookeryClient {
-    /// How often the tokens are refreshed without need. That only keeps the refresh token from
-    /// expiring during a long session. The access token is replaced whenever a node refuses it, so
-    /// the device's clock does not matter.
+    /// How often the client refreshes its tokens, so that the refresh token does not expire during
+    /// a long session. The access token is also replaced whenever a node refuses it, so the
+    /// device's clock does not matter.
     static let refreshInterval = Duration.seconds(12 * 3_600)
     private static let refreshRetryInterval = Duration.seconds(2)
     /// The most unanswered sends. A node closes the connection after 60 refusals in a row, and this

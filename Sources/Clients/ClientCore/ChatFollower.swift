@@ -226,8 +226,8 @@ struct ChatFollower: Sendable {
             position.advance(to: entry)
         }
         guard !outcome.entries.isEmpty else {
-            // The page has nothing new. If pushed entries have moved the position since the
-            // request, that says nothing about the entries after them.
+            // The page has nothing new. If pushed entries have changed the position since the
+            // request, the page is out of date, and further entries may exist.
             if let fetch = position.fetch, fetch != (position.seq, position.known) {
                 return outcome
             }

@@ -7,7 +7,7 @@ struct ScriptScanner {
     enum Kind {
         /// A name, a keyword or digits.
         case word
-        /// The private name of a class, such as `#socket`.
+        /// The name of a class's private member, such as `#socket`.
         case privateName
         /// A string, a regular expression, or the last text of a template.
         case literal

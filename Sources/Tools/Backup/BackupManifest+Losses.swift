@@ -16,8 +16,8 @@ extension BackupManifest {
     /// backup, or a backup that has one of its lost files.
     public func mayReplace(_ older: BackupManifest) -> Bool {
         guard hasLosses else { return true }
-        // `lacksRun` is whether `older` has a history file with a flush that this backup has lost.
         let runs = older.runs.map(\.name)
+        // Whether `older` has a history file with a flush that this backup has lost.
         let lacksRun = groups.contains { group in
             group.lostFlushes.contains { lost in
                 runs.contains { group.scope.includes($0) && $0.flushes.overlaps(lost) }
@@ -34,8 +34,8 @@ extension BackupManifest {
 }
 
 extension BackupManifest.Group {
-    /// Describes each lost attachment part, and each range of flushes whose messages are lost. The
-    /// output of `clusterctl` calls flushes seals.
+    /// Describes each lost attachment part, and each range of flushes whose messages are lost.
+    /// These sentences use the word "seal" for a flush.
     public var losses: [String] {
         lostFlushes.map {
             "the messages of \(id) in the seals \($0.lowerBound) to \($0.upperBound)"

@@ -1,8 +1,8 @@
 public import Base
 import ChatTypes
 
-/// A user's complaint about a message or another user, as operators see it. Hooks, which post
-/// events to the operator's servers, send it too.
+/// A user's complaint about a message or another user, as operators see it. The operator's
+/// webhooks, called hooks, get it too.
 public struct ReportStatus: AdminShape {
     public var report: ReportID
     public var time: WallTime

@@ -153,8 +153,8 @@ public struct PartStandings: AdminShape {
     public var cold: [AttachmentPart] = []
     /// Parts that the group does not have, and can never get. Nothing needs their objects.
     public var stray: [AttachmentPart] = []
-    /// Parts from a later flush than the group's newest one. That can happen after a recovery has
-    /// lost log entries.
+    /// Parts that the group cannot judge, for example because they are from a later flush than its
+    /// newest one. That can happen after a recovery has lost log entries.
     public var unknown: [AttachmentPart] = []
 
     public init() {}

@@ -7,8 +7,8 @@ public struct BucketStatus: AdminShape {
         case on
         /// The bucket is being turned off: the nodes fetch the files back.
         case leaving
-        /// Only some groups use the bucket. An operator's command was interrupted, or a group was
-        /// rebuilt after it had lost its data.
+        /// Some groups use the bucket, but not all of them, or not at the same address. An
+        /// operator's command was interrupted, or a group was rebuilt after it had lost its data.
         case partial
     }
 

@@ -21,8 +21,8 @@ public struct Diagnosis {
     private let nodes: [NodeStatus]
     private let symptoms: [Symptom]
 
-    /// All problems, including pending ones, in the order of `ProblemCode`, which begins with the
-    /// most severe.
+    /// All problems, including pending ones, in the order of `ProblemCode`: causes come before
+    /// their effects.
     public static func problems(in survey: ClusterSurvey) -> [Problem] {
         // Leave out groups that serve nobody: a parent that has been split, and a successor that
         // has no partitions yet.
@@ -295,9 +295,10 @@ public struct Diagnosis {
     }
 
     private var lost: [Problem] {
-        // Without the coordination group, empty nodes cannot learn that they were voters, and do
-        // not watch the lost group. `tree` is the coordination group if it has no leader. The
-        // problem then counts from that loss of a leader.
+        // A lost group usually dates from when it lost its leader. But if the coordination group
+        // has no leader either, empty nodes cannot learn that they were voters, and do not watch
+        // the lost group. The problem then dates from when the coordination group (`tree`) lost its
+        // leader.
         let tree = groups.filter { $0.kind == .coordination && $0.leader == nil }.map(\.group)
         return groups.filter(isLost).map { group in
             var found = problem(

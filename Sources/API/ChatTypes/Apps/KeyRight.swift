@@ -2,7 +2,7 @@ public import Base
 
 /// What a server key may do on behalf of users.
 public enum KeyRight: UInt8, Hashable, JSONNamed, ByteCodable {
-    /// Read chats and their messages.
+    /// Read chats, messages, files and the data of accounts.
     case read = 0
     /// Send messages, move read positions and report abuse.
     case write = 1
@@ -12,8 +12,8 @@ public enum KeyRight: UInt8, Hashable, JSONNamed, ByteCodable {
     case users = 3
     /// Import old messages with their original authors and times.
     case `import` = 4
-    /// Extends the rights `read`, `write` and `members` to chats of which the user or the bot is
-    /// not a member.
+    /// Lets the key's own bot use the rights `read`, `write` and `members` in every chat, even
+    /// without being a member.
     case chats = 5
 
     public var jsonName: String {

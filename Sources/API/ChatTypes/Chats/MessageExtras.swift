@@ -13,7 +13,7 @@ public struct MessageExtras: Hashable, Sendable {
     /// A JSON value that only apps interpret.
     public var data: Bytes?
 
-    // The fields from here on exist since cluster format 3.
+    // Cluster format 3 added the following fields.
 
     /// The fields that an edit replaces.
     public var editedFields: EditedFields = []
@@ -32,11 +32,11 @@ public struct MessageExtras: Hashable, Sendable {
     /// message, unless it is a retry of one that is already stored.
     public var unseenAttachment: AttachmentID?
 
-    // The fields from here on exist since cluster format 4.
+    // Cluster format 4 added the following fields.
 
     /// A request can also move the sender's read position, to the `seq` in its field `seen`. If
-    /// this is true, the position moves only in the entry's own thread, or else only in the main
-    /// conversation. That read scope is what the name calls a column.
+    /// this is true, the position moves only in the entry's "column": its thread if it has one, and
+    /// otherwise the main conversation.
     public var limitsSeenToColumn = false
     /// Whether `key` may attach the files of all chats. The gateway checks attachments, so this is
     /// not encoded.

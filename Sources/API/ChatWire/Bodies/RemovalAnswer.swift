@@ -5,7 +5,8 @@ public import Base
 public struct RemovalAnswer: Hashable, Sendable {
     /// How many messages and reactions this call has removed.
     public var removed: UInt64
-    /// The value of the query parameter `before` for the next call; nil if no call is needed.
+    /// The value of the query parameter `before` for the next call; nil if nothing is left to
+    /// remove.
     public var before: SequenceNumber?
 
     public init(removed: UInt64, before: SequenceNumber?) {

@@ -71,8 +71,8 @@ public struct Welcome: Hashable, Sendable {
     /// The URLs of other nodes, for when this one cannot be reached.
     public var others: [String] = []
     /// How many one-time key packages of MLS the device has left, with which others add it to
-    /// sealed chats. Nil if it has never stored any. It is also nil if the `hello` had no cursor,
-    /// or the node has not compared that cursor with the user's state.
+    /// sealed chats. Nil if it has never stored any, or if the node has not looked them up. It does
+    /// that only for a new session whose `hello` has a cursor.
     public var keyPackagesCount: Int?
 
     public init(
@@ -125,7 +125,8 @@ public struct ConversationChange: Hashable, Sendable {
     public var unread: UInt64?
     public var mentions: UInt64?
     /// The unread replies in threads at or before `read`, and in `repliesMentions` the mentions
-    /// among them. Add them to `unread` and `mentions` for the totals.
+    /// among them. They come only together with `unread`. Add them to `unread` and `mentions` for
+    /// the totals.
     public var repliesUnread: UInt64 = 0
     public var repliesMentions: UInt64 = 0
     /// Whether more may be unread than the counts say.

@@ -5,7 +5,7 @@ import ClientCore
 // after a restart of the app, the retry has the same id, and the chat gets the message once.
 //
 // A client id contains the time at which it was made, and the cluster refuses an id whose time is
-// in the future or too old. Such a message gets a new id.
+// too far in the future or too old. The message then gets a new id, unless it has already arrived.
 extension RookeryClient {
     /// How far the time in a client id may be ahead of the time of its entry.
     private static let clientIDLeadMilliseconds: Int64 = 60_000

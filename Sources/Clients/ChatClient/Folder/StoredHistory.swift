@@ -16,8 +16,8 @@ struct StoredHistory {
     private(set) var messages: [EntryFrame] = []
     /// The last entry that `messages` takes account of.
     private(set) var position = SequenceNumber.zero
-    /// The running hash of the chat's log at `position`. If the cluster has another hash there, it
-    /// was restored from a backup and has lost that entry.
+    /// The running hash of the chat's log at `position`. Another hash in the cluster's entry there
+    /// means that a restore or a recovery has lost the stored entry.
     private var digest: UInt64 = 0
     /// The oldest message that has changed since it was stored.
     private var firstChanged: SequenceNumber?

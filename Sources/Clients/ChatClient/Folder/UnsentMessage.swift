@@ -13,7 +13,7 @@ public struct UnsentMessage: Hashable, Identifiable, Sendable {
     var draft: MessageDraft
 
     /// The `clientID` that the message's entry will have. The id contains a time, and is replaced
-    /// if the cluster refuses that time as too early or too old.
+    /// if the cluster finds that time too far in the future or too old.
     public var clientID: ClientMessageID { draft.clientID }
     /// The edit, deletion, reaction or pin; nil for a message.
     public var amendment: Amendment? { draft.extras?.amendment }

@@ -17,8 +17,8 @@ public struct BackupFile: Hashable, Sendable {
 
     public init(_ part: AttachmentPart) { self.init(part.file, bytes: part.range.count) }
 
-    /// Whether this is the name of a history file or an attachment part. Unlike a state, such a
-    /// file never changes, so later backups may need it too.
+    /// Whether this is the name of a history file or an attachment part. Later backups usually need
+    /// the same file, whereas each captures its own states.
     public static func isHistory(_ name: String) -> Bool {
         FileName(name).map { RunName($0) != nil || AttachmentPart($0) != nil } == true
     }
