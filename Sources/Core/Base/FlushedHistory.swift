@@ -37,7 +37,7 @@ extension HistoryFlush: ByteCodable {
 
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         self.init(lineage: try reader.read(), number: try reader.read(), stamp: try reader.read())
-        try reader.expect(number < 1 << 62, "seal \(number)")
+        try reader.expect(number < 1 << 62, "flush \(number)")
     }
 }
 
@@ -69,7 +69,7 @@ public struct FlushStamps: Hashable, Sendable {
 
     /// - Precondition: the list is empty, or ends with the flush before this one.
     public mutating func append(_ flush: HistoryFlush) {
-        invariant(isEmpty || flush.number == last + 1, "seal \(flush.number) after \(last)")
+        invariant(isEmpty || flush.number == last + 1, "flush \(flush.number) after \(last)")
         values.append(flush.stamp)
         last = flush.number
     }
