@@ -19,9 +19,9 @@ extension EntryFrame {
         users = entry.users
         role = entry.role
         for detail in entry.details { show(detail) }
-        // Clients calculate the chat's digest, a running hash of its entries. They need the hash of
-        // the content for that if they cannot calculate it: they cannot get the exact bytes of
-        // `data` back from its parsed value, and old clients do not know the newer fields.
+        // Clients calculate the chat's digest, a running hash, from the hash of each entry's
+        // content. That hash is sent if a client may be unable to calculate it: the parsed value of
+        // `data` does not give back its exact bytes, and old clients do not know the newer fields.
         if data != nil || hasNewerFields { bodyHash = EntryDigest.bodyHash(of: entry) }
     }
 

@@ -9,7 +9,7 @@ public enum DeliveryEvent: Hashable, Sendable {
     case appended(chat: ChatID, entry: ChatEntry, readers: [UserID], removed: UserID?)
     /// A user's positions moved forward to these values, and `left` is what remains unread.
     /// `others` are the other members who get a receipt. `membersCount` is the size of the chat, or
-    /// 0 without such members.
+    /// 0 if `others` is empty.
     case marked(
         Mark, left: UnreadCounts = UnreadCounts(), others: [UserID] = [], membersCount: UInt16 = 0)
     case threadChanged(ThreadUpdate)
@@ -35,7 +35,7 @@ extension DeliveryEvent {
 }
 
 extension ByteReader {
-    /// Reads a list of users. If it equals `known`, it returns that array, which saves an
+    /// Reads a list of users. If the list equals `known`, that array is returned, which saves an
     /// allocation.
     fileprivate mutating func readUsers(probably known: [UserID]) throws(DecodeFailure) -> [UserID]
     {

@@ -24,8 +24,8 @@ public enum MessageQuery: Hashable, Sendable {
     /// `after` that have changed.
     case updates(user: UserID, since: LogIndex, after: ChatID)
     /// The members who get a transient notice, such as typing, from `user`; with `among`, only
-    /// those in that list. `at` is the caller's time. A user who was silenced for a while may send
-    /// again by that time, even if log time stands still for lack of commands.
+    /// those in that list. `at` is the caller's time. It decides whether a moderator's silencing of
+    /// `user` has ended, since log time stands still without commands.
     case recipients(
         chat: ChatID, user: UserID, among: [UserID]?, at: WallTime = WallTime(milliseconds: 0))
     /// The row of one chat. The answer is `list`.

@@ -81,8 +81,8 @@ extension ChatState {
         }
     }
 
-    /// Lets a join move the chat to the top of its members' chat lists. Newer rules except
-    /// channels, in which only admins may post.
+    /// Lets a join move the chat to the top of its members' chat lists. Under newer rules, that
+    /// does not happen in a channel, a chat in which only admins may post.
     private mutating func recordJoinAsActivity(
         by actor: UserID, at now: WallTime, under rules: MessageRules
     ) {

@@ -52,7 +52,7 @@ extension ChatState {
         let seen = recordSender(member, of: post, at: position, rules, findings, into: &effects)
         let entry = post.entry(at: entryTime(at: position.time))
         let lifetime = append(message: entry, to: thread, rules.expiry)
-        // This is an MLS commit or proposal.
+        // A handshake is an MLS commit or proposal.
         if post.isHandshake {
             recordCommit(in: post, under: rules)
         } else {

@@ -28,8 +28,8 @@ extension ChatTable {
 }
 
 extension MessageMachine {
-    /// The row of one chat as a server key sees it. If the key's bot is not a member, nothing is
-    /// unread and `read` is 0. A row is what a chat list shows of a chat.
+    /// The row of one chat, which is what a chat list shows of it, as a server key sees it. If the
+    /// key's bot is not a member, nothing is unread and `read` is 0.
     func row(of chat: ChatID, forKeyOf bot: UserID, without hidden: HiddenMessages) -> HeadsReading?
     {
         chats.withChat(chat, for: bot, isByKey: true) { stored in

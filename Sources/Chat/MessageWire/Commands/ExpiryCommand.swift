@@ -3,9 +3,9 @@ public import Base
 /// What leaders and operators tell a group about expired messages.
 public enum ExpiryCommand: Hashable, Sendable {
     /// Moves log time forward. If log time jumps ahead by more than a day, the clocks may be wrong,
-    /// and the group stops purging expired messages. So a quiet group needs these ticks. If a
-    /// retention is set and the state lacks the times of some messages with attachments, the leader
-    /// looks them up and proposes `date` instead.
+    /// and the group stops purging expired messages. Ticks keep a day without commands from looking
+    /// like such a jump. If a retention is set and the state lacks the times of some messages with
+    /// attachments, the leader looks them up and proposes `date` instead.
     case tick
     /// Like `MessageCommand.purge`, and also destroys expired messages.
     case purge(ExpiryOrder)

@@ -1,7 +1,7 @@
 public import Base
 internal import ChatTypes
 
-// How later edits affect what an entry shows. A chat's stored entries do not change: an edit is an
+// How later edits affect what an entry shows. An edit does not change the stored message. It is an
 // entry of its own, and is applied to a copy when the message is read.
 
 extension ChatEntry {

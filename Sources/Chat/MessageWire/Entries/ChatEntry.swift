@@ -28,7 +28,7 @@ public struct ChatEntry: Hashable, Sendable {
     public var body: MessageBody?
     /// The users who joined, left, or got a role.
     public var users: [UserID]
-    /// The new role of `users`, if the kind is `role`.
+    /// If the kind is `role`: the role that `users` have from this entry on.
     public var role: ChatRole?
     /// The fields that few entries have, such as the target of an edit or a new title.
     public var details: [EntryDetail] = []

@@ -30,9 +30,9 @@ public enum EntryDetail: Hashable, Sendable {
     /// The app's check has replaced the text or `data` before the entry was added. No digest covers
     /// this detail, and a purge keeps it.
     case changed
-    /// For a reply in a thread: where the unbroken sequence of replies begins that ends with it, so
-    /// that pages can skip them. The chat adds this detail, like `lifetime`, and no digest covers
-    /// it.
+    /// Consecutive replies in threads form a streak. Each reply stores where its streak begins, so
+    /// that pages can skip the whole streak. The chat adds this detail, like `lifetime`, and no
+    /// digest covers it.
     case streak(ReplyStreak)
     /// When the message expires.
     case lifetime(Lifetime)

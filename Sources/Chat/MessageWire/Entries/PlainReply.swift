@@ -22,9 +22,9 @@ public struct PlainReply: Sendable {
             }
             guard let text = ChatEntry.messageText(in: bytes) else { return nil }
             // After the text: `replyTo` with its flag, counts of mentions, attachments and users, a
-            // flag for `role`, and the count of details. These are the thread, perhaps the id of an
-            // imported reply in the other system, and the streak. Counts have 4 bytes, positions 8,
-            // and flags and tags 1, so the details begin 26 bytes after the text.
+            // flag for `role`, and the count of details. The details are the thread, perhaps the id
+            // of an imported reply in the other system, and the streak. Counts have 4 bytes,
+            // positions 8, and flags and tags 1, so the details begin 26 bytes after the text.
             let (fields, details) = (text.upperBound, text.upperBound + 26)
             var (next, detailsCount): (Int, UInt32) = (details + 9, 2)
             guard next < bytes.count, bytes[fields] == 1, number(UInt64.self, at: fields + 9) == 0,

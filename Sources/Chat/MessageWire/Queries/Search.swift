@@ -7,7 +7,7 @@ public struct Search: Hashable, Sendable, ByteCodable {
     public var words: Bytes
     /// Nil for all chats.
     public var chat: ChatID?
-    /// Nil for the first page, and then `reached` of the previous page.
+    /// Nil for the first page. For each later page, it is the previous page's `reached`.
     public var before: EntryPlace?
     public var limit: UInt16
 

@@ -7,8 +7,8 @@ public struct WantedRemovals: Hashable, Sendable, ByteCodable {
     public var moderator: UserID
     /// The user whose messages and reactions are to be removed.
     public var author: UserID
-    /// Only entries before this one are read. It is nil to begin with the newest, and then
-    /// `reached` of the previous answer.
+    /// Only entries before this one are read. Nil begins with the newest entry. To continue, pass
+    /// the previous answer's `reached`.
     public var before: SequenceNumber?
 
     public init(chat: ChatID, moderator: UserID, author: UserID, before: SequenceNumber?) {

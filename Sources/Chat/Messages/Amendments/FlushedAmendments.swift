@@ -16,7 +16,7 @@ struct FlushedAmendments: Hashable, Sendable {
     /// from before format 3. The index has those as a list of records.
     var recorded: [Recorded] = []
     /// The mentions of the target message. Its first reply needs them, because the mentioned users
-    /// begin to follow the thread. So does an edit that replaces only one of `mentions` and
+    /// begin to follow the thread. An edit needs them if it replaces only one of `mentions` and
     /// `mentionsAll`.
     var mentions: [UserID] = []
     var mentionsAll = false

@@ -47,8 +47,8 @@ extension MessageMachine {
 
     /// One page of the claims that were made before `end`, beginning at the attachment `start`.
     ///
-    /// - Parameter oldest: earlier claims are left out, except for those of fresh uploads and those
-    ///   with the time zero, which no accepted call has made.
+    /// - Parameter oldest: earlier claims are left out, except for those that an upload itself has
+    ///   made, and those with the time zero, which no accepted call has made.
     /// - Returns: the claims, and where the next page begins; nil after the last attachment.
     public func claims(
         madeBefore end: WallTime, since oldest: WallTime? = nil, from start: AttachmentID

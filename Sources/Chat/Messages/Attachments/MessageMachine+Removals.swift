@@ -8,7 +8,7 @@ internal import Base
 /// on the log, so all replicas remove the same files at the same flush. In a quiet group, the
 /// leader proposes `ExpiryCommand.tick`, which moves log time past the pause.
 extension MessageMachine {
-    /// The pause lasts one second more for each this many bytes of a snapshot.
+    /// The pause lasts one second, plus the snapshot's size divided by this rate.
     private static let snapshotBytesPerSecond = 64 << 10
     private static let pauseSecondsMaximum = 3_600
     /// The assumed size of a chat in a snapshot. The real size cannot be used, because it differs

@@ -21,7 +21,8 @@ extension ChatState {
         else { return .invalidField("text") }
         let admitsDevices = !ciphertext.welcomes.isEmpty || ciphertext.groupInfo != nil
         let count = rare.commits.count
-        // Only an MLS commit has an `epoch`. The block handles messages, edits and proposals.
+        // Only an MLS commit has an `epoch`. The `else` branch handles messages, edits and
+        // proposals.
         guard let epoch = ciphertext.epoch else {
             guard !admitsDevices else { return .invalidField("welcomes") }
             let fitsProposal =

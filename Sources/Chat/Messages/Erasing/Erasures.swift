@@ -161,7 +161,7 @@ struct Erasures: Sendable {
 
     mutating func orderPurge() { (isPurgeOrdered, removalPause) = (pendingSince != nil, nil) }
 
-    /// Files the deletions and edits since the last flush under this flush's number, and begins a
+    /// Stores the deletions and edits since the last flush under this flush's number, and begins a
     /// purge if one was ordered.
     ///
     /// - Parameter expired: if this flush begins a purge of expired messages, the lowest flush that

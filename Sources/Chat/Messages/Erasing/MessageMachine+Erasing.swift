@@ -56,8 +56,9 @@ extension MessageMachine {
     private mutating func recordUses(
         of entry: ChatEntry, in chat: ChatID, lasting lifetime: Lifetime?
     ) {
-        // Nodes of format 1 do not record uses, and all replicas must have the same state. So this
-        // waits until the log has rules, which shows that no such node is running.
+        // Nodes of format 1 do not record uses, and all replicas must have the same state. So uses
+        // are recorded only once the log has rules, which shows that no such node is running, or
+        // for imports.
         guard hasLoggedRules || entry.isImported, let body = entry.body else { return }
         let message = AttachmentUses.Message(
             sender: entry.from, attachments: body.attachments.compactMap(AttachmentID.init(text:)),

@@ -29,8 +29,9 @@ struct MessagePurge: HistoryPurge {
         extents.lowestFlush(ofPurgesAfter: flush)
     }
 
-    /// Returns the chunk without the purged content. The chunks of an index have a chat id of their
-    /// own, which differs from its `storedChat`. They hold copies of replies, which must go too.
+    /// Returns the chunk without the purged content. A chat's index is stored under a chat id of
+    /// its own, and `storedChat` leads from that id to the real chat. The index has copies of
+    /// replies, which must be purged too.
     ///
     /// - Parameter flush: the chunk is already free of what was deleted up to this flush.
     mutating func purged(

@@ -60,7 +60,7 @@ struct PendingMessageFlush: PendingFlush {
         if let chunk = index.popFirst() { return chunk }
         guard let (id, partition, slot) = places?.first else { return nil }
         let (chat, log) = table.partitions[partition].chats.read(at: slot) { ($0.chat, $0.entries) }
-        // Any other id is that of the chat's index.
+        // An `id` that differs from the chat's own is that of the chat's index.
         guard id == chat else {
             places?.removeFirst()
             index = EntryChunk.index(of: chat, in: log)[...]

@@ -51,10 +51,10 @@ struct PageOrder {
         return try cursor.lastMessage(upTo: SequenceNumber(start - 1), load)?.rawValue ?? 0
     }
 
-    /// The first entry of the page after `seq`, skipping replies in threads. Each reply stores
-    /// where the unbroken sequence of replies begins that ends with it (`ReplyStreak`), but not
-    /// where that sequence ends. So this probes positions ever further ahead and looks back from
-    /// each, which skips n replies in about 2 log n steps.
+    /// The first entry of the page after `seq`, skipping replies in threads. Consecutive replies
+    /// form a streak. Each reply stores where its streak begins (`ReplyStreak`), but not where it
+    /// ends. So this probes positions ever further ahead and looks back from each, which skips n
+    /// replies in about 2 log n steps.
     private func firstOutsideThreads(
         after seq: UInt64, _ cursor: inout EntryCursor, _ load: ChunkLoader
     ) throws(FlushedPlace) -> UInt64? {

@@ -15,7 +15,7 @@ struct HookPositions: Sendable {
             repeating: SortedMap(), count: Int(Limits.partitionsCount))
         /// For each chat, the members whose notifications the reader has put off because they seem
         /// to be using the app. A postponement is dropped once the reader's position in that chat
-        /// has passed it.
+        /// has reached its `through`.
         var postponed = SortedMap<ChatID, Postponement>()
     }
 

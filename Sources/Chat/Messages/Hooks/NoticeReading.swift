@@ -9,7 +9,8 @@ struct NoticeReading: EntryReading {
     struct Source: Sendable {
         /// The query, with `after` raised to what the member has read in the main conversation and
         /// in all threads. It keeps `wantsJoin`, the wish to be notified of being added to a group
-        /// chat, only if the member has neither read nor written there since.
+        /// chat, only if the join lies after the original `after`, and the member has neither read
+        /// nor written there since.
         let wanted: WantedNotice
         /// Decides which messages are relevant to the member.
         let concerns: Concerns

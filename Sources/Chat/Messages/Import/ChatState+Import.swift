@@ -7,8 +7,9 @@ internal import MessageWire
 // history files for the command, because applying a command reads no file.
 
 extension ChatState {
-    /// Adds imported entries, up to the first that is refused. They count as unread for nobody. A
-    /// dry run goes on after a refusal. There are no effects, so no device or hook is told.
+    /// Adds imported entries, up to the first that is refused. Only a dry run goes on after a
+    /// refusal. The entries count as unread for nobody. There are no effects, so no device or hook
+    /// is told.
     mutating func add(
         _ batch: EntryImport, at position: AppliedPosition, under rules: MessageRules,
         knowing findings: Findings

@@ -31,7 +31,8 @@ extension MessageMachine {
         }
         let partition = ChatTable.partition(of: chat)
         guard let slot = chats.openSlot(of: chat, in: partition) else { return .refused(.notFound) }
-        // The repair is a retry, and gets the reply that any repeated change gets.
+        // If the chat has this version already, the repair is a retry, and is answered like any
+        // retried change.
         guard change.version > before else {
             return chats.open[partition].chats[slot].change(
                 change, at: applied, under: rules, into: &effects)

@@ -41,7 +41,7 @@ struct UnansweredRequest: Sendable {
             guard end > joined, let seq = try cursor.lastMessage(upTo: end, load), seq > joined
             else { return true }
             let handled = try cursor.entry(at: seq, load)
-            // Whether it is a reply in a thread that the member does not follow.
+            // Whether it is a reply without mentions, in a thread that the member does not follow.
             let isForOthers =
                 handled.body?.hasMentions == false
                 && concerns.message(in: handled).map(concerns.member.attends) == false

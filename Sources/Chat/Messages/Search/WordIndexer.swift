@@ -22,7 +22,8 @@ struct WordIndexer: ChunkIndexer {
     mutating func readKeys(
         in chunk: EntryChunk, _ visit: ([IndexKey], SequenceNumber?) -> Void
     ) throws(DecodeFailure) {
-        // Other chunks belong to the chat's index of edits and reactions, which is not searched.
+        // A chunk whose id is not its `storedChat` belongs to the chat's index of edits and
+        // reactions, which is not searched.
         guard chunk.chat == chunk.chat.storedChat else { return }
         var (scanner, keys) = (try ChunkScanner(chunk), [IndexKey]())
         keys.reserveCapacity(chunk.bytes.count / 4)

@@ -76,8 +76,8 @@ extension ChatState {
 
     /// Adds a reply to the chat and to its thread.
     mutating func append(_ entry: ChatEntry, to thread: OpenThread) {
-        // Each reply stores where the unbroken sequence of replies begins that ends with it, its
-        // streak, so that a page of the main conversation can skip them.
+        // Consecutive replies form a streak. Each reply stores where its streak begins, so that a
+        // page of the main conversation can skip the whole streak.
         let last = LastReply(after: entries.end, following: rare.lastReply)
         var (entry, summary) = (entry, thread.summary)
         entry.details.append(.streak(last.streak))

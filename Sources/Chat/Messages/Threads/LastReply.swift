@@ -6,8 +6,8 @@ struct LastReply: Sendable {
     let seq: SequenceNumber
     /// The number of messages in the chat up to and including the reply.
     let ord: UInt64
-    /// Where the unbroken sequence of replies begins that ends with this one. A page of the main
-    /// conversation skips that sequence in one step.
+    /// Consecutive replies form a streak, and this is where this reply's streak begins. A page of
+    /// the main conversation skips a streak in one step.
     let streak: ReplyStreak
 
     /// Describes a reply that is about to be added at the end of a chat.

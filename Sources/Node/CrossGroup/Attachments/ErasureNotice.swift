@@ -60,8 +60,8 @@ struct ErasureNotice: Sendable {
     }
 
     /// The command to propose after the last response. After a failure it is a tick, which only
-    /// advances the group's log time, so that the next attempt gets further: it releases only those
-    /// references to the attachments that are older than that time.
+    /// advances the group's log time. An attempt releases only the references to attachments that
+    /// are older than log time, so the next attempt then gets further.
     var conclusion: SweepRound.Directive {
         .propose(.expiry(isComplete ? completion : .tick), group)
     }

@@ -77,7 +77,7 @@ public struct BucketMaintenance: Sendable {
         assignProbe(every: given.settings.probeInterval, at: now.monotonic)
         let levels = schedules.values.map(\.failedProbes.level)
         let probeFailure = given.lostPart == nil ? levels.max() ?? .absent : .confirmed
-        // The bucket has lost an object, so the parts that are not evicted yet are uploaded again.
+        // If the bucket has lost an object, the parts that are not evicted yet are uploaded again.
         if probeFailure == .confirmed {
             for machine in led { schedules[machine.group]?.distrustCopies(in: machine) }
         }

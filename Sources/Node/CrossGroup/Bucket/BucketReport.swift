@@ -22,7 +22,7 @@ public struct BucketReport: Hashable, Sendable {
 }
 
 public enum BucketEvent: Hashable, Loggable {
-    /// These parts are in the bucket now, and the nodes evict their local copies.
+    /// This many parts are in the bucket now, and the nodes evict their local copies.
     case cooled(partsCount: Int)
     case failing(String)
     case recovered

@@ -38,7 +38,7 @@ struct BucketSchedule: Sendable {
     /// The current pass of each chore.
     private var passes: [Pass]
     private var lastChore = Chore.probe
-    /// Whether the chore `cool`, which orders a flush, is due.
+    /// Whether the chore `cool`, which orders a flush, must run before further parts are copied.
     private var wantsFlush = false
     /// When the local copies of the copied parts are evicted even if the pass has not ended.
     private var coolingDeadline: Instant

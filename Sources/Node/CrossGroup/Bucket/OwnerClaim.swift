@@ -8,8 +8,8 @@ public import Base
 ///                                                  └─accepted──▶ write a marker ──▶ list markers
 ///
 /// Both creations use `If-None-Match`, so a server that accepts the second one ignores that header.
-/// There, each cluster writes an object of its own, a marker, before it lists them, so at least one
-/// of two sees the other. Markers are never deleted.
+/// On such a server, each cluster writes an object of its own, a marker, and then lists all
+/// markers. So at least one of two clusters sees the other. Markers are never deleted.
 public struct OwnerClaim: Sendable {
     public enum Step: Hashable, Sendable {
         case request(ObjectRequest)
@@ -29,7 +29,7 @@ public struct OwnerClaim: Sendable {
     private var phase = Phase.reading
     private var hasListedOwnMarker = false
 
-    /// - Parameter owner: the content that `owner` has if it names this cluster.
+    /// - Parameter owner: the content of the object `owner` if it names this cluster.
     public init(of address: String, for owner: Bytes) {
         (self.address, self.owner) = (address, owner)
     }

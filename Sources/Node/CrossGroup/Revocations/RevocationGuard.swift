@@ -23,8 +23,8 @@ public struct RevocationGuard: Sendable {
         case read(ReplicaGroupID, after: LogIndex)
         /// Make the gateway refuse these tokens.
         case revoke([Revocation])
-        /// The revocations of these partitions are complete, after a recovery or after an operator
-        /// has voided all tokens. Only tokens that were signed for this token epoch are valid now.
+        /// The revocations of these partitions are complete, after a recovery or after all tokens
+        /// were voided. Only tokens that were signed for this token epoch are valid now.
         case confirm(TokenEpoch, PartitionRange)
         /// This node may serve more users now: see `mayServe` and `unread`.
         case serve

@@ -5,7 +5,7 @@ public import MembershipWire
 ///
 /// The node reads the group's list of revocations, and gets new ones in a stream from the group's
 /// leader. It acknowledges how far it knows them, because the leader answers a log-out only when
-/// all nodes do.
+/// all nodes know of its revocation.
 struct RevocationList: Sendable {
     typealias Directives = DirectiveQueue<RevocationGuard.Directive>
 
@@ -104,7 +104,7 @@ struct RevocationList: Sendable {
         (known, epoch, isReadStale) = (.zero, nil, isReading)
     }
 
-    /// An operator has voided all tokens, so the new token epoch must be read.
+    /// All tokens were voided, so the new token epoch must be read.
     mutating func tokensVoided() { mustRead = true }
 
     mutating func acknowledgeNextBatch(at now: Instant) {
