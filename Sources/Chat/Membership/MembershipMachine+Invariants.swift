@@ -17,8 +17,9 @@ internal import MembershipWire
 // - Queued cross-partition commands are in the order of their numbers.
 // - A group with all partitions has no pointers to owners of names in other groups, and no queued
 //   commands. There, a user's chat list has exactly the chats in which the user is a member, and
-//   both users of a pair see the same relation. A group `isDivided` if other membership groups have
-//   some of the partitions.
+//   both users of a pair see the same relation.
+//
+// A group `isDivided` if other membership groups have some of the partitions.
 extension MembershipMachine {
     /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
     public func checkInvariants() {

@@ -85,8 +85,7 @@ extension ControllerPlanner {
     }
 
     /// The operations that delete `root` and its descendants, children first.
-    private static func deletions(of root: ZnodePath, _ tables: DecodedTables) -> [MultiOperation]
-    {
+    private static func deletions(of root: ZnodePath, _ tables: DecodedTables) -> [MultiOperation] {
         tables.facts.znodes.filter { $0.key == root || $0.key.isDescendant(of: root) }.reversed()
             .map { .delete(DeleteRequest(path: $0.key, version: $0.value.version)) }
     }

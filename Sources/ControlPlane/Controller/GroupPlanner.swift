@@ -157,8 +157,8 @@ struct GroupPlanner {
     // MARK: Placement and balance
 
     /// Removes from an assignment an operator's choice of voters (`orderedEpoch`) or the targets of
-    /// failed moves (`avoided`) once they have expired, so that the next controller does not wait
-    /// for its expiry again.
+    /// failed moves (`avoided`) once they have expired. Otherwise the next controller would wait
+    /// for them to expire again.
     private func release() -> ControllerChange? {
         let (orders, avoidances) = (
             balance.expiredOrders(at: now), balance.expiredAvoidances(at: now)

@@ -15,7 +15,7 @@ struct MoveBudget {
 
     /// - Parameter moves: the nodes that take part in each running move.
     init(moves: [Set<NodeID>], nodesCount: Int, _ settings: ControllerSettings) {
-        // The limits grow with the cluster: by one step for every `nodesPerMove` nodes.
+        // Both limits are multiplied by `scale`, so that a larger cluster runs more moves at once.
         let scale = max(1, nodesCount / settings.nodesPerMove)
         allowsMove = moves.count < settings.groupsMovingMaximum * scale
         allowsBalance = moves.count < scale

@@ -22,7 +22,8 @@ struct NodeWatch: Sendable {
         var departures: [Instant] = []
     }
 
-    /// One more than the highest value that `departuresMaximum` can have.
+    /// The most departures that are remembered for one node. It must exceed `departuresMaximum`, or
+    /// no node would ever count as flapping.
     fileprivate static let departuresKept = 65
 
     private let settings: ControllerSettings

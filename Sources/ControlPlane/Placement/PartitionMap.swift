@@ -151,7 +151,6 @@ public struct PartitionMap: Hashable, Sendable {
     public func successors(of share: GroupShare) -> [GroupShare]? {
         guard group(of: PartitionID(share.partitions.lowerBound)) > share.group else { return nil }
         let found = shares(in: share.partitions)
-        // The result counts only if these groups divide `share` among them.
         return found.divide(share) ? found : nil
     }
 

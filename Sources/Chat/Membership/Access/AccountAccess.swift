@@ -14,8 +14,8 @@ internal import MembershipWire
 /// The state machine decides this, not the node that has the request. A node's check would race
 /// with the end of the log-in, and two nodes could accept the same one-time code.
 struct AccountAccess: Hashable, Sendable {
-    /// An assertion that has opened a log-in, and has not expired. An assertion is a signed token
-    /// in which an app or an issuer names the user.
+    /// A single-use assertion that has opened a log-in, and has not expired. An assertion is a
+    /// signed token in which an app or an issuer names the user.
     struct UsedAssertion: Hashable, Sendable {
         let fingerprint: Bytes
         let expires: WallTime

@@ -3,9 +3,6 @@ internal import ChatTypes
 internal import MembershipWire
 
 // Changes the profile's `email` and, if the caller has proof such as the password, the recovery
-// address.
-
-// Changes the profile's `email` and, if the caller has proof such as the password, the recovery
 // address, to which codes for resetting the password are mailed.
 extension AccountGuard {
     /// A caller without proof changes only the profile's `email`, and not the recovery address.

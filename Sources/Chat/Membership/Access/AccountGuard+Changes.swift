@@ -2,8 +2,6 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Makes a change whose proof is accepted, and ends the log-ins and codes that must not outlast it.
-
 // Makes a change to an account's password, address, second factor or outside identities, after the
 // caller's proof (such as the password) is accepted. It also ends the log-ins and mailed codes that
 // must not outlast the change.

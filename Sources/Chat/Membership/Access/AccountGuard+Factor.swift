@@ -2,8 +2,6 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Turns the second factor on.
-
 // Turns the second factor on, in two steps: the account stores a new TOTP secret, and the user then
 // enters a valid code for it.
 extension AccountGuard {

@@ -2,8 +2,6 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Outside identities: logging in with one, and linking more of them to an account.
-
 // Logs in with an outside identity, and links further identities to an account.
 //
 // An outside identity is the user's id at an app's server or at an issuer, such as an OpenID

@@ -2,8 +2,6 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// Sets, resets and removes the password.
-
 // Sets, resets and removes the password. `new` is the hash of the new password, and `kept` is the
 // log-in that stays valid; all others end.
 extension AccountGuard {

@@ -1,8 +1,6 @@
 internal import Base
 internal import MembershipWire
 
-// Finds the account of an `AccessCommand`, and carries out what its `AccountGuard` decides.
-
 // Runs the commands that log in to an account, or change who can log in. It finds the account, and
 // carries out what an `AccountGuard` decides.
 //

@@ -10,8 +10,8 @@ public import MembershipWire
 // accounts in the full list (`LimitReview`). Direct chats with such accounts, and chat requests
 // from them, become "exempt": they no longer count towards a limit.
 //
-// An `index` is a user's position in `users`. `living` returns that position, or nil after a
-// deletion.
+// An `index` is a position in `users` or in `chats`. `living` returns the position of a user or
+// chat, or nil after its deletion.
 extension MembershipMachine {
     /// The most blocks or chat settings that one command removes, because each removal sends an
     /// update to the user's devices.
@@ -161,8 +161,8 @@ extension MembershipCommand {
         case .group(let command):
             if case .ban = command.change { return [.bans(in: command.chat)] }
             if case .silence = command.change { return [.silences(in: command.chat)] }
+            // `questions` names the users whom the command affects.
             return questions.map { .chats(of: $0.user) }
-        // `questions` names the users whom the command affects.
         case .createDirect, .createGroup, .setMember, .privacy:
             return questions.map { .chats(of: $0.user) }
         case .register, .openDevice, .removeMember, .delivered, .seen, .timeline, .answered,

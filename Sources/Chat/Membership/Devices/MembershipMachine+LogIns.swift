@@ -2,8 +2,6 @@ internal import Base
 internal import MembershipWire
 internal import Settings
 
-// Carries out what a `Device` decides about its log-ins.
-
 // Opens, refreshes and ends log-ins, as the `Device` decides.
 //
 // An `index` is a user's position in `users`, and a `place` is a position among that user's

@@ -6,8 +6,8 @@ internal import Settings
 // MLS key packages: who may store and claim them, when they are dropped, and which end-to-end
 // encrypted chats are told that a device has come or gone.
 //
-// A user claims a package of a device to add that device to such a chat. An `index` is a user's
-// position in `users`.
+// A user claims a package of a device to add that device to such a chat. An `index` is a position
+// in `users` or in `chats`.
 extension MembershipMachine {
     mutating func carryOut(_ command: KeyPackageCommand) -> MembershipReply {
         // Snapshots of format 1 cannot hold key packages.

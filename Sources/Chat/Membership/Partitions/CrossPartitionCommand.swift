@@ -29,7 +29,8 @@ enum CrossPartitionCommand: Hashable, Sendable {
 
     // From a user to a chat.
 
-    /// The user leaves a group chat, after declining it or because the account is deleted.
+    /// The user leaves a group chat, for example after declining it or because the account is
+    /// deleted.
     case leave(ChatID, by: UserID)
     /// Reports that the chat is in the user's chat list. The chat's group stores the marks (whether
     /// the user is a bot or disabled), or answers with `unlist` if the user is not a member.

@@ -1,8 +1,6 @@
 internal import ChatTypes
 internal import MembershipWire
 
-// The unique key, such as an external id, that a command must reserve before it runs.
-
 // The unique key that a command must reserve before it runs, so that no two membership groups give
 // it away. It is an external id (a user's or chat's id at an app or an identity provider), an
 // e-mail address or the hash of a server key.

@@ -61,7 +61,7 @@ extension MembershipMachine {
             // The message group would refuse or ignore the pending changes, so they are dropped;
             // the repair includes their results. Pending notices about devices are lost, but
             // clients begin a new MLS group when they are told to load their data anew after a
-            // loss.
+            // loss (`reset`).
             let seq = chats[index].delivered.last ?? SequenceNumber(1)
             var told: [MembershipEffect] = []
             for version in versions.dropFirst() {

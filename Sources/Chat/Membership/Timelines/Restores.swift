@@ -2,7 +2,7 @@ internal import Base
 
 /// What restores and recoveries have left in the state: jumps of the ids, the token epoch, and the
 /// reconciliations, in which this group and another repair their differences after a loss. In a
-/// snapshot it comes before the version byte.
+/// snapshot this state comes before the version byte.
 struct Restores: Sendable {
     /// Records that this group was reconciled with another group while the two were in these
     /// timelines.

@@ -9,8 +9,8 @@ public enum AccessBounds {
     /// A password reset unlinks the identities that were linked by a log-in within this time,
     /// because a thief may have linked them.
     public static let unlinkedMilliseconds: Int64 = 30 * 86_400_000
-    /// The most assertions that one account remembers as used until they expire. An assertion is a
-    /// signed token, such as an OpenID Connect ID token, with which a user logs in.
+    /// The most single-use assertions that one account remembers as used until they expire. An
+    /// assertion is a signed token, such as an OpenID Connect ID token, with which a user logs in.
     public static let assertionsMaximum = 64
     /// How long a used assertion returns the same log-in, because the answer may have been lost.
     public static let repeatedAssertionMilliseconds: Int64 = 60_000

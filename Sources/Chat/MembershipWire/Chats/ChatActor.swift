@@ -15,8 +15,9 @@ public struct ChatActor: Hashable, Sendable {
     public init(_ command: GroupCommand) { self.init(command.actor, isKey: command.isByKey) }
 }
 
-// This byte marks a command of a server key that manages all chats. It stands in front of a tag or
-// a boolean, and is absent for users, so their commands keep the bytes of earlier formats.
+// This byte marks a command of a server key that manages all chats (the right `chats`). It stands
+// in front of a tag or a boolean, and is absent for users, so their commands keep the bytes of
+// earlier formats.
 
 private let keyMark: UInt8 = 160
 

@@ -57,8 +57,8 @@ public enum RequestBound: UInt8, Hashable, Sendable, ByteCodable {
 /// One user's privacy settings, and the senders who have recently made a chat request or friend
 /// request, or were declined.
 public struct UserPrivacy: Hashable, Sendable {
-    /// How long a declined sender may not ask again. All other times in this type count equally
-    /// long.
+    /// How long a declined sender may not ask again. The times in `asked` and `askedForFriendship`
+    /// expire after the same interval.
     private static let declinedMilliseconds: UInt64 = 24 * 3_600_000
     /// The most declined senders that are remembered, which is more than the requests that can wait
     /// for one user. A further sender replaces the oldest.

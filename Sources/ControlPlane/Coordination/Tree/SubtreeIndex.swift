@@ -1,8 +1,7 @@
 internal import ZooKeeperWire
 
-/// The size and the quota of the subtree below each znode. Both follow from the znodes, so
-/// snapshots omit them. A change costs one step for each ancestor. A `slot` is a znode's index in
-/// the tree.
+/// The size and the quota of the subtree at each znode. Both follow from the znodes, so snapshots
+/// omit them. A change costs one step for each ancestor. A `slot` is a znode's index in the tree.
 struct SubtreeIndex: Sendable {
     private struct Entry: Sendable {
         var size = SubtreeSize(count: 0, bytes: 0)

@@ -108,9 +108,9 @@ extension CoordinationServiceInstance {
             switch input {
             case .request(let frame): accept(frame, slot, machine, into: &directives)
             case .handshake(let request): beginHandshake(request, slot, machine, into: &directives)
+            // A four-letter word, such as `ruok`.
             case .word(let word):
                 table[slot].stage = .answeringWord
-                // A four-letter word, such as `ruok`.
                 directives.append(.word(id, word))
             }
         }

@@ -5,7 +5,7 @@ import ZooKeeperWire
 
 // Renews the leases of sessions, and holds output back while a lease is too old. A lease
 // (`SessionLease`) is the time in which this node knows that a session cannot have expired. A reply
-// after that could let a client trust a lock that it has lost.
+// late in the lease could let a client go on trusting its locks after the session has expired.
 //
 // A touch tells the leader that a session's client was active. A read barrier, which asks the
 // leader for its commit index, follows the touch. Its answer confirms that the leader has received

@@ -7,8 +7,8 @@ public import ZooKeeperWire
 //
 // A `slot` is a connection's index in `table`. A touch tells the leader that a session's client was
 // active, and the leader's `tracker` finds the silent sessions. A barrier is a request for the
-// commit index, which only a leader with a majority answers. `leaderEpoch` counts the leaders that
-// this node has known.
+// commit index, which only a leader with a majority answers. `leaderEpoch` rises whenever this node
+// learns of a leader.
 extension CoordinationServiceInstance {
     /// Advances the clock to the moment of an event. `timeDidAdvance` is called regularly, so a
     /// long gap means that this node did not run. What clients sent meanwhile may still be unread,

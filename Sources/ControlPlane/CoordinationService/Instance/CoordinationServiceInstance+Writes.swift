@@ -5,7 +5,7 @@ public import ZooKeeperWire
 // Requests that go through the log, and their replies.
 //
 // A `slot` is a connection's index in `table`. A connection numbers its commands (`sequence`), so
-// that replies can be matched to them. `leaderEpoch` counts the leaders that this node has known. A
+// that replies can be matched to them. `leaderEpoch` rises whenever this node learns of a leader. A
 // command that is "bound to a term" reaches the log in that Raft term or not at all, so it can
 // safely be proposed again in a later one.
 extension CoordinationServiceInstance {

@@ -1,7 +1,5 @@
 public import Base
 
-// Messages of servers. Each function writes a whole frame with its length.
-
 // Writes the messages of a ZooKeeper server. Each function writes a whole frame with its length.
 // Jute is ZooKeeper's serialisation format.
 extension ByteWriter {

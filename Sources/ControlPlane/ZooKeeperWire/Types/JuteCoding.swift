@@ -1,7 +1,8 @@
 import Base
 
 // The primitive encodings of Jute, ZooKeeper's serialisation format: big-endian integers, a length
-// of -1 for null. Source: Apache ZooKeeper, BinaryOutputArchive and BinaryInputArchive.
+// of -1 for null.
+// Source: Apache ZooKeeper, BinaryOutputArchive and BinaryInputArchive.
 
 extension ByteWriter {
     mutating func writeJute(_ bytes: Bytes) {
