@@ -21,7 +21,7 @@ public struct LogCheck: Sendable {
 
     private func damageOfSegments(_ read: (FileName) -> Bytes) -> [LogDamage] {
         var found: [LogDamage] = []
-        // The frame before which a segment must not end: the first frame of the next segment.
+        // Each segment must have all frames before `end`, at which the next segment begins.
         var end: UInt64? = durableFrame + 1
         for sequence in segments.reversed() {
             let name = SegmentNames.segment(sequence)

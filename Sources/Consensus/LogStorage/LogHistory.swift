@@ -57,8 +57,8 @@ struct LogHistory {
             for record in records {
                 guard let objection = replay.apply(record, at: place) else { continue }
                 recordObjection(objection, frame, source)
-                // After a hole nothing is known of the group, so the record now contradicts
-                // nothing.
+                // The objection counts as a hole. After a hole the group's state is unknown, so
+                // the record can now be applied.
                 _ = replay.apply(record, at: place)
             }
             return records

@@ -104,8 +104,9 @@ public struct WriteAheadLog: Sendable {
     var damagedThrough: UInt64 = 0
     /// Segments up to this one may contain purged texts, so they are removed instead of recycled.
     var discardedThrough: UInt64 = 0
-    /// After damage, old segments may have the last copy of some entries. So the segments up to
-    /// this one are renamed to `LeftFiles` and kept when the log no longer needs them; 0 for none.
+    /// After damage, old segments may have the last copy of some entries. So when the log no longer
+    /// needs the segments up to this one, it keeps them under other names (`LeftFiles`); 0 for
+    /// none.
     public var keptThrough: UInt64 = 0
     var renewal: Renewal?
     /// The batch that is being written; nil if there is none.

@@ -4,10 +4,10 @@ import Settings
 /// The offsets of the peers' wall clocks, so that no single clock can move a group's log time far
 /// from the others.
 ///
-/// A leader gives each command a time, and expiry, temporary bans on writing and the age of message
-/// ids are judged by it. If the leader used its own clock, one wrong clock would decide for the
-/// whole group. Every frame carries its sender's wall clock. So each node keeps its peers' offsets,
-/// and derives three times from them:
+/// A leader gives each command a time. That time decides when messages expire, when a silenced
+/// member may write again, and how old a message's id is. If the leader used its own clock, one
+/// wrong clock would decide for the whole group. Every frame carries its sender's wall clock. So
+/// each node keeps its peers' offsets, and derives three times from them:
 ///
 /// - `GroupTimes.stamp` is the time for new commands. It is this node's clock, kept between 100 ms
 ///   behind and 1 s ahead of the median of the group's voters.

@@ -102,8 +102,8 @@ extension PeeringInstance {
         return greetingTimeout(outage: now - since, roundTrip: slowest)
     }
 
-    /// Half of the outage extends the configured limit to at most twice its length. Three round
-    /// trips extend it to at most four times its length.
+    /// The longest of three times: the configured limit; half of the outage, up to twice that
+    /// limit; and three round trips, up to four times that limit.
     private func greetingTimeout(outage: Duration, roundTrip: Duration) -> Duration {
         let configured = settings.greetingTimeout
         return min(max(configured, min(outage / 2, configured * 2), roundTrip * 3), configured * 4)

@@ -70,8 +70,8 @@ extension PeeringInstance {
         directives.append(.send(connection, frame.encoded()))
     }
 
-    /// Called when any link opens. If it is relayed, reports that and schedules the next test of
-    /// the direct path.
+    /// Called whenever a link opens. If the link is relayed, this reports the relay, and the dialer
+    /// schedules its next test of the direct path.
     mutating func detourOpened(
         _ index: Int, at now: Instant, into directives: inout [PeeringDirective]
     ) {

@@ -15,7 +15,7 @@ public enum RaftDirective: Hashable, Sendable {
     case readRefused([RequestID])
     /// Send a snapshot, because the follower needs entries that are no longer in the log. The
     /// caller must call `snapshotSendDidEnd` afterwards, also after a failure. The directive is not
-    /// repeated before that call, or before `peerRefusedConnection`.
+    /// repeated until either that method or `peerRefusedConnection` is called.
     case sendSnapshot(to: RaftMember)
     /// For operators, and for callers that track leadership.
     case observe(RaftObservation)

@@ -167,7 +167,7 @@ extension ReplicaInstance {
         switch observation {
         case .becameLeader:
             // Continue log time from the newest entry. An entry of an earlier leader may be a flush
-            // that is not applied yet, so hold commands back until the present end of the log.
+            // that is not applied yet, so hold commands back until the present log is applied.
             stamped = lastTimeInLog()
             (flushes.barrier, flushes.proposedEnd, hasWantedRules) = (raft.lastIndex, .zero, false)
         case .becameFollower:

@@ -103,7 +103,7 @@ extension ReplicaInstance {
         if let pendingFlush = machine.pendingFlush {
             directives.append(.flushHistory(pendingFlush))
         }
-        // A snapshot is due if the log since the last one is larger than the new one would be.
+        // A snapshot is due if the log since the last one is larger than the chats' packed state.
         let isDue = snapshots.bytesSince > adopted.rowBytes
         if adopted.wantsSnapshot || isDue && isReplaying { snapshots.isWanted = true }
         if snapshots.isWanted || isDue, canKeepSnapshot(at: written.position.index) {

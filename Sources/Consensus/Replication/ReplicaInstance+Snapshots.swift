@@ -4,7 +4,7 @@ import Base
 import Settings
 
 /// A replica saves snapshots of its own state, so that its log can be compacted. The code says that
-/// it *keeps* a snapshot. The *replay* is the applying of the log that the replica found at its
+/// it *keeps* a snapshot. During the *replay*, the replica applies the log that it found at its
 /// start.
 extension ReplicaInstance {
     // MARK: Keeping
@@ -62,10 +62,10 @@ extension ReplicaInstance {
         keep(encodingOfState, at: appliedPosition, flush: machine.lastFlush, into: &directives)
     }
 
-    /// Whether a snapshot at `index` may begin now. It may not while another one is being saved, or
-    /// while a received one is being installed. It must also be newer than the last one, and wait
-    /// for the end of the replay. But a damaged snapshot is replaced at once, because the replay
-    /// may wait long for a majority.
+    /// Whether a snapshot at `index` may begin now. None may while another one is being saved, or
+    /// while a received one is being installed. A snapshot must also be newer than the last one,
+    /// and wait for the end of the replay. These last two rules do not apply to the replacement of
+    /// a damaged snapshot, because the replay may wait long for a majority.
     func canKeepSnapshot(at index: LogIndex) -> Bool {
         let last = raft.snapshotPosition?.index ?? .zero
         return !snapshots.isKeeping && snapshots.arrival?.isWhole != true
@@ -78,7 +78,7 @@ extension ReplicaInstance {
     ) {
         snapshots.keeping = flush
         (snapshots.isWanted, snapshots.isDamaged) = (false, false)
-        // The log that is kept for the followers that get a snapshot has grown by these bytes.
+        // The leader keeps only a limited amount of log for followers that are getting a snapshot.
         let loggedBytes = snapshots.bytesSince
         snapshots.offer?.logBytesLeft -= loggedBytes
         snapshots.bytesSince = 0

@@ -28,7 +28,7 @@ public struct SnapshotRateLimiter: Sendable {
     private var waiting: [Ticket] = []
     private var freeAt = Instant(nanoseconds: 0)
 
-    /// - Parameter bytesPerSecondMaximum: 0 for no bound.
+    /// - Parameter bytesPerSecondMaximum: 0 for no limit.
     public init(bytesPerSecondMaximum: Int) {
         self.bytesPerSecondMaximum = bytesPerSecondMaximum
     }

@@ -58,7 +58,7 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
         var lastUse: Instant
         /// How many more bytes of log the leader keeps for the followers that get this snapshot.
         /// Whenever the leader saves a snapshot of its own, it subtracts the bytes logged since the
-        /// previous one. Below 0, sending a newer snapshot would be cheaper than sending that log.
+        /// previous one. Below 0, the leader compacts its log without regard to these followers.
         var logBytesLeft: Int
     }
 

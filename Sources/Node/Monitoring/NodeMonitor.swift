@@ -31,7 +31,8 @@ public struct NodeMonitor: Sendable {
     private var ages = SymptomAges()
     /// The counts of all error codes at the last samples.
     private var refusals = RecentValues<[UInt64]>(capacity: recentSeconds + 1)
-    /// The groups' statuses with the hashes of their states that an operator asked for last.
+    /// The groups' statuses from the last time that an operator asked for the hashes (digests) of
+    /// their states.
     private var digested: [GroupStatus] = []
     private var hasMixedVersions = false
     private var overload: OverloadWatch = OverloadWatch()

@@ -241,7 +241,7 @@ public struct ReplicaSet: Sendable {
         messages[index].takeEffects(into: &changes)
     }
 
-    /// Takes the unread counts that the group's leader has computed for users' app icons.
+    /// Takes the unread counts that this node's replica has computed for users' app icons.
     public mutating func takeBadges(of group: ReplicaGroupID) -> [BadgeShare] {
         guard case .messages(let index)? = slots[group] else { return [] }
         return messages[index].takeFromMachine { $0.takeBadges() }

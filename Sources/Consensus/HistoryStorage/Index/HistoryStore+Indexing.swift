@@ -87,7 +87,6 @@ extension HistoryStore {
             }
         }
         let running = indexing.compactMap(indexOutput).map { $0.name }
-        // At most two jobs run, and none starts beside one that searches wait for.
         guard running.count < 2, !running.contains(where: isMissed),
             let run = due.first(where: { isMissed($0.name) }) ?? (running.isEmpty ? due.first : nil)
         else { return }

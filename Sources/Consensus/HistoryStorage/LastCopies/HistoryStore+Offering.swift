@@ -106,8 +106,8 @@ extension HistoryStore {
     }
 
     /// Whether a replica on this node uses the file, and no other group needs it. That happens
-    /// after a start, which lists files by the group number in their names. After a split, a
-    /// successor's copy of a file with only its own chats still has the parent's number.
+    /// after a split: a successor copies its own chats out of the parent's file, and the copy keeps
+    /// the parent's number in its name. So the next start lists the copy under the parent too.
     private func hasItsOnlyReaderHere(_ run: Run) -> Bool {
         groups.contains { $1.runs.intact.contains(run) && !scope(of: $0).shares(run.name) }
     }

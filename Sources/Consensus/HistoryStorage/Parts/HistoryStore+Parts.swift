@@ -83,8 +83,8 @@ extension HistoryStore {
             guard flushes.contains(part.flush), let parts = groups[fetching.group]?.parts,
                 parts.lacking.contains(part), !parts.lost.contains(part)
             else { return fail(job, fetching, at: now) }
-            // The other replica has asked all in vain. Trust it. Asking all replicas for each of
-            // many lost parts would stall the new replica.
+            // That replica has already asked all others in vain, so believe it. Asking them again
+            // for each of many lost parts would stall the new replica.
             groups.update(fetching.group) { $0.parts.recordLost(part) }
             fetching.failures = 0
             jobs[job] = .partFetching(fetching)

@@ -5,7 +5,7 @@ package import LogStorage
 /// the write-ahead log, so there are pauses (rests) between the steps.
 ///
 /// But if flushes queue up, the group stops taking messages. So there are pauses only for half of
-/// the interval between the previous flush and this one. The rest is then written at once.
+/// the interval between the previous flush and this one. Any remaining parts then go in one step.
 package struct PartWriting: Sendable {
     private static let stepBytes = 256 << 10
     /// A split waits for the flush, so there are no more pauses after this time.

@@ -17,8 +17,8 @@ enum RunLayout {
     static let footerBytes = 12
     /// Enough for a history file of a TiB. A damaged footer must not make a reader load more.
     static let tableBytesMaximum = 1 << 30
-    /// A page lists blocks until they add up to this size. A merge holds one page with its blocks
-    /// of each input in memory, so this keeps its memory small.
+    /// A page lists blocks until they add up to this size. From each input, a merge holds only one
+    /// page with its blocks, so this limit keeps the merge's memory small.
     static let pageSpanBytes = 256 << 10
 
     static func header(of name: RunName, cluster: UInt64) -> Bytes {

@@ -91,7 +91,8 @@ extension HistoryStore {
         delayFetches(for: bytes, at: now)
     }
 
-    /// Counts the bytes towards the rate limit. After an idle time, a burst of `retryDelay` passes.
+    /// Counts the bytes towards the rate limit. Up to `retryDelay` of idle time counts as credit,
+    /// which allows a short burst.
     private mutating func delayFetches(for bytes: Int, at now: Instant) {
         fetchesFreeAt =
             max(fetchesFreeAt, now + (.zero - Self.retryDelay))

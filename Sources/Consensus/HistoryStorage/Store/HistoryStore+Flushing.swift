@@ -80,7 +80,7 @@ extension HistoryStore {
             groups.update(name.group) { $0.flushing = nil }
             directives.append(.observe(.outOfSpace(name)))
             return end(job)
-        case .worked, .answered: unreachable("\(name) is flushed, and got \(event)")
+        case .worked, .answered: unreachable("\(name) is being flushed, and got \(event)")
         }
         jobs[job] = .flushing(flushing)
     }

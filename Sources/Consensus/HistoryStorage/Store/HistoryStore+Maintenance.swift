@@ -33,8 +33,7 @@ extension HistoryStore {
     /// `arrived` once a received snapshot has the files that it awaits.
     ///
     /// A *hole* is a range of flushes without an intact file. A file is *ahead* while it is not
-    /// known to belong to the replica's history, and *displaced* once a larger file has replaced
-    /// it.
+    /// known to belong to the replica's history, and *displaced* once another file has replaced it.
     private mutating func tidy(_ group: ReplicaGroupID, at now: Instant) {
         // No part may be removed during a backup, or while a split is under way on this node.
         if !isMergingPaused, groups[group].map(isFrozen) == false {
@@ -90,7 +89,8 @@ extension HistoryStore {
     }
 
     /// Removes a half-fetched history file when others cover its flushes, when it is of another
-    /// cluster's group, or when a purge would have to rewrite it.
+    /// history (its lineage, the id of the group's first flush, differs), or when a purge would
+    /// have to rewrite it.
     private mutating func tidyPartial(of state: inout Group, holes: [ClosedRange<UInt64>]) {
         guard let partial = state.partial else { return }
         let (name, wanted) = (partial.name, state.runs.wanted)

@@ -49,7 +49,8 @@ extension HistoryStore {
                 deadline: now + Self.readingTimeout, attempt: attempt))
     }
 
-    /// Another replica may also read from files that this node's former replica has left behind.
+    /// The files that the reading may use. A reading for another replica may also use those that a
+    /// former replica of this node has left behind.
     private func readableRuns(for reading: Reading) -> [Run] {
         guard case .peer = reading.reader else { return runs(of: reading.group) }
         return runs(of: reading.group) + orphanedRuns(wantedBy: reading.group)

@@ -2,8 +2,8 @@ import Base
 import LogStorage
 
 /// While no replica supplies a missing history file (run) or attachment part, the node searches its
-/// own data directory for it. That has nothing to do with users' searches for messages. An operator
-/// may have put a copy from a backup there. The node reports each copy that it refuses.
+/// own data directory for it, because an operator may have put a copy from a backup there. The node
+/// reports each copy that it refuses. This has nothing to do with users' searches for messages.
 ///
 ///     listed ──▶ earlier removals done ──▶ each file checked, and taken ──▶ pause ──▶ again
 extension HistoryStore {
@@ -50,7 +50,7 @@ extension HistoryStore {
             searching.failed.removeAll { !searching.runs.contains($0.file.run) }
             jobs[job] = .searching(searching)
             // Wait for pending removals, because the list may have a file that is about to be
-            // removed, with messages that a recovery gave up.
+            // removed, with messages that a recovery or a restore gave up.
             return directives.append(.disk([.synchronizeDirectory, .complete(job.token)]))
         case .written, .outOfSpace: break
         case .worked(.checked(let scanner)) where searching.isRepeat || !scanner.isAtEnd:

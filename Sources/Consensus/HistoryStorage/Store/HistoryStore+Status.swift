@@ -20,8 +20,8 @@ public struct HistoryCounts: Hashable, Sendable {
     public var peerReads: UInt64 = 0
 }
 
-/// What one replica lacks of its group's history. It fetches all of that. A *run* is a history
-/// file.
+/// What one replica lacks of its group's history files (runs) and attachment parts. The replica
+/// fetches all of that.
 public struct HistoryShortfall: Hashable, Sendable {
     public let group: ReplicaGroupID
     /// The flushes that need a history file and have no intact one, ascending.

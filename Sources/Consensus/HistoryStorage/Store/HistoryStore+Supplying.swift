@@ -30,7 +30,7 @@ public enum SupplyReport: Hashable, Sendable {
 
 /// Receives the history files (runs) and attachment parts of a group that is rebuilt from a backup,
 /// one file at a time. Until the group has a replica, the store treats them like files that it has
-/// found at its start: it keeps them, but does not read from them.
+/// found at its start: it keeps them, but serves no reads from them.
 ///
 ///     is it here? ──no──▶ pieces ──▶ checked ──▶ named ──▶ the next one
 ///          └─yes──▶ checked ──intact─────────────────────────────┘

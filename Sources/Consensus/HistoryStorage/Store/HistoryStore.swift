@@ -165,7 +165,7 @@ public struct HistoryStore: Sendable {
     /// When all bytes fetched so far would have arrived at the permitted rate. The next fetch waits
     /// until then.
     var fetchesFreeAt = Instant(nanoseconds: 0)
-    /// `isAmple` is false while the disk is low.
+    /// `isAmple` is false while the disk is low on space, which stops merges and indexing.
     var space = (freeBytes: Int.max, isAmple: true)
     var directives = DirectiveQueue<Directive>()
     /// The state of reads from the bucket.

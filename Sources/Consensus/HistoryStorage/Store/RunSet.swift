@@ -216,10 +216,12 @@ struct RunSet: Sendable {
     }
 
     /// Takes out the files of `ahead` that must go: those within a confirmed file, and some
-    /// unconfirmed ones. An unconfirmed file must go if a purge would have to rewrite it. It must
-    /// also go before a snapshot at `end` is saved if a start with that snapshot would trust it,
-    /// because it has no later flush, or would refuse to run, because its lineage (the id of the
-    /// group's first flush) differs.
+    /// unconfirmed ones. An unconfirmed file must go in three cases:
+    ///
+    /// - A purge would have to rewrite it.
+    /// - It has no flush after `end`, so a start with a snapshot at `end` would trust it.
+    /// - Its lineage (the id of the group's first flush) differs, so such a start would refuse to
+    ///   run.
     mutating func takeUselessAhead(at end: HistoryFlush, purge: (any HistoryPurge)?) -> [Run] {
         let useless = ahead.filter { run in
             let name = run.name

@@ -38,9 +38,8 @@ public struct PeerFrame: Hashable, Sendable {
         case pong = 9
         /// The sender's `ClusterID`, if it has learnt more of it since the handshake.
         case clusterID = 10
-        /// The question of a call, which is one question and its answer on a connection of its own.
-        /// The payload has the caller's proof of the cluster's secret and the question, each after
-        /// its length.
+        /// A *call* is one question and its answer on a connection of its own. The payload has the
+        /// caller's proof of the cluster's secret and the question, each after its length.
         case question = 96
         /// Ends a call.
         case answer = 97

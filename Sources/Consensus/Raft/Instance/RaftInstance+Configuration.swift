@@ -133,8 +133,8 @@ extension RaftInstance {
         }
     }
 
-    /// Reports each newly committed configuration. A leader also tells the replicas which that
-    /// configuration removes.
+    /// Reports each newly committed configuration. If it removes replicas, a leader also notifies
+    /// them.
     mutating func handleCommittedConfigurations(into directives: inout [RaftDirective]) {
         guard !configurations.isCommitted else { return }
         var before = configurations.committed.configuration

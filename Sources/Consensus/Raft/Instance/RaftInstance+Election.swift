@@ -4,7 +4,8 @@ import Settings
 // Elections (Raft §5.2, §5.4.1), with pre-vote and check-quorum from Ongaro's thesis (§9.6, §6.2).
 //
 // A replica that hears from its leader holds a *vote lease*: for the shortest election timeout it
-// votes for no other candidate. So a node with a bad link cannot depose a working leader.
+// votes for no other candidate, unless that leader has asked for the election. So a node with a bad
+// link cannot depose a working leader.
 extension RaftInstance {
     // MARK: Terms
 

@@ -77,9 +77,8 @@ extension RaftInstance {
 
     /// Handles a message from a replica of another era, that is, from before or after a recovery.
     /// Returns true if that is all there is to do, and false if the caller must handle the message
-    /// as usual. The result is false for a message of this replica's own era. It is also false for
-    /// a later era if this replica has no configuration yet, and for announcements and bootstrap
-    /// probes of an earlier era.
+    /// as usual. The result can be false even for another era: a replica without a configuration
+    /// can join a later era, and announcements and bootstrap probes of an earlier era stay valid.
     mutating func receiveFromOtherEra(
         _ message: RaftMessage, from sender: RaftMember, at now: Instant,
         into directives: inout [RaftDirective]

@@ -17,7 +17,7 @@ struct Ballot: Sendable {
         }
     }
 
-    /// Called when the pre-vote is repeated, because the voters that refused are asked again.
+    /// Call it when the pre-vote is repeated, because the voters that refused are then asked again.
     mutating func forgetRefusals() { refused = 0 }
 
     /// The same responses after a change of the configuration, which gives the voters other bits.

@@ -7,7 +7,7 @@ struct LeaderDurations: Sendable {
     /// A disk counts as stalled when a write has waited longer than this: about three eighths of
     /// the shortest election timeout.
     let diskStall: Duration
-    /// If the leader gets to send a heartbeat this long after it was due, its process was
+    /// If a heartbeat is overdue by this much when the leader sends it, the leader's process was
     /// suspended.
     let suspension: Duration
     /// The interval between heartbeats to the learners of a group that has many learners. It is a

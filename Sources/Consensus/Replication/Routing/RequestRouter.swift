@@ -42,7 +42,7 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     }
 
     private var environment: RoutingEnvironment
-    /// A route holds this node's waiting requests to one group.
+    /// For each group, its route, which holds this node's waiting requests to that group.
     private var routes: SortedMap<ReplicaGroupID, GroupRoute<Purpose>> = SortedMap()
     /// The next deadline of each route that has waiting requests. Idle routes are left out, so the
     /// event loop never visits them.
@@ -100,9 +100,9 @@ public struct RequestRouter<Purpose: Sendable>: Sendable {
     /// Requests of this node that have no result yet.
     public var waitingCount: Int { routes.values.reduce(0) { $0 + $1.waitingCount } }
 
-    /// Since when users' commands have been queueing here because the leaders are too slow. That
-    /// must be so for at least half of the groups for which this node has such commands, so one
-    /// slow leader among many does not count. Nil if it is so for fewer.
+    /// Since when users' commands have been queueing here because the leaders are too slow. Nil
+    /// unless they queue for at least half of the groups for which this node has such commands. So
+    /// one slow leader among many does not count.
     public var commandsQueuedSince: Instant? {
         let busyCount = routes.values.count(where: \.hasCommands)
         let times = routes.values.compactMap(\.commandsQueuedSince).sorted()

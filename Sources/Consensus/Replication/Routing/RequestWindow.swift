@@ -70,8 +70,8 @@ struct RequestWindow: Sendable {
         overtakenNanoseconds = overtaken.nanoseconds
     }
 
-    /// An overloaded node also measures longer syncs and round trips, so they count for at most 0.3
-    /// of the time-out.
+    /// The limit of `usualNanoseconds`. It is needed because an overloaded node also measures
+    /// longer syncs and round trips.
     private var usualNanosecondsMaximum: Int64 { timeoutNanoseconds / 10 * 3 }
 
     /// Sets how long an answer takes without any queue.

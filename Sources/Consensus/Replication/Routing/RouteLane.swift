@@ -70,10 +70,10 @@ struct RouteLane<Purpose: Sendable>: Sendable {
         return first.request
     }
 
-    /// When the first queued request is refused as `overloaded`: after half of its caller's
-    /// time-out, or earlier if its answer would come too late, going by the recent delays plus a
-    /// quarter. But it waits for at least a twentieth of the time-out. Time without a leader is no
-    /// sign of overload, so it does not count.
+    /// When the first queued request is refused as `overloaded`. That is after half of its caller's
+    /// time-out, or earlier if its answer would come too late. An answer is expected to take a
+    /// quarter longer than the recent ones. But each request may wait for at least a twentieth of
+    /// the time-out. Time without a leader is no sign of overload, so it does not count.
     private func refusalTime(leaderSince: Instant) -> Instant? {
         guard let first = waiting.nextQueued, let delay = window?.delayNanoseconds else {
             return nil

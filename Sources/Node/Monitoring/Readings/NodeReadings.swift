@@ -43,11 +43,11 @@ public struct NodeReadings: Sendable {
     public var isFenced: Bool = false
     public var requestsWaiting: Int = 0
 
-    /// The files of the write-ahead log.
+    /// How many segment files the write-ahead log has.
     public var segmentsCount: Int = 0
     /// The disk's space; nil until the shell has measured it. `usableBytes` is what new files can
-    /// take, which is 0 if too few inodes are free. `lacksBytes` says whether `freeBytes` is low. A
-    /// disk can refuse writes without that, for example because of a quota.
+    /// take, which is 0 if too few inodes are free. `lacksBytes` says whether `freeBytes` is low.
+    /// Even if it is not, the disk can refuse writes, for example because of a quota.
     public var space: (freeBytes: Int, usedBytes: Int, usableBytes: Int, lacksBytes: Bool)?
     public var spaceLevel: NodeStatus.Disk = .ample
     /// The size of the log, the snapshots, the history files and the attachments.

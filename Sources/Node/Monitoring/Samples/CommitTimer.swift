@@ -1,7 +1,7 @@
 import Base
 
 /// Measures how long it takes from the proposal of a batch of commands until the leader has applied
-/// it. In each group, only one batch is timed at once.
+/// it. In each group, one batch at a time is measured.
 public struct CommitTimer: Sendable {
     private(set) var durations = Histogram()
     @usableFromInline private(set) var batches = SortedMap<

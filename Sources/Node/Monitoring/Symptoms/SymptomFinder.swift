@@ -15,8 +15,8 @@ private enum Threshold {
     static let diskSeconds = 86_400.0
     /// The mean duration of a sync.
     static let syncSeconds = 0.020
-    /// Slow syncs are ignored for this long after a start. A node that starts fills new files of
-    /// its log with zeros, which slows its own syncs.
+    /// For this long after a start, `syncSeconds` does not apply. A node that starts fills new
+    /// files of its log with zeros, which slows its own syncs.
     static let startDuration = Duration.seconds(30)
     /// The share of the memory limit that is in use.
     static let memoryShare = 0.8
