@@ -42,6 +42,6 @@ public struct IndexQuestion: Sendable {
 /// chat's end.
 ///
 /// If the words may be in an edit, the edited message gets a range of its own. A chat's oldest
-/// entries may have no index. They get one range that begins at 1, and edits among them add no
-/// further ranges.
+/// entries may have no index. They get one range that begins at 1, and a message among them gets no
+/// range of its own if it was edited.
 public typealias IndexAnswer = [[Range<UInt64>]]

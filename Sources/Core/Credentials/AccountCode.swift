@@ -2,9 +2,10 @@ public import Base
 
 /// A code that reaches a user by mail: it resets the password, or confirms an address.
 ///
-/// A code is the base64url of 8 bytes with its expiry and the first 16 bytes of an HMAC-SHA256, its
-/// proof. The HMAC also covers the purpose, and `state`: those facts of the account that change
-/// when the code is used. So a code works only once, although the cluster does not store it.
+/// A code is the base64url of its expiry (8 bytes) and its proof, the first 16 bytes of an
+/// HMAC-SHA256. The HMAC covers the expiry, the purpose, and `state`: those facts of the account
+/// that change when the code is used. So a code works only once, although the cluster does not
+/// store it.
 public struct AccountCode: Sendable {
     /// The raw value is the start of the message that the HMAC covers. No token begins with the
     /// same byte, so the HMAC of a code can never pass as the signature of a token.

@@ -16,11 +16,12 @@ public import Base
 /// | 130, refresh | log-in 8, generation 4, serial number 4 |
 ///
 /// Revoking the tokens of a device raises its generation. The serial number counts the refreshes of
-/// one log-in. A new token epoch invalidates all tokens at once.
+/// one log-in.
 ///
 /// Numbers are big-endian, and the HMAC covers everything before it. It also covers the
-/// `TokenEpoch`, unless that is `TokenEpoch.first`. `verify` checks the HMAC before it uses any
-/// other field except the key id, which selects the key.
+/// `TokenEpoch`, unless that is `TokenEpoch.first`. So a new token epoch invalidates all earlier
+/// tokens at once. `verify` checks the HMAC before it uses any other field except the key id, which
+/// selects the key.
 ///
 /// Several keys may be valid. One signs new tokens; tokens of the others are accepted as well, so
 /// that a change of keys logs nobody out.

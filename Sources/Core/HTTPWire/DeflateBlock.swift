@@ -16,8 +16,8 @@ struct DeflateBlock {
     private static let longestLengthSymbol: Int = 285
     /// In a shorter block, a table of codes takes more than it saves.
     private static let piecesForOwnCodesMinimum: Int = 1000
-    /// The order in which a block lists the lengths of the code that encodes its other codes (RFC
-    /// 1951 §3.2.7).
+    /// A block describes its two Huffman codes by their lengths, which it encodes in a third code.
+    /// This is the order in which it lists the lengths of that third code (RFC 1951 §3.2.7).
     private static let orderOfLengths: [Int] = [
         16, 17, 18, 0, 8, 7, 9, 6, 10, 5, 11, 4, 12, 3, 13, 2, 14, 1, 15,
     ]

@@ -19,7 +19,8 @@ public enum RetryPolicy: Sendable {
     private static let briefPeriod = Duration.seconds(15)
     private static let doublingsMaximum = 10
 
-    /// The duration of either case. The other limits are derived from it.
+    /// The configured time: a node's `totalMaximum`, or the `silenceMaximum` of `clusterctl`. The
+    /// pauses and the period of retries are derived from it.
     var timeout: Duration {
         switch self {
         case .node(let duration), .command(let duration): duration

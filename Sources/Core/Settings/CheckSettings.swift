@@ -1,5 +1,5 @@
-/// The settings of the app's check: the HTTP request to the app's server (a hook) that accepts,
-/// changes or refuses a message before it is published.
+/// The settings of the app's check: an HTTP request that shows a message to the app's server (a
+/// hook) before it is published. That server accepts, changes or refuses the message.
 public struct CheckSettings: Hashable, Sendable {
     /// What becomes of a message if the hook gives no valid answer in time.
     public enum OnFailure: String, CaseIterable, Sendable {

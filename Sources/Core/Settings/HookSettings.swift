@@ -31,8 +31,8 @@ public struct HookSettings: Hashable, Sendable {
     public static let kinds =
         entryKinds + [notify, added, friendRequest, unread, report] + accountKinds
 
-    /// The cluster records under this name how far the hook has got its events, and finds its
-    /// secret by it. So the address may change without a loss.
+    /// The cluster stores under this name which events it has delivered to the hook, and finds the
+    /// hook's secret by it. So the address may change without a loss of events.
     public var name: String
     public var address: HookAddress
     /// Some of `kinds`, or only `check`.

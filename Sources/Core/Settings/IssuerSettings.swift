@@ -1,7 +1,7 @@
 public import Base
 
-/// The settings of an issuer: an identity provider, such as one for OpenID Connect. It signs the
-/// JSON Web Tokens (assertions) with which its users log in, with private keys.
+/// The settings of an issuer: an identity provider, such as one for OpenID Connect. Its users log
+/// in with JSON Web Tokens (assertions), which it signs with its private keys.
 public struct IssuerSettings: Hashable, Sendable {
     /// The most issuers of a cluster.
     public static let countMaximum = 8

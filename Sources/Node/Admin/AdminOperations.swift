@@ -5,8 +5,8 @@ import HTTPWire
 /// The operations that serve the routes of the admin port, in one list for each topic.
 /// `ClusterNode` joins the lists.
 public enum AdminOperations {
-    /// Finding and deleting chats. Listing all that was deleted or erased, and deleting it again
-    /// after a restore.
+    /// The operations that find and delete chats, that list all that was deleted or erased, and
+    /// that delete it again after a restore.
     public static let chats: [ServedRoute] = [
         .operation(ListErasures.self), .operation(ApplyErasure.self), .operation(DeleteChat.self),
         .operation(FindChat.self),

@@ -149,7 +149,7 @@ extension ByteWriter {
     @inlinable
     public mutating func clear() { length = 0 }
 
-    /// Removes the `distance` bytes before `offset`. The bytes after them move up to close the gap.
+    /// Removes the `distance` bytes before `offset`. The later bytes move back to close the gap.
     ///
     /// - Precondition: `0 <= distance <= offset <= count`.
     @inlinable

@@ -47,7 +47,7 @@ public struct SHA256: Sendable {
         appendToPending(bytes[offset...])
     }
 
-    /// Returns the digest of everything so back2, 32 bytes. Do not use the value afterwards.
+    /// Returns the digest of everything so far, 32 bytes. Do not use the value afterwards.
     public mutating func finish() -> Bytes {
         var digest: [UInt8] = []
         digest.reserveCapacity(Self.digestBytes)

@@ -32,7 +32,7 @@ public enum LogField: Hashable, Sendable {
     /// The name of an account.
     case account(String)
     /// Which of the two connections to a peer is meant: `consensus` for Raft's messages, or `bulk`
-    /// for all others.
+    /// for requests, deliveries and snapshots.
     case channel(String)
     /// Who made a change, what was asked for, and how it ended: for the events named `audit.`.
     case actor(String)

@@ -1,7 +1,7 @@
 /// Limits on which all modules must agree. Limits of a single module are in its settings.
 public enum Limits {
     /// The number of partitions of every replicated state. A chat's partition never changes, but a
-    /// split moves it to another replica group.
+    /// split moves the partition to another replica group.
     @inlinable public static var partitionsCount: UInt16 { 1_024 }
     /// The number of arcs of the ring of users.
     public static let arcsCount: UInt16 = 16_384

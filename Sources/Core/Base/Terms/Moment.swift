@@ -31,8 +31,8 @@ extension Duration {
     }
 }
 
-/// Milliseconds since 1970, from the wall clock or a group's log time. That clock can jump, so
-/// deadlines and leases use `Instant` instead.
+/// Milliseconds since 1970, from the wall clock or a replica group's log time. The wall clock can
+/// jump, so timeouts use `Instant` instead.
 public struct WallTime: Hashable, Comparable, Sendable, CustomStringConvertible {
     public let milliseconds: Int64
     @inlinable public init(milliseconds: Int64) { self.milliseconds = milliseconds }

@@ -171,7 +171,7 @@ public final class TLSSession {
         guard result == count else { throw library.takeFailure() }
     }
 
-    /// Moves the bytes that OpenSSL has written into `encrypted`.
+    /// Takes OpenSSL's output from `buffers`, and appends it to `encrypted`.
     private func collect(from buffers: TLSBuffers.Pair, using buffer: borrowing ReadBuffer) {
         while true {
             let count = library.readBuffer(

@@ -37,8 +37,8 @@ public struct MailRefusal: Sendable {
         text += ([0x20] + words).prefix(Self.bytesMaximum - text.count)
     }
 
-    /// The refusal as an error, in whose text any of `secrets` is replaced by `***`. Nil if the
-    /// server has refused nothing.
+    /// The refusal as an error. Where the server's text quotes one of `secrets`, or a piece of one,
+    /// the error has `***`. Nil if the server has refused nothing.
     public func failure(hiding secrets: [Bytes]) -> MailServer.Failure? {
         guard let status else { return nil }
         let shown = shownText(hiding: secrets)

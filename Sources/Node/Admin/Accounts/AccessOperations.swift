@@ -50,8 +50,8 @@ extension AccessSummary {
         recoveryCodesCount = account.access.recoveryCodesCount.map { Int($0) }
         let address = account.access.recovery
         // The rest describes the e-mail address for password resets. `next` is an address that is
-        // to replace it. Its standing says whether the user has only entered it, a server key or an
-        // operator has set it (vouched), or the user has confirmed it with a code.
+        // to replace it. The standing of the present address says whether the user has only entered
+        // it, a server key or an operator has set it (vouched), or the user has confirmed it.
         guard !address.text.isEmpty else { return }
         (recoveryEmail, nextEmail) = (address.text, address.next.isEmpty ? nil : address.next)
         standing =

@@ -5,8 +5,8 @@ import ChatTypes
 /// A change that an operator asked for with the admin token, and how it ended.
 public struct AuditedChange: Hashable, Sendable {
     public enum Request: Hashable, Sendable {
-        /// A change of a replica group's voters or leader. `action` is its name in `clusterctl` and
-        /// on the admin port.
+        /// A change of a replica group's voters or leader, or its recovery. `action` says which, in
+        /// the words of `clusterctl` and the admin port.
         case group(ReplicaGroupID, action: String, NodeID)
         case split(ReplicaGroupID)
         /// The cancellation of a move of the group's replicas.
@@ -32,8 +32,8 @@ public struct AuditedChange: Hashable, Sendable {
         case backup
         case bucket(action: String)
         case purge
-        /// The operator confirms that the time is right although it has jumped, so that purges may
-        /// go by it.
+        /// The operator confirms that log time is right although it has jumped ahead, so that the
+        /// purges of expired messages resume.
         case acceptTime
         /// A message that is deleted again, because a restore has brought it back.
         case deletion(ChatID, SequenceNumber)

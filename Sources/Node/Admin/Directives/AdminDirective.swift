@@ -4,8 +4,9 @@ import ChatTypes
 import ClusterRequests
 import ZooKeeperWire
 
-/// What an operation wants the node to do. An operation, also called steps, is the small state
-/// machine that serves one request of an operator.
+/// What an operation wants the node to do, in the order of the array that it returns. An operation
+/// (`AdminSteps`, or just "steps") is the small state machine that serves one request of an
+/// operator.
 public enum AdminDirective: Sendable {
     case respond(AdminAnswer)
     /// Sends a request to a replica group. The operation's `next` gets the response.
@@ -68,8 +69,8 @@ public enum AdminDirective: Sendable {
         .refuse(409, AdminError(code: "not_allowed", message: reason))
     }
 
-    /// Whether the directive writes to the audit log. Only these are carried out if the operator
-    /// has disconnected.
+    /// Whether the directive is still carried out if the operator has disconnected while the
+    /// operation waited for a replica group. That keeps the audit log complete.
     public var isAudited: Bool {
         if case .audit = self { true } else if case .refuse = self { true } else { false }
     }

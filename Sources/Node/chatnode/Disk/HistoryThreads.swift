@@ -159,7 +159,8 @@ private final class FolderFiles: ListedRunFiles {
         }
     }
 
-    /// Reports it if one piece of a read, up to 1 MiB, was slow. Returns when that piece ended.
+    /// A file is read in pieces of up to 1 MiB. This reports the last piece if it was slow, and
+    /// returns when that piece ended.
     private func timePiece(ofReadOf bytes: Int, from start: Instant) -> Instant {
         let now: Instant = SystemClock.instant()
         if let slow = DiskProgress.ofRead(bytes: bytes, pieceTime: now - start) {

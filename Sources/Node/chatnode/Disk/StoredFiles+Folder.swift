@@ -6,7 +6,7 @@ public import SystemIO
 
 extension StoredFiles {
     /// Lists the data directory at a node's start. It reads the content of the log's segments, the
-    /// snapshots and the file `marks`. Other files get an empty content, and at most their size.
+    /// snapshots and the file `marks`. Of other files it records only the name, or also the size.
     ///
     /// - Parameter keptLog: the number of `--keep-log`. A node sets its log aside under a number if
     ///   its disk seems to have gone back to an older state. This option restores that log, so its

@@ -8,9 +8,10 @@ public struct FloodBudget {
     private static let crowdCount = 128
     /// The share of the thread's time that all flooding clients together may use.
     private static let percent: Int64 = 3
-    /// How long the budget stays in force after the last read of an ordinary client, one that does
-    /// not flood. Such a client's next request must not wait for a processor. So the node has to be
-    /// holding the floods back before that request comes.
+    /// How long the budget stays in force after the last read of an ordinary client: one that sends
+    /// little, or sends real work such as messages. Such a client waits for a processor as well as
+    /// for this thread. So the node must already be holding the floods back, and leaving processors
+    /// free, when the client's next request comes.
     private static let protectionTime: Duration = .seconds(5)
 
     private var budget = TimeBudget(burst: .milliseconds(20))

@@ -4,7 +4,7 @@ import Configuration
 import Settings
 import SystemIO
 
-/// Passes the node's requests to the S3 bucket with its attachments on to a worker thread.
+/// Runs the node's requests to the S3 bucket, which stores old attachments, on a worker thread.
 extension NodeShell {
     /// The first request starts the thread, so a cluster without a bucket has none.
     func askBucket(_ request: ObjectRequest, for work: WorkID) {

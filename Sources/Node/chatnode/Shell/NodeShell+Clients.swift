@@ -16,7 +16,8 @@ extension NodeShell {
     /// exceeds it is the last one.
     private static var turnNanoseconds: Int64 { 2_000_000 }
     /// The reading time while clients wait in the queue. Short iterations keep replication fast for
-    /// the quiet clients. It also applies while the node has read more than it can pass on.
+    /// the quiet clients. It also applies while an overloaded node has read more than it can pass
+    /// on.
     private static var crowdedTurnNanoseconds: Int64 { 300_000 }
     /// The reading time during an overload. Clients then wait far longer than an iteration anyway,
     /// and each iteration costs as much as a dozen messages.

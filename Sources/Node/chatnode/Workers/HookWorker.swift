@@ -5,7 +5,7 @@ import Settings
 import SystemIO
 
 /// The thread that starts the requests to one hook, an HTTP endpoint of the operator's. Each hook
-/// has its own, so that a hook that hangs delays no other.
+/// has its own worker, so that a hook that hangs delays no other.
 ///
 /// Each request gets a thread that ends with it. So a request that hangs delays no other, and an
 /// idle hook has one thread. A thread costs less than the request's connection.
