@@ -88,6 +88,7 @@ public enum CodeStep: Sendable {
     case requireAllLists
     /// Refuses a code that is not valid for this account and purpose.
     case check(AccountCode, as: AccountCode.Purpose, Account)
-    /// Ends the log-in delays that wrong passwords have caused for this account name or address.
+    /// Forgets this client's wrong passwords for this account name or e-mail address, so that they
+    /// do not delay its next log-in.
     case forgiveGuesses(at: String)
 }

@@ -4,7 +4,7 @@ import ClientOperations
 import Credentials
 import MessageWire
 
-/// What the gateway continues with when a replica group or a worker thread answers a request.
+/// What the gateway does next when a replica group or a worker thread answers a request.
 enum PendingOperation: Sendable {
     // Most cases are indirect, so that those of the hot path stay small and quick to copy.
     indirect case operation(any RunningOperation, RequestContext)

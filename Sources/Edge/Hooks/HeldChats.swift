@@ -1,7 +1,7 @@
 import Base
 
-/// Chats whose events for a webhook or a push service must wait, as for a retry. Each has the time
-/// at which it is due.
+/// Chats whose events for a webhook or a push service must wait, for example for a retry. Each has
+/// the time at which it is due.
 struct HeldChats: Sendable {
     /// The most chats that one `HookReader` holds for a retry.
     static let countMaximum = 8_192

@@ -6,8 +6,8 @@ public import Settings
 /// What operators see of one push service on this node.
 public struct PushServiceState: Sendable {
     public let provider: PushProvider
-    /// This count and the next three count notifications by their outcome. A notification that is
-    /// retried counts each time.
+    /// The number of notifications with each outcome: `delivered`, `dead`, `rejected` or `failed`.
+    /// A notification that is retried counts each time.
     public var delivered: UInt64 = 0
     /// The service has said that the push token will never work again.
     public var dead: UInt64 = 0

@@ -42,8 +42,8 @@ public struct HookDispatcher: Sendable {
         /// The index in `destinations`.
         let destination: Int
         var reader: any HookReader
-        /// Whether the reader ends when this node stops leading the group. Such a reader stores its
-        /// *position*, how far it has got, in the group.
+        /// Whether the reader ends when this node stops leading the group. Such a reader stores in
+        /// the group how far it has got, which is called its *position*.
         let needsLeadership: Bool
         var deadline: Instant?
         /// Whether the reader has had input or output since it was last idle.

@@ -105,7 +105,8 @@ package struct HookRetries: Sendable {
     private static let pauseMaximum: Duration = .seconds(300)
     /// After all requests have failed for this long, the route counts as *parked*: see `isParked`.
     private static let parkingDelay: Duration = .seconds(600)
-    /// An event that has been to blame for this long is given up.
+    /// An event that has been to blame for failures for this long is given up, unless it is a
+    /// report.
     private static let skippingDelay: Duration = .seconds(3_600)
     /// A hold ends if its lane has had no attempt for this time after it was due.
     private static let holdLifetime: Duration = .seconds(600)

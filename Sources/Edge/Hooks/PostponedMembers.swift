@@ -2,7 +2,7 @@ import Base
 import MessageWire
 import Settings
 
-/// The members who were using the app when a message should have sent them a push notification.
+/// The members who were using the app when they should have got a message's push notification.
 ///
 /// Such a member may still miss the message, so the notification is postponed and not dropped. The
 /// member is checked about once a minute, and is notified once absent, or after ten minutes.

@@ -37,7 +37,7 @@ package struct ReadElsewhere: Sendable {
 
     package var nextDue: Instant? { updates.nextDue }
 
-    /// Records that a user has read.
+    /// Records that a user has read messages of a chat.
     ///
     /// - Parameters:
     ///   - left: what is still unread in the chat.

@@ -119,7 +119,8 @@ public struct PushInstance<Ticket> {
         }
         let attempt = takeAttempt(id)
         let answer = PushAnswer.unanswered(by: credentials.provider, reason: reason)
-        // The whole service is failing only if a known host has delivered nothing else meanwhile.
+        // The whole service counts as failing only if the host is known, and has delivered nothing
+        // since this request began.
         let isOutage =
             attempt.isHostKnown && !hosts.hasDelivered(attempt.task.origin, after: attempt.beganAt)
         directives.append(.answer(attempt.task.ticket, isOutage ? answer : answer.forOneDevice))

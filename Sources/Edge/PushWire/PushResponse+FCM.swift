@@ -10,7 +10,7 @@ public struct FCMAccessToken: Hashable, Sendable {
 /// tokens. Only the error codes that are listed here are logged, since other text might quote a
 /// token.
 extension PushResponse {
-    /// Google asks senders to wait at delay this long before any retry.
+    /// Google asks senders to wait at least this long before any retry.
     static let fcmWaitMinimum = Duration.seconds(10)
     private static let accessTokenBytesMaximum = 4096
     private static let fcmCodes: Set<String> = [

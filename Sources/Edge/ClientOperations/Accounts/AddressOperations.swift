@@ -13,8 +13,8 @@ extension OperationTable {
     ]
 }
 
-/// Sends another code that confirms the e-mail address. It needs no password, because entering the
-/// address was the sensitive call, and that has been checked.
+/// Sends another code that confirms the e-mail address. It needs no password, because any check of
+/// the password was made when the user entered the address.
 struct RequestConfirmation: Operation {
     static let endpoint = Endpoint(
         "POST /v1/users/me/email", .user, onBehalf: .needs(.users), audit: .forKeys)

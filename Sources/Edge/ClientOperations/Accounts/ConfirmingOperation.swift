@@ -41,8 +41,7 @@ struct ConfirmingOperation: RunningOperation {
         if recovery.isConfirmed(address) { return .end(result) }
         // Status 200 means that the account existed, so nothing may change. An address that the
         // user has entered is confirmed only if the call names it, since it may just have changed.
-        // An address that is `vouched` was not entered by the user, but by a server key, for
-        // example.
+        // A `vouched` address is one that a server key or the operator has set.
         guard result.document.status != 200, email != nil || recovery.standing == .vouched,
             recovery.unconfirmed?.text == address
         else { return unconfirmed }

@@ -53,7 +53,7 @@ struct AttachmentAccess: Sendable {
         self.reader = reader
     }
 
-    /// `id.route` is no real chat. It only leads the request to the attachment's message group.
+    /// `id.route` is not a real chat. It only routes the request to the attachment's message group.
     var firstQuestion: ClusterRequest { .query(.attachment(.describe(id)), chat: id.route) }
 
     mutating func next(_ answer: ClusterResponse) -> Progress {

@@ -8,7 +8,7 @@ import MessageWire
 import Settings
 
 /// The HTTP calls that upload and download attachments. A request about an attachment is sent to
-/// `id.route`, which is no real chat, but leads to the attachment's message group.
+/// `id.route`, a chat id that serves only to route it to the attachment's message group.
 extension OperationTable {
     static let attachmentOperations: [any Operation.Type] = [
         CreateAttachment.self, PutChunk.self, GetAttachment.self, ListUploads.self,

@@ -22,8 +22,8 @@ public struct Download: Sendable {
     /// A client is slow if its socket stays full for longer than this. The node then does not read
     /// ahead for it, since that would gain nothing.
     private static let slowWait: Duration = .milliseconds(250)
-    /// How long a client counts as slow. The verdict must last a while, because even a slow
-    /// client's socket is not full before every part.
+    /// How long a client counts as slow after such a wait. It covers several parts, because even a
+    /// slow client's socket is not full before every part.
     private static let slowDuration: Duration = .seconds(1)
 
     let id: AttachmentID

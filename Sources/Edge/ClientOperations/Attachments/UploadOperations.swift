@@ -31,7 +31,7 @@ struct ListUploads: Operation {
     }
 
     func start() -> Step {
-        // `uploadsRoute` is no real chat. It only leads the request to that message group.
+        // `uploadsRoute` is a chat id that only routes the request to the user's uploads.
         .ask(.query(.attachment(.uploads(of: user, before: place)), chat: user.uploadsRoute))
     }
 

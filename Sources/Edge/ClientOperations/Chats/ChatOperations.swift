@@ -6,7 +6,7 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// The HTTP calls about a chat's members, and about how far they have read.
+/// The HTTP calls that create and delete chats, and those about members and how far they have read.
 extension OperationTable {
     static let chatOperations: [any Operation.Type] = [
         CreateChat.self, ListMembers.self, PutMember.self, RemoveMember.self, PutMarks.self,

@@ -52,7 +52,7 @@ struct CreateChat: Operation {
                 needsConsent
                 ? .privacy(.createDirect(actor: user, other: other))
                 : .createDirect(actor: user, other: other)
-            // Under the setting `accounts.reach`, a user may be limited to the existing chats.
+            // The setting `accounts.reach` can limit a user to the direct chats that exist.
             if request.isConfined { command = .privacy(.findDirect(actor: user, other: other)) }
         case .group(let group):
             try request.refuseIfConfined()

@@ -4,8 +4,6 @@ import Credentials
 import MembershipWire
 import Settings
 
-// Released clients cannot read a new error code, so `field` tells these errors apart.
-
 // The errors of log-ins and of sensitive changes to an account. Released clients cannot read a new
 // error code, so these errors share a few codes, and `field` tells them apart.
 extension ErrorReport {

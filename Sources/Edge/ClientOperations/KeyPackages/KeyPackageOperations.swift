@@ -6,7 +6,7 @@ import MembershipWire
 
 /// The HTTP calls about MLS key packages (RFC 9420). A device stores some in advance. Another
 /// device claims one, to add the first device to a sealed chat. Each package is handed out once,
-/// except for the last resort, which is used when the others have run out.
+/// except for the *last-resort* package, which is used when the others have run out.
 extension OperationTable {
     static let keyPackageOperations: [any Operation.Type] = [
         StoreKeyPackages.self, ClaimKeyPackages.self,

@@ -5,7 +5,7 @@ import Credentials
 import Settings
 
 /// Verifies an ID token of an identity provider (an issuer), and then runs the operation that uses
-/// it, such as a log-in. The code also calls such a token an *assertion*. If the client sends an
+/// it, such as a log-in. The ID token is also called an *assertion*. If the client sends an
 /// authorization code, the token is first fetched from the provider.
 ///
 /// Only the claim `iss` is checked before a worker thread has verified the signature. So the errors
@@ -29,8 +29,8 @@ struct IssuerLogIn: RunningOperation {
     /// Whether the client sent a code, and so has never seen the assertion.
     private let beganWithCode: Bool
 
-    /// Returns nil for an HS256 token whose `iss` names no issuer. The app's own server has signed
-    /// that token, with a shared secret.
+    /// Returns nil for an HS256 token whose `iss` names no issuer. Such a token must be verified
+    /// with the shared secret of the app's own server.
     init?(
         _ token: SignedClaims, for use: any AssertionUse, among issuers: [IssuerSettings],
         _ request: OperationRequest

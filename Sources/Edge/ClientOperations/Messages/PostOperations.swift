@@ -95,8 +95,8 @@ extension Post {
     }
 
     @usableFromInline func lookUps() -> (any RunningOperation)? {
-        // The only other post that needs a look-up is a reaction that is blank or has several
-        // words.
+        // Without mentions and attachments, only a reaction that is blank or has several words
+        // needs a look-up.
         guard body.hasMentions || !body.attachments.isEmpty else { return PostWordedReaction(self) }
         if body.hasMentions { return PostWithMentions(self) }
         let prepared = PostWithAttachments(self)

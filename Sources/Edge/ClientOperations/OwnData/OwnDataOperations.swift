@@ -16,8 +16,8 @@ extension OperationTable {
 
 /// Changes how the user sees a chat: muted, pinned, archived or cleared.
 ///
-/// A chat can be archived until its next message, which makes it *return* to the list. For that the
-/// account stores the chat's last activity, which is read from the chat's row in the chat list.
+/// A chat can be archived until its next message, which makes it *return* to the list. To detect
+/// that, the account stores the chat's last activity, read from the chat's row in the chat list.
 struct PutSettings: Operation {
     static let endpoint = Endpoint(
         "PUT /v1/chats/{id}/settings", .user, onBehalf: .needs(.write), audit: .never)

@@ -8,8 +8,8 @@ public struct Identity: Hashable, Sendable {
     public let device: DeviceID
     /// Distinguishes the successive log-ins of one device.
     public var generation: UInt32
-    /// The token epoch under which the token was signed. A new epoch invalidates all tokens. It is
-    /// nil for a server key.
+    /// The token epoch under which the token was signed; nil for a server key. A new epoch
+    /// invalidates all earlier tokens.
     public var epoch: TokenEpoch?
 
     public init(user: UserID, device: DeviceID, generation: UInt32 = 0, epoch: TokenEpoch? = nil) {

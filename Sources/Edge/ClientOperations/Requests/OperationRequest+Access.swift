@@ -4,8 +4,6 @@ import ChatWire
 import Credentials
 import MembershipWire
 
-// Who calls, and what `accounts.strict` allows.
-
 // Who makes an HTTP call, and the checks of e-mail addresses and passwords. The setting
 // `accounts.strict` (`isStrict`) makes these checks stricter.
 extension OperationRequest {

@@ -4,7 +4,7 @@ import ChatWire
 import MembershipWire
 
 /// What the caller may do if it is a server key. A key has rights such as `read`, `write`,
-/// `members` and `users`. The right `chats` extends the others to chats of which the key is no
+/// `members` and `users`. The right `chats` extends the first three to chats of which the key is no
 /// member.
 extension OperationRequest {
     /// Whether a server key makes the call: over HTTP, or in its session.

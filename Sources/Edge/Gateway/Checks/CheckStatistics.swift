@@ -1,8 +1,8 @@
 public import Base
 public import ClusterRequests
 
-/// The outcomes of the app's check on this node, for metrics and for the problem `check_failing`,
-/// which operators are shown.
+/// The outcomes of the app's check on this node. Operators see them in metrics, and as the problem
+/// `check_failing`.
 public struct CheckStatistics: Sendable {
     enum Outcome: String, CaseIterable, Sendable {
         case accepted, changed, refused, failed

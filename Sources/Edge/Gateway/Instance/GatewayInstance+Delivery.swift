@@ -32,7 +32,7 @@ extension GatewayInstance {
                 receipts.add([mark], for: readers, membersCount: count, at: now.monotonic)
             }
             guard let position = mark.read ?? mark.threadRead else { return }
-            // A read position that moves shows that a person is using the session.
+            // The session whose mark has moved the read position is being used by a person.
             recordMove(of: mark.user, in: mark.chat, to: position)
             gaps.recordMark(of: mark.user, in: mark.chat, of: delivery.group)
             guard let read = mark.read else { return }

@@ -159,7 +159,8 @@ extension GatewayInstance {
         return report
     }
 
-    /// Starts the due checks of whether new messages have brought chats back from users' archives.
+    /// Starts the reviews that are due. A review finds out whether new messages have brought chats
+    /// back from a user's archive.
     mutating func startArchiveReviews() {
         while let review = archives.nextReview(at: now) {
             ask(review.firstRequest, .archive(review))

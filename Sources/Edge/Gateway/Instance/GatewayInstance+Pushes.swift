@@ -23,7 +23,7 @@ extension GatewayInstance {
         let unsent = unsent(connection)
         let limit = max(0, settings.sessionQueueBytesMaximum - unsent)
         counters.collapsed += UInt64(sessions[connection]?.enqueue(push, limit: limit) ?? 0)
-        // No gap can replace these waiting bytes.
+        // The bytes of the waiting pushes that no gap can replace.
         let fixed = sessions[connection]?.fixedBytes ?? 0
         // A suspended session has lost its socket, and collects pushes until its client returns.
         if sessions.suspended.contains(connection) {

@@ -31,7 +31,7 @@ extension GatewayInstance {
         relocations.reviewed = end
         relocations.reviewAt =
             end < sockets.slotsCount ? now.monotonic + Self.reviewInterval : nil
-        // Ask the replica groups for the chats that `reviewHome` wants gaps for.
+        // `reviewHome` may have found users who need gaps. Ask the replica groups for their chats.
         askForMissed()
         sendDueGoaways()
     }

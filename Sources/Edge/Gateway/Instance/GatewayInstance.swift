@@ -44,8 +44,8 @@ public struct GatewayInstance: Sendable {
     var pages = StaticPages()
     /// The messages that wait for the app's check, which accepts, changes or refuses them.
     var checks = MessageChecks()
-    /// Sends users their codes, as for a new password, and security notices, as of a new log-in. It
-    /// gives them to the operator's webhooks and to the mail server.
+    /// Sends codes (such as for a password reset) and security notices (such as of a new log-in) to
+    /// users, through the operator's webhooks and the mail server.
     var notices: NoticeSender
     /// Spaces out the attachment parts of uploads.
     var uploads = UploadPace<PendingPart>()

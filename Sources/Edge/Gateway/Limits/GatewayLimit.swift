@@ -18,7 +18,7 @@ enum GatewayLimit: Sendable {
     case passwordJobs
     /// Log-ins with an identity provider's token (an assertion) that wait for a worker.
     case signatureChecks(maximum: Int)
-    /// The size of a request without a token.
+    /// The size of a request without a token, while too many such requests are large.
     case anonymousBytes(maximum: Int)
     /// The time that a WebSocket has for its first frame.
     case helloTime

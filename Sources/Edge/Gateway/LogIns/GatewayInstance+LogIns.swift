@@ -99,7 +99,7 @@ extension GatewayInstance {
         }
     }
 
-    /// Ends the delays that this client's wrong passwords for the account have caused.
+    /// Forgets this client's wrong passwords for the account, as a log-in does.
     mutating func forgiveGuesses(at name: String, on connection: ConnectionID) {
         guard let client = clients[connection] else { return }
         logIns.loggedIn(to: name, from: client, at: now.monotonic)

@@ -77,7 +77,7 @@ struct LogInDelays: Sendable {
 
     static let guessesMaximum = 50_000
     static let ownersMaximum = 50_000
-    /// How long an attempt waits at most for the result of the previous one: see `begin`.
+    /// The longest time for which an attempt without a result blocks the next one: see `begin`.
     private static let answerMaximum: Duration = .seconds(2)
     /// How long a network counts as an owner's after a log-in from there.
     private static let ownerMemory: Duration = .seconds(30 * 24 * 60 * 60)

@@ -1,5 +1,5 @@
-/// Why the mail server or the operator's webhook has not accepted a message for a user: a code, as
-/// for a new password, or a security notice.
+/// Why the mail server or the operator's webhook has not accepted a message for a user, such as a
+/// security notice or a code that resets a password.
 public struct DeliveryFailure: Hashable, Sendable {
     /// The cause, for the log. It contains no secret.
     public let reason: String

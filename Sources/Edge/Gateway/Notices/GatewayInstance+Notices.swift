@@ -122,8 +122,8 @@ extension GatewayInstance {
     // MARK: For operators
 
     /// A code that resets the password, and its link for the web client. Nil for an account whose
-    /// password cannot be reset, and until this node has read the revocations of the account's
-    /// group.
+    /// password cannot be reset (`resetObstacle`), and until this node has read the revocations of
+    /// the account's membership group.
     public func resetLink(for account: Account, until expires: WallTime) -> (
         code: String, url: String
     )? {

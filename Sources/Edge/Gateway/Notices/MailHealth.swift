@@ -1,7 +1,7 @@
 import Base
 
-/// Whether the mail server takes this node's mails, for the problem `mail_failing`, which operators
-/// are shown.
+/// Whether the mail server takes this node's mails. If not, operators see the problem
+/// `mail_failing`.
 package struct MailHealth: Sendable {
     /// How long a failure is reported. It must expire, because a quiet node may send no further
     /// mail that would show that the server works again.

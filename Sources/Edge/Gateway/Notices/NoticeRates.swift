@@ -2,8 +2,8 @@ import Base
 import ChatTypes
 import ChatWire
 
-/// Limits the rates of codes, as for a new password, and of security notices, since each becomes a
-/// mail to somebody who may not have asked for it.
+/// Limits the rates of security notices and of codes, such as those that reset a password. Each
+/// becomes a mail to somebody who may not have asked for it.
 package struct NoticeRates: Sendable {
     /// `burst` at once, and then one every `seconds`.
     private typealias Rate = (burst: Int, seconds: Int)

@@ -4,8 +4,9 @@ import ChatWire
 import ClusterRequests
 import Settings
 
-/// Sends users their codes, as for a new password, and security notices, as of a new log-in. It
-/// gives them to the operator's webhooks (hooks) and to the mail server, within rate limits.
+/// Sends codes (such as for a password reset) and security notices (such as of a new log-in) to
+/// users. It gives them to the operator's webhooks (hooks) and to the mail server, within rate
+/// limits.
 struct NoticeSender: Sendable {
     enum Directive: Sendable {
         /// Do the notice's work, and answer with one call of `ended`.

@@ -5,7 +5,8 @@ import ClientOperations
 struct PollTable: Sendable {
     typealias Answer = (PollCaller, OperationResult)
 
-    /// The ids of sockets are below this number.
+    /// The connection ids of real sockets are below this number, and those of polled sessions above
+    /// it.
     private static let firstConnection: UInt64 = 1 << 63
 
     private var sessions = HashTable<ConnectionID, PollSession>()

@@ -3,7 +3,7 @@ import ChatTypes
 import MessageWire
 
 /// A delivered or read position in a chat. In a large chat a session can get a *summary* in place
-/// of each member's receipts, which tells only the highest position of each kind.
+/// of each member's receipts. A summary tells only the highest position of each kind.
 struct SummaryPosition: Sendable {
     enum Kind: Comparable, Sendable {
         case read

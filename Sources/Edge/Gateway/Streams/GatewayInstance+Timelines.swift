@@ -7,10 +7,10 @@ import Settings
 // that the group has lost, or tokens that are now void.
 extension GatewayInstance {
     /// The node has learned of a recovery of the group. From now on a revocation from that group
-    /// replaces the user's earlier one, even if its log index is lower.
+    /// replaces the user's earlier one, even if its log index is lower. The known revocations stay
+    /// in force.
     public mutating func eraBegan(in group: ReplicaGroupID) {
         // `gaps` knows each membership group's partitions, and returns nil for a message group.
-        // The known revocations stay in force.
         if let partitions = gaps.accountPartitions(of: group) {
             logIns.revoked.forgetIndexes(partitions)
         }

@@ -144,7 +144,7 @@ struct MissedUpdates: Sendable {
         return unknown ?? []
     }
 
-    /// Ends the user's loss, unless more was missed since the group was asked.
+    /// Removes the user's `Loss`, unless more was missed since the group was asked.
     mutating func finish(_ user: UserID, of group: ReplicaGroupID) {
         guard let loss = groups[group]?.byUser[user] else { return }
         guard !loss.isRenewed else { return ask(user, of: group, again: nil) }

@@ -50,7 +50,8 @@ struct StreamGaps: Sendable {
     private var uncertainHeads =
         HashTable<UserID, (change: UInt64, heads: [ChatID: SequenceNumber])>()
     private var missed = MissedUpdates()
-    /// The users for whom `homeLost` waits for a look-up of their groups.
+    /// The users whose home node is gone, and whose message groups must be looked up: see
+    /// `homeLost`.
     var lostHomes = LostHomes()
 
     /// Whether each message group has begun to stream.
