@@ -41,12 +41,14 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
         }
     }
 
+    /// Programs may match these texts, because they are the values of `action` in log events. So
+    /// they keep their released words: "runs" are history files, and "sealing" is flushing.
     public var description: String {
         switch self {
         case .log: "writing the log"
         case .writing: "writing snapshots and runs"
         case .reading: "reading history"
-        case .flushingHistory: "flushing history"
+        case .flushingHistory: "sealing history"
         case .maintenance: "merging and checking history"
         case .measuring: "measuring the disk"
         }
