@@ -8,7 +8,7 @@ struct NodeBuffers: Sendable {
     var commands = ByteArena()
     /// The recipients in the reply to a sent message.
     var recipients: [UserID] = []
-    /// The effects that a message group has applied.
+    /// The effects of the log entries that a message group's replica has applied.
     var changes: [AppliedEffect<AppliedChange>] = []
     /// A copy of the list of groups that have queued requests.
     var groups: [ReplicaGroupID] = []

@@ -51,7 +51,7 @@ public enum NodeEvent: Sendable {
     /// Asks for a monitoring sample, once a second, with the lines that were logged since the last
     /// one.
     case sampleRequested(logged: [(time: WallTime, line: LogLine)])
-    /// The disk has carried out all storage directives before this token.
+    /// The disk has carried out the storage directives that come before this token in its lane.
     case storageCompleted(StorageToken)
     /// The disk had no space for the directives before the token. The token never belongs to the
     /// write-ahead log, which has a reserve.

@@ -80,7 +80,7 @@ extension NodePlan {
         for group in groups { voters[group.id] = group.voters }
         // Begin the request numbers at a random value, because peers may still answer requests from
         // before this node restarted. The shift keeps them clear of the top bit, which marks the
-        // commands of ZooKeeper's clients.
+        // commands for the coordination tree.
         var number = random.next() >> 2
         if isPlanted(.requestNumbersStartOver) { number = 0 }
         return RequestRouter(

@@ -5,8 +5,8 @@ public import Settings
     import SystemIO
 #endif
 
-/// Switches on a deliberate bug (a planted fault) in a real process. The fault tests (`chaos
-/// --plant`) use such bugs to show that their checkers find bugs.
+/// Switches on a deliberate bug (a planted fault) in a real process. With `chaos --plant`, the
+/// fault tests use such bugs to show that their checkers find them.
 extension PlantedFault {
     /// The text that ends the line of `--version` in a build that can plant faults.
     public static let versionMark: String = ", can plant faults"

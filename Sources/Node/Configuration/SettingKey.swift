@@ -39,7 +39,8 @@ public struct SettingKey: Sendable {
         self.effect = effect
     }
 
-    /// The key of a limit that all replica groups follow. Its name has the form section.key.
+    /// The key of a limit that all replica groups follow. The limit's name is the section and the
+    /// key, joined by a dot.
     init(_ limit: MachineLimit) {
         let parts = limit.name.split(separator: ".").map(String.init)
         self.init(

@@ -1,8 +1,8 @@
 import Base
 import Settings
 
-/// All numeric keys of the configuration file, section by section. Each has its section, name,
-/// setting, range, and the description for `reference.json5`.
+/// The keys of the numeric settings in the configuration file, section by section. Each has its
+/// section, name, setting, range, and the description for `reference.json5`.
 ///
 /// A new setting needs one entry here. A new limit that all replica groups follow needs one in
 /// `MachineLimits` instead.

@@ -27,8 +27,9 @@ extension AdminOperations {
 /// Tests whether this node can reach the bucket with its own access key. The key must be able to
 /// delete, or erased files would stay in the bucket.
 ///
-/// `start` runs three times. It first reads the object `owner`, which names the cluster that owns
-/// the bucket's prefix. It then tries a deletion, and at last responds.
+/// `start` runs again with each answer of the bucket. It first reads the object `owner`, which
+/// names the cluster that owns the bucket's prefix. Unless that is another cluster, it then tries a
+/// deletion.
 struct TestBucket: AdminOperation, ResumedSteps {
     static let route = AdminRoutes.testBucket
     /// Nothing ever writes this object, so its deletion loses nothing.

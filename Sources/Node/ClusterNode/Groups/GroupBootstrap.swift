@@ -12,8 +12,9 @@ import Settings
 /// the file names instead.
 enum GroupBootstrap {
     /// The initial voters that count before this node has read the coordination tree. Only the
-    /// coordination group has any. Even it has none if the cluster is known to exist: the node
-    /// joins through other nodes (`seeds`), or its disk shows later nodes or a cluster id.
+    /// coordination group has any, and only if nothing shows that the cluster exists already. It
+    /// does exist if the node joins through other nodes (`seeds`), or if its disk has a cluster id
+    /// or lists nodes that the configuration file lacks.
     static func votersAtStart(of group: GroupPlan, in plan: NodePlan) -> [NodeID] {
         guard plan.seeds.isEmpty, !plan.isOutgrown, !plan.isFounded else { return [] }
         var counts = group.kind == .coordination

@@ -16,7 +16,7 @@ import ZooKeeperWire
 extension NodeInstance {
     /// Brings the groups closer to the wanted voters and leaders, once a second.
     ///
-    /// The node's other checks of the cluster that are due once a second run here too.
+    /// Several other checks that are due once a second run here too, such as that for an upgrade.
     mutating func reconcileGroups(at moment: Moment) {
         let now = moment.monotonic
         guard isReady, stopping == nil, reconciler.call({ $0.isCheckDue(at: now) }) else { return }

@@ -114,9 +114,9 @@ package struct VoterReconciler: Sendable {
         return .confirm(next, voters: voters, of: group.id)
     }
 
-    /// Whether a learner must be removed because its node leaves the cluster. In a message group
-    /// that begins while the node is still leaving, because the node counts as gone only once it
-    /// has given up its history files.
+    /// Whether a learner must be removed because its node leaves the cluster. A message group
+    /// already removes the learner while its node is still leaving, because the node counts as gone
+    /// only once it has given up its history files.
     private static func isDeparting(_ learner: NodeID, from group: GroupFacts) -> Bool {
         let state = group.node.roster[learner]?.state
         return state == .gone || state == .leaving && GroupNumbers.storesMessages(group.id)

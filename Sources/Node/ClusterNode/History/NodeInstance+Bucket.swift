@@ -11,8 +11,8 @@ import Settings
 /// A running backup may still need the objects of attachments that were deleted after it took the
 /// groups' states, so no object is deleted meanwhile.
 extension NodeInstance {
-    /// Starts the work that is due, and continues to stop using a bucket that an operator has
-    /// turned off (`leave`). Call it about once a second.
+    /// Starts the work that is due. After `clusterctl bucket off`, it also takes the groups through
+    /// the steps of leaving the bucket. Call it about once a second.
     mutating func maintainBucket(at moment: Moment) {
         guard isReady, tables.isServed else { return }
         advanceBucket(at: moment)

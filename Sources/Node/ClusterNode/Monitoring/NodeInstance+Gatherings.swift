@@ -13,8 +13,8 @@ import Settings
 /// and operators.
 ///
 /// A *scrape* is a request for the metrics, and needs a gathering for those of the whole cluster.
-/// In a large cluster only the voters of the coordination group gather for scrapes, and the other
-/// nodes ask them for the result.
+/// In a large cluster, a node that does not vote in the coordination group asks a voter for the
+/// result instead. It gathers by itself only if all voters are silent.
 extension NodeInstance {
     // MARK: Gatherings
 

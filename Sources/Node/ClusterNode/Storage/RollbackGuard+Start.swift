@@ -56,8 +56,8 @@ extension RecoveredGroup {
 }
 
 extension Recovery {
-    /// Whether the log holds votes or entries. A log without them counts as new. Each new log gets
-    /// a number in the file `marks`, and its process may have ended before that was saved.
+    /// Whether the log holds votes or entries. A log without them counts as new, because its
+    /// process may have ended before it saved the number of that log in the file `marks`.
     var hasActed: Bool {
         groups.values.contains { $0.term > .zero || $0.hasData }
     }

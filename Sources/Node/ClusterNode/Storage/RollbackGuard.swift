@@ -283,8 +283,9 @@ package struct RollbackGuard: Sendable {
         decideIfAllAnswered()
     }
 
-    /// Maintains `beforeNewProcess`. If a process that has acted reports again after another
-    /// process of its node, what was known before that other process counts again.
+    /// Maintains `beforeNewProcess`. For example, a second process of n2 reports an empty log, and
+    /// then the first one, which has voted, reports again. What was known of n2 before the second
+    /// process then counts again.
     private mutating func recordProcess(_ peer: Incarnation, of node: NodeID, by report: LogReport)
     {
         let isAnother = heard[node]?.incarnation != peer

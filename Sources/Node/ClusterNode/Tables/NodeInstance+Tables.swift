@@ -43,7 +43,7 @@ extension NodeInstance {
         let wasServed: Bool = tables.isServed
         for change in tables.read(machine, in: scope) { follow(change, at: moment) }
         // A node with tables belongs to a cluster, even if the tables are too old to have a cluster
-        // id. `legacy` then stands for it.
+        // id. `legacy` then stands for the missing id.
         if tables.areComplete { peers.adopt(tables.clusterID ?? .legacy, at: moment) }
         readRoster()
         router.follow(tables, replicas: replicas, at: moment.monotonic)

@@ -113,8 +113,9 @@ public final class ExportFiles {
         if kind == S_IFDIR { return .folder(sizes: try sizes(in: path)) }
         guard kind != S_IFCHR, kind != S_IFBLK else { throw ExportFailure("\(path) is a device") }
         let file = kind == S_IFREG ? try DiskFile(path) : try DiskFile.copy(ofPipe: path)
-        // Tar's magic number ends at byte 262. The next two numbers are those of zip files.
+        // Of the magic numbers below, that of tar ends last, at byte 262.
         let start = try file.read(262, at: 0)
+        // The magic numbers of a zip file, and of an empty one.
         if [0x0403_4B50, 0x0605_4B50].contains(start.number(at: 0, 4)) {
             return .zip(file, try ZipDirectory(file, named: name, encoding: encoding))
         }

@@ -61,7 +61,7 @@ struct ZipDirectory {
                     "it unpacks to more than 2 GiB, and to more than 100 times its size."
                         + " If you trust it, unpack it and name the folder")
             }
-            // The upper half of the external attributes is a Unix mode, in which 0xA is a link.
+            // The external attributes hold a Unix mode, whose top four bits are 0xA for a link.
             let isLink = rest.number(at: 40, 2) >> 12 == 0xA
             records.append((name, isLink ? nil : entry))
             rest = rest.suffix(from: end)
@@ -76,7 +76,8 @@ struct ZipDirectory {
     private func refusal(_ cause: String) -> ExportFailure { ExportFailure("\(name): \(cause)") }
 
     /// The bytes of the central directory. The end record near the end of the file says where they
-    /// are. In a Zip64 file, a locator before that record leads to a wider one.
+    /// are. In a Zip64 file, a locator before that record leads to a second end record with wider
+    /// numbers.
     private func list(in file: DiskFile) throws(ExportFailure) -> Bytes {
         // A comment of up to 64 KiB may follow the last record.
         let tail = try file.read(66_000, at: max(0, file.bytesCount - 66_000))

@@ -34,9 +34,10 @@ extension OldHistory {
     }
 }
 
-/// Two texts for the report. Each follows a number of items.
 extension Tally {
+    /// A reason in the report for leaving entries out.
     public static let repeated = "the export has them twice"
+    /// A description of a change, which the report prints after the number of such replies.
     public static let lostReplies = "replies lose the link to a message that is not there"
 }
 

@@ -19,7 +19,8 @@ public final class OldHistory {
     /// What the operator should check, each with its place in the export.
     public private(set) var warnings: [String] = []
     /// The keys (`OldEntry.key`) of the messages that bots posted under the first name that they
-    /// have in this export. Other messages of bots are *signed*: their name goes before the text.
+    /// have in this export. A message under any other name is *signed*: that name goes before its
+    /// text.
     public private(set) var unsignedBotMessages: Set<UInt64> = []
     let options: ExportOptions
     /// The temporary file that holds the entries.

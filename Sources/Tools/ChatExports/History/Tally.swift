@@ -1,7 +1,6 @@
 import Base
 
 /// Counts what another messenger's export has, and what became of it, for the import's report.
-/// Reasons and descriptions are written to follow a number, as in "3 messages begin with…".
 public struct Tally: Hashable, Sendable {
     /// A notice is a line that the messenger wrote itself, for example when somebody joined.
     public enum Item: Int, CaseIterable, Sendable {
@@ -37,7 +36,8 @@ public struct Tally: Hashable, Sendable {
         _modify { yield &rows[item.rawValue] }
     }
 
-    /// Counts items that the import has changed in the described way.
+    /// Counts items that the import has changed. The report prints the description after their
+    /// number, so it begins with a plural, as in "messages begin with…".
     public mutating func note(_ description: String, count: Int = 1) {
         if count > 0 { notes[description, default: 0] += count }
     }

@@ -123,8 +123,8 @@ struct TelegramReader {
         return former
     }
 
-    /// Adds a person, and returns the id by which chats name it. Telegram gives no name for a
-    /// deleted account.
+    /// Adds a person, and returns the id by which chats and entries refer to that person. Telegram
+    /// gives no name for a deleted account.
     private func person(_ id: String?, _ name: String?) -> String? {
         guard let id else { return nil }
         var person = Person(external: "telegram:" + id, origin: json.origin)

@@ -10,7 +10,8 @@ struct WhatsAppStamp {
         var isOfIPhone = false
     }
 
-    /// How a word beside the time moves the hour: `evening` stands for all of "pm".
+    /// The part of the day that a word beside the time names. "am" counts as `morning`, and "pm" as
+    /// `evening`.
     private enum DayPart { case morning, noon, evening, night }
 
     /// The words for parts of the day, such as "am" and "pm", in lower case and without dots and
