@@ -1,5 +1,5 @@
-/// The help texts of `chatbench deliver` and of most further commands. Those of `send` and
-/// `latency` are with the type itself.
+/// The help texts of most commands of `chatbench`. Those of `send` and `latency` are in the main
+/// file of `HelpTopic`.
 extension HelpTopic {
     static let deliverText = """
         usage: chatbench [--config FILE] [--json] deliver [OPTIONS]

@@ -2,7 +2,7 @@ import Base
 
 /// The parsed command line.
 public struct Invocation: Hashable, Sendable {
-    /// `HelpTopic` has the text that describes each of these commands.
+    /// The command to run. `HelpTopic` has the text that describes each one.
     public enum Command: Hashable, Sendable {
         case help(HelpTopic)
         case version

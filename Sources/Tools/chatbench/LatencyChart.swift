@@ -4,8 +4,8 @@ public import Base
 public enum LatencyChart {
     private static let barWidth: UInt64 = 50
 
-    /// One line with a bar for each range of latencies that is not empty. The ranges end at 1, 2,
-    /// 5, 10, 20, ... microseconds, which are called steps.
+    /// One line with a bar for each range of latencies that is not empty. The upper ends of the
+    /// ranges (the steps) are 1, 2, 5, 10, 20, ... microseconds.
     public static func lines(of histogram: Histogram) -> [String] {
         var lines: [String] = []
         var before: UInt64 = 0

@@ -143,8 +143,8 @@ extension LoadRun {
         guard let link = connection.link else { return }
         if case .connecting = connection.phase { return }
         do {
-            // The poll must change if all is written while it waits for space, or the other way
-            // round.
+            // `link.flush` returns whether everything is written. So equal values mean that the
+            // poll watches for space needlessly, or must begin to watch for it.
             guard try link.flush(using: buffer) == link.awaitsWriting else { return }
             link.awaitsWriting.toggle()
             try poll.change(

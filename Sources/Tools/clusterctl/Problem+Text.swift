@@ -5,7 +5,7 @@ extension [Problem] {
     /// The problems as text, with a paragraph for each.
     var text: String {
         map { problem in
-            // A pending problem has not yet lasted long enough to be reported with its severity.
+            // A pending problem has not yet lasted long enough to count.
             let state = problem.isPending ? "pending" : problem.severity
             let since = problem.since.map { ", since \($0.iso8601)" } ?? ""
             let details = [

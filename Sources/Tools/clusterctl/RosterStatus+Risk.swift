@@ -3,9 +3,9 @@ import Base
 
 /// Warnings for commands after which the cluster no longer survives the loss of a zone or a host.
 ///
-/// They are derived from the node list. Such a command is still carried out, since the operator may
-/// know better. But it warns at once, because `clusterctl status` names the risk only when the
-/// voters have moved, and a removal can no longer be cancelled by then.
+/// The warnings are derived from the node list. The command is still carried out, since the
+/// operator may know better. But it warns at once, because `clusterctl status` names the risk only
+/// when the voters have moved, and a removal can no longer be cancelled by then.
 extension RosterStatus {
     func warning(aboutRemoving removed: [NodeID]) -> String? {
         guard let count = replicas.map({ Int($0) }) else { return nil }

@@ -94,7 +94,8 @@ public struct ComparisonReport: Sendable {
         median(figure, of).map { "\(Figure.hundredths($0)) s" } ?? "-"
     }
 
-    /// A table with further figures of Rookery's cases, which are not compared.
+    /// A table with further figures of Rookery's cases. These figures are not compared with a
+    /// peer's.
     private var ownLines: [String] {
         var lines = [
             "| case | rate/s | p99.9 | deliveries/s | delivery p50 | own CPU, of a core"

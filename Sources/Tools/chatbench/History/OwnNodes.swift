@@ -61,7 +61,7 @@ final class OwnNodes {
     }
 
     /// Starts the node. Its log and its process id go where `scripts/cluster` keeps them, so that
-    /// this script can stop the node too.
+    /// the script can stop the node too.
     func start(_ node: NodeConfiguration) throws(BenchFailure) {
         do throws(SystemCallFailure) {
             try state.create()

@@ -98,9 +98,9 @@ struct CrowdRun: ~Copyable {
         ]
     }
 
-    /// Measures the loss of the node `settings.victim`. That node's process kills it, and measures
-    /// how soon its users are connected again. The other processes measure the longest time in
-    /// which one of their users got no message.
+    /// Measures the loss of the node `settings.victim`. The `chatbench` process whose users are on
+    /// that node kills it, and measures how soon they are connected again. The other processes
+    /// measure the longest time in which a talker's partner got no message.
     private mutating func measureLoss() throws(BenchFailure) -> [String: Double] {
         guard settings.victim == own.node else {
             nextTalk = SystemClock.instant()

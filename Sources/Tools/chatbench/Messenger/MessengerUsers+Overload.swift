@@ -11,7 +11,7 @@ extension MessengerUsers {
         /// The rate at which this program has really sent them.
         let offeredRate: Double
         let acknowledgedRate: Double
-        /// The typing indicators that users have received, one for each message.
+        /// The rate at which users have received typing indicators. One is sent for each message.
         let typingRate: Double
         let refusedRate: Double
         let p99Microseconds: Double

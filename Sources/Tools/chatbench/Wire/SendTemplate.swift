@@ -7,7 +7,8 @@ import HTTPWire
 ///
 /// The `id` of frames is `idBase` plus the message's number, so all have the same length.
 public struct SendTemplate: Sendable {
-    /// Makes every frame's id ten digits long.
+    /// Makes every frame's id ten digits long, as long as a message's number is below
+    /// 9,000,000,000.
     public static let idBase: UInt64 = 1_000_000_000
 
     private let bytes: [UInt8]

@@ -25,7 +25,8 @@ extension AdminEndpoints {
         if let node = problem.node, let code = ProblemCode(rawValue: problem.code) {
             if let command = launcher(of: node)?.command(for: code, on: node) { return command }
             // For a node that does not answer, the other nodes suggest `clusterctl status`, in the
-            // hope that this program can tell how to start the node. It cannot, so suggest nothing.
+            // hope that this program can tell how to start the node. Here it cannot tell, so
+            // suggest nothing.
             if code == .nodeSilent { return nil }
             if code == .restartBlocked, let file {
                 return "clusterctl config check \(file.shellWord) --node \(node.digits)"

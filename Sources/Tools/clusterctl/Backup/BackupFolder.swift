@@ -73,8 +73,8 @@ struct BackupFolder {
         return run.damage(ofCopy: file, among: self, cluster: cluster)
     }
 
-    /// Checks and decodes the states of all replica groups. The result tells whether these states
-    /// fit together.
+    /// Checks and decodes the states of all replica groups. The result, called the cut, tells
+    /// whether these states fit together.
     func open(_ manifest: BackupManifest) throws(ControlFailure) -> CutCheck {
         try access {
             try expect(manifest.groups.map(\.stateFile))
@@ -149,8 +149,8 @@ struct BackupFolder {
         try remove(beside: manifest) { _ in true }
     }
 
-    /// Removes the files of backups that `manifest` does not list, and for which `isUseless` is
-    /// true.
+    /// Removes each file that has the name of a backup's file, is not listed in `manifest`, and for
+    /// which `isUseless` is true.
     private func remove(
         beside manifest: BackupManifest?, where isUseless: (String) -> Bool
     ) throws(ControlFailure) {

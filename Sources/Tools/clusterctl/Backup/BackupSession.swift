@@ -90,8 +90,8 @@ struct BackupSession {
             let missing = newest.firstIndex { $0 == nil }
             if let groups, missing == nil {
                 captured = groups
-                // A node ends its hold when it captures `g1`. So if two nodes have captured `g1`,
-                // the first of them has ended its hold too early.
+                // A node that captures `g1` ends its own hold at once. So if two nodes have
+                // captured `g1`, the first of them has ended its hold too early.
                 wasHeldEverywhere = wasHeld && absentNodes.isEmpty && sources.count == ids.count
                 return (groups, newest.compactMap(\.self))
             }
@@ -165,8 +165,9 @@ struct BackupSession {
         failures.append(failure)
     }
 
-    /// Whether a new capture may find files that the last capture lacks, because nodes have left
-    /// or a group was split. If a node left before the last capture, it waits for its return.
+    /// Whether a new capture may find files that the last capture lacks, because nodes have left or
+    /// a group was split. If a node left before the last capture, this method waits for that node
+    /// to return.
     mutating func mayOfferMore() throws(ControlFailure) -> Bool {
         _ = try askAll(.keep)
         if hasLostNode || hasLostGroup { return true }

@@ -14,15 +14,16 @@ protocol BackupTarget {
     /// The backup that the new one continues, and whose files it can use.
     var previous: BackupManifest? { get }
     /// The backup that the new one will replace; nil in a bucket, which keeps many backups. The new
-    /// backup is refused unless the cluster's history continues the history in this backup.
+    /// backup is refused unless the cluster's data continues the data in the replaced one.
     var replaced: BackupManifest? { get }
     /// The word for the target in messages: "folder" or "bucket".
     var noun: String { get }
 
     /// Called when the groups have been captured.
     func begin(under lease: BackupLease)
-    /// Called when all states have been read into `cut`. A bucket has a series of backups for each
-    /// history of the cluster, and now selects the series that these states continue.
+    /// Called when all states have been read into `cut`. A bucket can have several series, which
+    /// are folders of backups that continue each other. It now selects the series that these states
+    /// continue.
     func choosePrevious(for cut: CutCheck) throws(ControlFailure)
     /// Lets files that are on their way make progress.
     func advance() throws(ControlFailure)

@@ -76,7 +76,8 @@ struct BackupTransfer {
             guard var groups = try copyStates(of: layout, from: sources) else { continue }
             // If two captures in a row show the same difference, it exists in the cluster itself,
             // and is accepted. But a difference in cross-partition commands names only the two
-            // groups, so two failed holds could look alike. It is accepted only if the hold lasted.
+            // groups, so two failed holds could look alike. That kind of difference is accepted
+            // only if the hold lasted.
             guard before.include(differences),
                 differences.crossPartition.isEmpty || session.wasHeld,
                 hasAttachments

@@ -7,8 +7,8 @@ import LogStorage
 import SystemIO
 
 /// Copies history files (runs) and attachment parts from the nodes to a backup's folder or bucket,
-/// the target. The leaders have captured the states of their replica groups for the backup before,
-/// and these states decide which files it needs. Each file comes from an intact copy.
+/// the target. Before that, each leader has captured its replica group's state for the backup.
+/// These states decide which files are needed. Each file comes from an intact copy.
 struct HistoryTransfer {
     private let target: any BackupTarget
     /// The history files of the target's earlier backup.
@@ -18,8 +18,9 @@ struct HistoryTransfer {
     /// A sentence for each file that the last `copy` could not get.
     private var missing: [String] = []
 
-    /// For each captured group, the flushes that belong to its history. That excludes the files of
-    /// another history, such as one that a restore gave up.
+    /// For each captured group, which flushes are its own. After a restore or a recovery, a group
+    /// makes some flushes again with other messages, and the older files with those numbers must
+    /// not be used.
     var known: [KnownHistory] = []
     private(set) var copiedRuns: [Run] = []
     /// The history files that only the target had intact during the last `copy`.

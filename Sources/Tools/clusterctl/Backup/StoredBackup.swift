@@ -9,8 +9,8 @@ import SystemIO
 /// The files of a backup in a bucket are downloaded into a scratch folder, which is removed when
 /// this value is released.
 ///
-/// A bucket keeps its backups in series, one for each history of the cluster. For example, a
-/// restored cluster may begin a new series.
+/// A series is a folder in a bucket whose backups continue each other and share their files. A
+/// restored cluster, for example, may begin a new series.
 struct StoredBackup {
     private struct Remote {
         let bucket: Bucket

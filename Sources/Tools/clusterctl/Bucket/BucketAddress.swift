@@ -5,8 +5,8 @@ import Base
 /// An address `s3://BUCKET/PATH`, which commands accept in place of a local path.
 struct BucketAddress: CustomStringConvertible {
     private static let scheme = "s3://"
-    /// S3 allows keys of up to 1,024 bytes. The rest is left for the names of a backup's folder and
-    /// file, which follow the path.
+    /// S3 allows keys of up to 1,024 bytes. This limit leaves room for the names of a backup's
+    /// folder and file, which follow the path.
     private static let pathBytesMaximum = 800
 
     let bucket: String
@@ -68,8 +68,8 @@ struct BucketAddress: CustomStringConvertible {
     mutating func removeName() -> String? { path.popLast() }
 
     /// Takes `SERIES` or `SERIES/manifest-TIME` from the end of the path, if the address chooses a
-    /// backup in that way. A series is a folder with the backups of one history of a cluster.
-    /// Series and backups are named after times.
+    /// backup in that way. A series is a folder of backups that continue each other. Series and
+    /// backups are named after times.
     mutating func removeChoice() -> (series: TimeName, backup: TimeName?)? {
         let backup = path.last.flatMap { TimeName(manifest: $0) }
         let rest = path.dropLast(backup == nil ? 0 : 1)

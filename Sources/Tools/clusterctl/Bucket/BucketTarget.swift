@@ -8,8 +8,7 @@ import SystemIO
 /// (scratch) folder, where it is checked. The states of the replica groups wait in that folder
 /// until the end, because the backup may have to fetch newer states.
 ///
-/// A bucket keeps its backups in series, one for each history of the cluster. The backups of a
-/// series share their files.
+/// A series is a folder in the bucket whose backups continue each other and share their files.
 final class BucketTarget: BackupTarget {
     let files: BackupFolder
     private let scratch: ScratchFolder
@@ -83,7 +82,7 @@ final class BucketTarget: BackupTarget {
         // Fail if a lifecycle rule has archived files that this backup shares with earlier ones.
         try bucket.probe(writer.oldestReusedKeys(of: manifest))
         // The lease is the nodes' confirmation that no other backup has begun. From here on, each
-        // step checks it itself, and cleans up if another backup has begun.
+        // step checks the lease itself, and cleans up if another backup has begun.
         guard let lease = bucket.lease else { unreachable("a backup without a capture") }
         lease.endsWhenSuperseded = false
         let name = try bucket.address.access {

@@ -192,9 +192,9 @@ struct BucketCheck {
         return flaws.filter { cold.contains($0.part) }
     }
 
-    /// Asks the groups what they know of these parts. A part is cold, or stray (the group does not
+    /// Asks the groups what they know of these parts. A part can be cold, stray (the group does not
     /// have it and can never get it), or unknown (it belongs to a flush that the group has not
-    /// reached).
+    /// reached). The answers leave out parts that are being copied or deleted.
     private func standings(of parts: [AttachmentPart], deletingStrays: Bool) throws(ControlFailure)
         -> [PartStandings]
     {
@@ -211,8 +211,8 @@ struct BucketCheck {
         return answers
     }
 
-    /// Puts the objects back where a copy exists. Without `--from` and `--accept-loss` it only
-    /// records the flaws.
+    /// Puts the objects back where a copy exists. If neither `--from` nor `--accept-loss` was
+    /// given, it only records the flaws.
     private mutating func repair(_ flaws: [Flaw]) throws(ControlFailure) {
         guard source != nil || acceptsLoss else {
             for (part, kind) in flaws { findings.add(kind, part.objectKey) }

@@ -58,8 +58,8 @@ struct BackupCommand: Command {
             }
             return
         }
-        // A series is the folder in a bucket with the backups of one history of the cluster. Only
-        // commands that read a backup take its name at the end of the address.
+        // A series is a folder in the bucket whose backups continue each other. Only commands that
+        // read a backup accept its name at the end of the address.
         guard prefix.removeChoice() == nil else {
             throw .usage("a backup chooses its series itself: name only \(prefix)")
         }

@@ -3,8 +3,8 @@ import Base
 
 /// `clusterctl backups`
 ///
-/// A bucket keeps its backups in series, one for each history of a cluster. Each backup has a
-/// manifest, which lists its files.
+/// A series is a folder in the bucket whose backups continue each other and share their files. Each
+/// backup has a manifest, which lists its files.
 struct BackupListCommand: Command {
     static let description = CommandDescription(
         path: ["backups"], summary: "Lists the backups in a bucket.",

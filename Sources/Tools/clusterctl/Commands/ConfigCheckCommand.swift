@@ -57,7 +57,8 @@ struct ConfigCheckCommand: Command {
         of configuration: ClusterConfiguration, for nodes: [NodeConfiguration]
     ) -> Findings {
         do throws(SecretsFailure) {
-            // If this process runs as root, it reads the files as the owner of the secrets.
+            // Root could read files that a node cannot. So if this process runs as root, it first
+            // becomes the owner of the secrets.
             try StartFiles.becomeReader(of: configuration)
         } catch {
             return Findings(warnings: ["secrets and certificates are not checked: \(error)"])

@@ -52,7 +52,7 @@ struct ErasuresApplyCommand: Command {
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
         let file = try readFile(for: endpoints.configuration)
-        // This is what the cluster has already deleted or erased.
+        // Ask the cluster what it has already deleted or erased.
         let done = try ErasureList(asking: endpoints)
         var counts: [ErasureResult.Outcome: Int] = [:]
         for erasure in file.erasures where !spares(erasure) {

@@ -119,8 +119,8 @@ struct GroupRecoverCommand: Command {
         return recoveries
     }
 
-    /// Whether `--all` includes the group. The coordination group is recovered with `chatnode`
-    /// instead.
+    /// Whether `--all` includes the group. The coordination group is left out, because only
+    /// `chatnode --recover-coordination` can recover it.
     private func isLost(_ summary: GroupSummary) -> Bool {
         summary.leader == nil && summary.kind != .coordination
     }
@@ -221,7 +221,8 @@ private struct PlannedRecovery {
     /// Nil until the recovery is carried out.
     var outcome: GroupChanged.Outcome?
 
-    /// Warnings about what the recovery loses or leaves undone. The name is their key in the JSON.
+    /// Warnings about what the recovery loses or leaves undone. The JSON output calls them
+    /// `unprotected`.
     private var unprotected: [String] {
         let unfinished: [String] =
             outcome == .begun ? ["\(group) has no leader yet: see \"clusterctl problems\""] : []

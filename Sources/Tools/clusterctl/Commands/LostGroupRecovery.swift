@@ -54,7 +54,8 @@ struct LostGroupRecovery {
         var plan = Plan(
             group: row, node: node.id, silent: responses.failed.map(\.node.id), source: nil)
         if let path { plan.source = try source(in: path, for: row, endpoints, &console) }
-        // A backup from a bucket loses its downloaded files when it is released.
+        // Keep the plan alive, because releasing its backup deletes the files downloaded from a
+        // bucket.
         defer { withExtendedLifetime(plan) {} }
         if !options.printsJSON { console.write(plan.loss) }
         if acceptsLoss {
@@ -168,7 +169,7 @@ private struct Plan {
         return what + "\nno answer from \(nodes): a replica of \(id) there will be removed\n"
     }
 
-    /// What the recovery leaves to the operator. The name is the key in the JSON.
+    /// The work that the recovery leaves to the operator. The JSON output calls it `unprotected`.
     private var unprotected: [String] {
         let erasures =
             "what was erased since the backup is back: afterwards run"

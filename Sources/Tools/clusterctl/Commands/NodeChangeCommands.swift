@@ -90,8 +90,8 @@ extension NodeChangeCommand {
     }
 
     private static func remainingWork(of row: RosterNode) -> [String] {
-        // A removal is done when the node is gone, and a drain when the node has no users' arcs and
-        // leads no group.
+        // A removal is done when the node is gone. A drain is done when the ring assigns no users
+        // to the node, and it leads no group.
         if action == .remove ? row.state == .gone : row.isDrained { return [] }
         return row.waitsFor.isEmpty ? ["\(row.node) is \(row.state.rawValue)"] : row.waitsFor
     }

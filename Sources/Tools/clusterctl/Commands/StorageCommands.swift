@@ -15,7 +15,8 @@ struct StorageCommand: Command {
             JSON: a list of {node, free_bytes, groups, events, ...} of the nodes that answer.
             """)
 
-    /// The columns about history files, which the output calls runs. It calls flushes seals.
+    /// The columns about history files. In their titles, a run is a history file and a seal is a
+    /// flush.
     private static let runColumns: [Table.Column] = [
         .init("SIZE", .right, means: "the size of the history files"),
         .init("RUNS", .right, means: "their number"),

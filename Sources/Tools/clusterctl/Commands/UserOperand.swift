@@ -38,7 +38,8 @@ struct UserOperand {
         return .good
     }
 
-    /// Sends a call to the first node that can answer it. Commands without an account use this too.
+    /// Sends a call to the first node that can answer it. Commands that name no account use this
+    /// too.
     static func ask<Shape: AdminShape>(
         _ call: AdminCall<Shape>, _ options: GlobalOptions
     ) throws(ControlFailure) -> Shape {

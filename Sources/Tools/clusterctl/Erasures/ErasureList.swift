@@ -27,7 +27,7 @@ struct ErasureList {
     /// The deleted chats.
     private var chats: Set<ChatID> = []
     /// The deleted messages of each chat, each with a time by which it was written. After a
-    /// restore, that time tells it from a newer message with the same `seq`.
+    /// restore, a newer message can have the same `seq`, and that time tells the two apart.
     private var messages: [ChatID: [SequenceNumber: WallTime]] = [:]
 
     init(in backup: StoredBackup) throws(ControlFailure) {

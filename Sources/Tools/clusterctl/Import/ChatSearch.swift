@@ -148,8 +148,8 @@ struct ChatSearch {
     /// Decides whether `stored` is the export's `chat`, by the messages that they share.
     ///
     /// The two chats are the two sides. A side agrees if most of its messages in the common period
-    /// are on the other side too. A stranger is the author of a stored message whom the export does
-    /// not know.
+    /// are on the other side too. A stranger is somebody whom the export does not know, and who
+    /// wrote a stored message that the export lacks.
     private func judge(
         _ chat: OldChat, _ stored: StoredChat, _ match: MessageMatch, named: [String]
     ) throws(ControlFailure) -> Verdict {
@@ -164,8 +164,9 @@ struct ChatSearch {
         }
         if hasTwoAuthors, sharesEnough, sidesCount == 2 { return .same }
         let hasSameName = try hasSameName(chat, stored)
-        // The export can be a continuation: the two sides do not diverge, or they share more
-        // messages than the export lacks, and no stranger wrote one of those that it lacks.
+        // The export can continue the stored chat unless each side has messages that the other
+        // lacks. Even then it can, if more messages are shared than missing from the export, and
+        // there is no stranger.
         let goesOn = !match.diverges || match.sharedCount > match.missingCount && !match.hasStranger
         if named.contains(stored.id), goesOn, hasSameName || hasTwoAuthors { return .same }
         // With another name, shared messages are not enough, because one author may have sent the

@@ -76,8 +76,8 @@ struct HistoryCheck {
             let entry = try history.entry(number, of: chat)
             entriesCount += 1
             progress.show("checked \(entriesCount.groupedDigits) entries")
-            // `source` is the entry's id in the export. The import leaves out a second entry with
-            // it.
+            // `source` is the entry's id in the export. The import leaves out any later entry with
+            // the same id.
             guard sources.insert(OldEntry.key(of: entry.source)).inserted else { continue }
             try check(entry)
             for file in entry.files { try check(file, of: entry) }

@@ -89,8 +89,8 @@ struct MattermostRenames {
         return nil
     }
 
-    /// Adds to `renamed` the author of each post that has no account yet, if a stored entry has the
-    /// post's time and text.
+    /// Finds the renamed authors. If a post's author has no account yet, and a stored entry has the
+    /// post's time and text, the author gets that entry's account in `renamed`.
     private mutating func learnNames(from entries: [StoredChat.Entry], _ posts: Posts) {
         for entry in entries {
             guard let found = posts[entry.time], found.count == 1, let post = found.first,

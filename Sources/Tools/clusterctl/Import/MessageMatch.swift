@@ -39,7 +39,8 @@ struct MessageMatch {
 
     /// How many messages the export and the stored chat both have, with the same time and text.
     private(set) var sharedCount = 0
-    /// The external ids of the authors of those messages.
+    /// The external ids of the authors of those messages. An author whom the earlier export named
+    /// differently counts only with at least `sharedMinimum` different texts.
     private(set) var sharedAuthors: Set<String> = []
     /// The accounts of authors whom an earlier export has named differently, by external id.
     private(set) var renamed: [String: String] = [:]

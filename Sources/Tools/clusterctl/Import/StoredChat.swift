@@ -68,7 +68,8 @@ struct StoredChat {
     /// The changes that people have made in Rookery. Those of imports are left out, as far as their
     /// times show which they are.
     private(set) var ownChanges = Changes()
-    /// The time of the last change that a person has made; nil if a message has followed it.
+    /// The time of the last change that a person has made; nil if an entry with a client id, such
+    /// as a message, has followed it.
     private var ownChangeTime: Int64?
 
     init(id: String) { self.id = id }

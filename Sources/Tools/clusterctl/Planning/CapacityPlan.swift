@@ -85,7 +85,7 @@ struct CapacityPlan {
 
     // MARK: The bucket
 
-    /// The attachments in the S3 bucket. They are called cold.
+    /// The size of the old attachments that are only in the S3 bucket. They are called cold.
     var bucketBytes: Double { coldFiles * load[.fileBytes] }
     var bucketObjects: Double { coldFiles * partsPerFile }
 
@@ -146,7 +146,7 @@ struct CapacityPlan {
             + bucketObjects * PlanCosts.coldPartMemoryBytes
     }
 
-    /// How much the history files of one replica of all groups grow in a year.
+    /// How much the history files (runs) grow in a year, counting one replica of each group.
     private var runBytesPerYear: Double { messagesPerDay * 365 * withText(.messageDisk) }
     private var indexBytesPerYear: Double { runBytesPerYear * PlanCosts.searchIndexShare }
 

@@ -12,10 +12,11 @@ struct ClusterSize {
     /// The microseconds of the nodes' event loops (their first threads) that `PlanCosts.measured`
     /// leaves out, in a cluster of this size. They are derived from `PlanCosts.counted`.
     ///
-    /// The measurements on three nodes have no sync of a chat list and no push notification, so all
-    /// of their time is here. Of a message and of a connect, which opens a session, only the extra
-    /// time is here. The measurements had few groups, and their connects came in a burst, so more
-    /// work shared a batch.
+    /// The measurements on three nodes include no sync of a chat list and no push notification, so
+    /// the result has the whole time of those two. For a message and for a connect, which opens a
+    /// session, it has only the time beyond the measured one. The measured times are too low
+    /// because that cluster had few groups and its connects came in a burst, so more work shared a
+    /// batch.
     var countedTimes: OperationTimes {
         let measured = PlanCosts.measured
         let share = measured[.firstThreadPercent] / 100

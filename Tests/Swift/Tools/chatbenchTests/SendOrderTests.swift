@@ -5,7 +5,7 @@ import chatbench
 @Suite("The order of sends")
 struct SendOrderTests {
     /// Messages 1 and 2 go to one chat and are stored in reverse. Message 3 goes to another.
-    private func reorderedCount(sends: [UInt64], doubted: [UInt64] = []) -> Int {
+    private func reorderedCount(sends: [UInt64], uncertain: [UInt64] = []) -> Int {
         let start = Moment(monotonic: Instant(nanoseconds: 0), wall: WallTime(milliseconds: 0))
         var ledger = MessageLedger(seed: 1, start: start, text: BenchText(bytes: 20))
         for (chat, seq): (Int, UInt64) in [(0, 2), (0, 1), (1, 1)] {
@@ -14,7 +14,7 @@ struct SendOrderTests {
         }
         var order = SendOrder()
         for number in sends { order.sent(number) }
-        for number in doubted { order.markUncertain(number) }
+        for number in uncertain { order.markUncertain(number) }
         return order.reorderedCount(in: ledger)
     }
 
@@ -28,6 +28,6 @@ struct SendOrderTests {
     }
 
     @Test func `a message that an earlier attempt may have stored is left out`() {
-        #expect(reorderedCount(sends: [1, 2, 1, 2, 3], doubted: [2]) == 0)
+        #expect(reorderedCount(sends: [1, 2, 1, 2, 3], uncertain: [2]) == 0)
     }
 }
