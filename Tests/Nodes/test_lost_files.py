@@ -13,7 +13,7 @@ from harness.nodes import attempts
 from harness.stocked import StockedCluster
 from harness.uploads import Files
 
-LOST_SEAL = "the messages of g100 in the seals 2 to 2"
+LOST_SEAL = "the messages of g100 in the flushes 2 to 2"
 
 
 class LostFiles(unittest.TestCase):

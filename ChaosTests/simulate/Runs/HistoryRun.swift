@@ -113,7 +113,7 @@ public struct HistoryRun: Sendable {
         host = HistoryHost(host.model, host.settings, on: disk, kept: host.kept)
         if !isHarmed {
             if let hole = host.store.missingFlushes(of: HistoryHost.group).first {
-                return [Violation("RunsCoverSnapshot", "no run has the seals \(hole)")]
+                return [Violation("RunsCoverSnapshot", "no file has the flushes \(hole)")]
             }
             if let difference = difference() { return [difference] }
         }

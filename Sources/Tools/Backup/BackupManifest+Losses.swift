@@ -35,10 +35,9 @@ extension BackupManifest {
 
 extension BackupManifest.Group {
     /// Describes each lost attachment part, and each range of flushes whose messages are lost.
-    /// These sentences use the word "seal" for a flush.
     public var losses: [String] {
         lostFlushes.map {
-            "the messages of \(id) in the seals \($0.lowerBound) to \($0.upperBound)"
+            "the messages of \(id) in the flushes \($0.lowerBound) to \($0.upperBound)"
         }
             + lostParts.map { "\($0.name) of the attachment \($0.attachment.text)" }
     }

@@ -106,7 +106,7 @@ extension SimulatedCluster {
             tally.count("RunsCoverSnapshot", process.runs(of: group).count)
             guard let hole = process.missingFlushes(of: group).first else { continue }
             violations.append(
-                Violation("RunsCoverSnapshot", "n\(node + 1) starts \(group) without seals \(hole)")
+                Violation("RunsCoverSnapshot", "n\(node + 1) starts \(group) without flush \(hole)")
             )
         }
     }

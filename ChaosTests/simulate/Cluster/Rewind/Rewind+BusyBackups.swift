@@ -222,7 +222,7 @@ extension Rewind {
         }
         throw Violation(
             "BackupsAreWhole",
-            "\(group.id) is at seal \(group.flush.number), and no node lists seal \(reached + 1)")
+            "\(group.id) is at flush \(group.flush.number), but no node has \(reached + 1)")
     }
 
     /// All pieces of a state or a file, from the first node that supplies them.
