@@ -97,10 +97,10 @@ public struct ErasurePage: AdminShape {
     public var erasures: [Erasure]
     /// Nil on the last page. A page can be empty although more pages follow.
     public var next: Int?
-    /// The other replica groups that the caller must ask for a complete list. Only answers to
-    /// queries about `g1` have them, because a caller starts there. If `g1` has been split, any
-    /// node answers the query about `g1` with the subject `messages`, and lists the membership
-    /// groups here too.
+    /// The other replica groups that the caller must ask for a complete list. A caller starts at
+    /// `g1`, so only answers about `g1` have them. If `g1` has been split, it has no leader to ask.
+    /// Any node then answers a query about `g1` with the subject `messages`, by an empty page that
+    /// lists all membership groups and message groups.
     public var groups: [ReplicaGroupID] = []
 
     public init(_ erasures: [Erasure], next: Int?) { (self.erasures, self.next) = (erasures, next) }

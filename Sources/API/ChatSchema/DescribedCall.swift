@@ -2,8 +2,8 @@ public import ChatTypes
 
 /// One call of the HTTP API, with all that the OpenAPI document says about it.
 public struct DescribedCall: Sendable {
-    /// The name of a path's parameter, by the segment before it. Usually it is that segment's
-    /// singular, such as `chat` after `chats`. These are the exceptions.
+    /// A path's parameter is named after the segment before it, usually in the singular: `chat`
+    /// after `chats`. These are the exceptions, by that segment.
     private static let parameterNames: [String: String] = [
         "bans": "user", "blocks": "user", "friends": "user", "members": "user",
         "requests": "user", "poll": "session", "data": "key", "sessions": "login",
@@ -21,6 +21,7 @@ public struct DescribedCall: Sendable {
     /// The right that a server key needs to make the call on behalf of a user; nil if no server key
     /// may make it.
     let right: KeyRight?
+    /// What the call takes and answers.
     let contract: Contract
     /// Whether the call's answers can have the member `ignored`, which lists the fields of the
     /// request that have not taken effect.

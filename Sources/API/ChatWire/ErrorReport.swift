@@ -3,9 +3,9 @@ public import Base
 /// An error that is sent to a client, in an `error` frame or as the body of an HTTP answer.
 public struct ErrorReport: Error, Hashable, Sendable {
     public var code: ErrorCode
-    /// Whether `message` is also the `reason` for which the app's check has refused a message. The
-    /// result of every send has room for an `ErrorReport`, so a second string would make them all
-    /// larger.
+    /// True if the app's check has refused a chat message, and `message` holds the app's `reason`.
+    /// A flag is smaller than a second string. That matters because the result of every send has
+    /// room for an `ErrorReport`.
     private var isMessageReason = false
     /// The code that the server has sent, if only a later release knows it. `code` is then a known
     /// code with the same retry advice.

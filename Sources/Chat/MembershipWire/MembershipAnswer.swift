@@ -21,9 +21,9 @@ public enum MembershipAnswer: Hashable, Sendable {
     /// `through` is the log index up to which the list is complete. If `isDone` is false, the
     /// caller asks again from there.
     case revocations(through: LogIndex, isDone: Bool, [Revocation])
-    /// Takes the place of the last page of `revocations` unless the token epoch is
-    /// `TokenEpoch.first`. The epoch is a number that each token's signature covers, so a new one
-    /// invalidates all tokens.
+    /// The last page of `revocations`, together with the token epoch. Each token's signature
+    /// includes that number, so a new epoch invalidates all tokens. While the epoch is
+    /// `TokenEpoch.first`, the last page is a plain `revocations`.
     case lastRevocations(through: LogIndex, TokenEpoch, [Revocation])
     case devices([DeviceDescription])
     /// The user's friends and open friend requests, the relation to each of these users, and their
@@ -42,6 +42,7 @@ public enum MembershipAnswer: Hashable, Sendable {
     case privateReaders([UserID])
     case blocks([UserBlock])
     case pushRecipients([PushRecipient])
+    /// Like `pushRecipients`, with what must neither notify each user nor count as unread.
     case filteringRecipients([FilteringRecipient])
     /// A user's privacy settings.
     case choices(PrivacyChoices)
@@ -79,7 +80,8 @@ public struct UserChatList: Hashable, Sendable {
     public var updates: UserUpdateList
     /// The timeline to which the log indexes in this answer belong. A client's cursor includes it.
     public var timeline = TimelineID.unnamed
-    /// The log index at which the group learned of the last recovery of a message group.
+    /// The log index at which the membership group learned of the last recovery of a message group.
+    /// A client with an older cursor may have seen entries that are now lost.
     public var lastRecovery = LogIndex.zero
     /// A count for each of the user's devices that has stored key packages.
     public var keyPackages: [KeyPackageCount] = []
@@ -101,7 +103,7 @@ public struct UserChatList: Hashable, Sendable {
     }
 }
 
-/// The updates of a user since some log index.
+/// What has changed for a user since some log index, such as friends and the settings of chats.
 public struct UserUpdateList: Hashable, Sendable {
     /// The log index at which the list was read.
     public var through: LogIndex
@@ -135,7 +137,7 @@ public struct DeviceDescription: Hashable, Sendable {
 public struct OwnValue: Hashable, Sendable {
     public var key: String
     public var version: UInt64
-    /// A JSON value; nil in lists.
+    /// A JSON value; nil if the query has asked for the list of all keys.
     public var value: Bytes?
 
     public init(key: String, version: UInt64, value: Bytes?) {

@@ -20,6 +20,8 @@ extension ChatState {
             ? Array(members.indices) : body.mentions.compactMap { memberIndex(of: $0) }
         for member in mentioned where !excluded.contains(members[member].user) {
             if message.thread == nil {
+                // `authors` has the senders of unread mentions. It is used from format 4 on, and
+                // `recent` is nil before that.
                 members[member].main.recordMention(
                     in: message, among: recent == nil ? nil : authors)
             } else {
@@ -30,9 +32,9 @@ extension ChatState {
     }
 
     /// Applies an edit of a message's mentions: it removes the mentions that the message no longer
-    /// has, and records the new ones. An edit can replace the list of users or `mentionsAll` alone.
-    /// The other field then comes from memory, or from what the leader has read in history files
-    /// (`flushed`).
+    /// has, and records the new ones. An edit may change only the list of users, or only
+    /// `mentionsAll`. The unchanged field then comes from memory, or from what the leader has read
+    /// in history files (`flushed`).
     ///
     /// - Parameter state: the state of the message after the edit.
     mutating func followMentions(
@@ -52,6 +54,7 @@ extension ChatState {
         }
         guard body.hasMentions, let message else { return }
         recordMentions(in: body, of: message, except: blockers, under: rules)
+        // A mention in a thread can add a read position for it, and a chat may have only so many.
         if message.thread != nil { limitThreads() }
         authors.record(target, by: edit.from)
     }

@@ -1,6 +1,6 @@
 import ClientCore
 
-// What a log-in screen needs. These calls have no token.
+// What a log-in screen needs. These calls need no access token, so they are static.
 extension RookeryClient {
     /// Whether users can register and reset a password, and at which providers they can log in.
     public static func logInMethods(

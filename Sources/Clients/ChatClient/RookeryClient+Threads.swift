@@ -4,7 +4,7 @@ import ClientCore
 // user follows.
 extension RookeryClient {
     /// Moves the user's read position in the main conversation (`withoutReplies`), in one thread,
-    /// or in all of them. If the user has read to the end, pass the chat's `head`.
+    /// or in the whole chat. If the user has read to the end, pass the chat's `head`.
     public func markRead(
         _ chat: ChatID, through seq: SequenceNumber, in threads: ThreadFilter
     ) async throws(ChatClientFailure) {
@@ -61,8 +61,9 @@ extension RookeryClient {
     }
 
     /// Throws `unknown_op` until the cluster has finished its upgrade to format 4. That format
-    /// added the list of threads, so this tries to fetch it. Other calls use the check for any
-    /// field of that format, which older nodes would ignore.
+    /// added the list of threads, so this tries to fetch the list. Calls that send a field of
+    /// format 4 check this first, even if they are not about threads, because older nodes would
+    /// ignore the field.
     func requireThreadCalls() async throws(ChatClientFailure) {
         guard !hasThreadCalls else { return }
         _ = try await threads(limit: 1)

@@ -3,7 +3,7 @@ public import ChatWire
 
 /// Nodes, credentials, limits and timeouts of a client.
 public struct ChatClientSettings: Sendable {
-    /// Which entries a client reports.
+    /// Which entries the client hands to the app.
     public enum Following: Hashable, Sendable {
         /// Pushed entries as they arrive, without fetching missing ones or dropping duplicates. For
         /// load tests.
@@ -45,7 +45,7 @@ public struct ChatClientSettings: Sendable {
     /// The connection counts as dead if no bytes arrive for this long after a ping.
     public var pongTimeout = Duration.seconds(10)
     /// The first delay after a failure is random between 0 and this. Each further failure doubles
-    /// it.
+    /// that upper bound, up to `backoffMaximum`.
     public var backoffMinimum = Duration.milliseconds(100)
     public var backoffMaximum = Duration.seconds(5)
 

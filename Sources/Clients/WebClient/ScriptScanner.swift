@@ -138,6 +138,7 @@ struct ScriptScanner {
             ? Self.closingBrackets.contains(source[previous.range.upperBound - 1])
                 || ending == "++" || ending == "--"
             : !source[previous.range].elementsEqual("return".utf8)
+        // `/=` after a value is the operator that divides and assigns.
         return followsValue && (gap == nil || peek() == " " || peek() == "\n" || peek() == "=")
     }
 }

@@ -159,8 +159,8 @@ struct GroupLedger: Hashable, Sendable {
 
     // MARK: Applying records
 
-    /// Updates the ledger with `record`, and returns the record's stored form; nil if it changes
-    /// nothing.
+    /// Updates the ledger with `record`, and returns the record as it must be written to disk; nil
+    /// if it changes nothing.
     mutating func apply(_ record: WriteAheadLogRecord, at place: RecordPlace) -> StoredRecord? {
         let stored = stored(record, in: place.segment)
         if stored != nil { summary.lastFrame = place.frame }

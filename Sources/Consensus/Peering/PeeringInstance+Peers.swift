@@ -31,8 +31,9 @@ extension PeeringInstance {
         renumberLinks(to: places, into: &directives)
     }
 
-    /// Updates the indexes of links in the unfinished handshakes: in the tests of direct paths
-    /// (`trials`), and in those of accepted connections.
+    /// Updates the index in `links` by which each unfinished handshake names its link. Such
+    /// handshakes belong to accepted connections, or to `trials`, which test whether a relayed link
+    /// can be direct again.
     ///
     /// - Parameter places: the new index of each link; nil if it is gone.
     private mutating func renumberLinks(

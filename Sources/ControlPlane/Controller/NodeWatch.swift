@@ -11,8 +11,8 @@ struct NodeWatch: Sendable {
         var registration: NodeRegistration?
         /// Whether the present registration can be decoded.
         var isReadable = true
-        /// The transaction that created the present or the last registration; nil if this watch has
-        /// never seen the node.
+        /// The transaction that created the znode of the present or the last registration; nil if
+        /// this `NodeWatch` has never seen the node registered.
         var created: Zxid?
         var presentSince: Instant?
         var absentSince: Instant
@@ -22,8 +22,8 @@ struct NodeWatch: Sendable {
         var departures: [Instant] = []
     }
 
-    /// The most departures that are remembered for one node. It must exceed `departuresMaximum`, or
-    /// no node would ever count as flapping.
+    /// The most departures that are remembered for one node. It must exceed the setting
+    /// `departuresMaximum`, or no node would ever count as flapping.
     fileprivate static let departuresKept = 65
 
     private let settings: ControllerSettings
@@ -148,6 +148,8 @@ struct NodeWatch: Sendable {
     }
 
     /// The nodes as the ring's planner should see them.
+    ///
+    /// - Parameter owners: the nodes that have arcs of the ring now.
     func ringNodes(owners: [NodeID], at now: Instant) -> [RingNode] {
         records.compactMap { id, record in
             var state = state(record, isOwner: owners.contains(id), at: now)

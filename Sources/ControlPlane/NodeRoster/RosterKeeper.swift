@@ -6,21 +6,25 @@ package import Settings
 /// Keeps the node list (the roster), also before this node can read the tree, and finds out whether
 /// this node belongs to the cluster.
 ///
+/// A node's *record* is its entry in the node list, and stays while the node is down. A node is
+/// *registered* while its process has a session in the coordination group. A *call* is one request
+/// to another node and its answer, and needs no *link*, the lasting connection between two peers.
+///
 /// The node list is in the tree, but a node needs its peers' addresses to get the tree. So while a
-/// node is not registered in the tree or its record is wrong, it calls other nodes with its
-/// registration, which has its addresses and roles. The answer has the node list, or says why the
-/// cluster refuses the node. For example, a new n4 calls its seed n1, whose address is in n4's
-/// configuration file. n1 writes n4's record and answers `later`. When the record is in the tree,
-/// n4's next call is answered with `admitted` and the node list. A node also asks its seeds once at
-/// each start, to notice if they belong to another cluster by now.
+/// node is not registered or its record is wrong, it calls other nodes with its registration, which
+/// has its addresses and roles. The answer has the node list, or says why the cluster refuses the
+/// node. For example, a new n4 calls its seed n1, whose address is in n4's configuration file. n1
+/// writes n4's record and answers `later`. When the record is in the tree, n4's next call is
+/// answered with `admitted` and the node list. A node also asks its seeds once at each start, to
+/// notice if they belong to another cluster by now.
 ///
-/// A registered node calls the peers to which it has no link. Such a peer may have lost its disk,
-/// and with a configuration file that names only itself it would otherwise create a second cluster.
-/// Between these calls the node tries its seeds, because the peer may have a new address and no
-/// seeds of its own.
+/// A registered node calls its *silent* peers, to which it has no link. Such a peer may have lost
+/// its disk, and with a configuration file that names only itself it would otherwise create a
+/// second cluster. Between these calls the node tries its seeds, because the peer may have a new
+/// address and no seeds of its own.
 ///
-/// A replica of the tree may be outdated. So no record is ever forgotten, `gone` is final, and only
-/// an up-to-date node list changes a record in other ways.
+/// A replica of the tree may be outdated. So no record is ever forgotten, a removed node stays
+/// `gone`, and only an up-to-date node list changes a record in other ways.
 package struct RosterKeeper: Sendable {
     package enum Target: Hashable, Sendable {
         /// A seed's name, and the index of one of the addresses to which that name resolves.
@@ -79,20 +83,24 @@ package struct RosterKeeper: Sendable {
     private enum PeerFinding: Sendable { case hasIDOfSeeds, unrelated, unanswered }
 
     private let own: NodeID
-    /// One element. An array keeps it on the heap, so the node stays small.
+    /// This node's registration. The array of one element keeps it on the heap, so that the struct
+    /// of the whole node stays small.
     private let registrations: [NodeRegistration]
     private var seeds: SeedList
     private let fileNodes: [NodeDescription]
     /// The node list as this node knows it. Empty while the cluster's tables have no node list, and
     /// until a new node is admitted.
     package private(set) var known: Roster
-    /// The cluster id, as far as this node knows it. Its origin or its nonce may be missing.
+    /// The cluster id, as far as this node knows it. Either half may be missing: the random nonce,
+    /// or the origin, which names the backup of a restored cluster.
     package var clusterID: ClusterID
     package private(set) var otherClusters = OtherClusters()
     /// The nonce that the operator has given with `--keep-log`. The cluster with this nonce does
     /// not stand aside, although an older cluster claims its nodes.
     package var keptNonce: UInt64?
     /// Whether another node may have counted this one among the initial voters of a new cluster.
+    /// These are the voters of `g0` by the configuration file, which create (bootstrap) the
+    /// cluster.
     private var mayBeInitialVoter = false
     /// When this node started, or when a call from another cluster last found it linked to an
     /// initial voter of `g0`.
@@ -242,7 +250,8 @@ package struct RosterKeeper: Sendable {
             metOtherCluster(caller.clusterID, at: registration.peerAddress, claim: claim, at: now)
         }
         // If a majority of the nodes has new addresses, no record can be written until they have
-        // found each other. So this node takes the caller's new address from the call.
+        // found each other. So a node without an up-to-date node list takes the caller's new
+        // address from the call. A reserved record is that of a node which has never joined.
         if facts.current == nil, case .later = decision.answer, let record = known[node],
             node != own, !record.isReserved, !record.describes(registration)
         {
@@ -393,8 +402,8 @@ package struct RosterKeeper: Sendable {
             }
         seeds.record(result, refusal, from: seed, index)
         endIfSeedsAreStrangers()
-        // The remaining refusals are not authenticated, so anybody could cause them. They stop only
-        // a node that has not joined yet.
+        // Refusals for another cluster name or secret are not authenticated, so anybody could cause
+        // them. They stop only a node that has not joined yet.
         guard isJoining, !isRefused else { return }
         if let refusal = seeds.refusalOfJoin { return refuse(refusal) }
         switch result {
@@ -422,8 +431,9 @@ package struct RosterKeeper: Sendable {
             + peers.filter { peersOfSeeds[$0] == .unanswered }
     }
 
-    /// A peer that stands aside because of a call restarts, often before it has sent its answer. So
-    /// a peer that gives no answer is called a second time, after all others.
+    /// Records whether the peer has the cluster id of the seeds. If this node's call makes the peer
+    /// stand aside, the peer restarts, often before it has sent its answer. So a peer that gives no
+    /// answer is called a second time, after all others.
     private mutating func compareWithSeeds(
         _ peer: NodeID, _ result: PeerCallResult, otherID: ClusterID?
     ) {

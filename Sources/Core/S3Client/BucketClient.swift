@@ -19,7 +19,7 @@ public final class BucketClient {
         var request: BucketRequest
         let bucket: String
         let start: Instant
-        /// Nil unless the client has a total limit.
+        /// Nil unless the retry policy limits the time for all attempts together.
         let deadline: Instant?
         /// The URL of the last attempt's server.
         var server: String
@@ -47,11 +47,12 @@ public final class BucketClient {
     private let transfers: HTTPTransfers
 
     private var startedCount: UInt64 = 0
+    /// Until a request has succeeded, `clusterctl` retries only briefly: the address may be wrong.
     private var successesCount = 0
     private var random = SeededRandom(seed: SystemRandom.seed())
     private var notice: String?
     private var nextNotice = SystemClock.instant()
-    /// Requests that wait for their next attempt, or for a key.
+    /// Requests that wait for their next attempt, or for the temporary access key of an IAM role.
     private var waiting: [(pending: Pending, due: Instant)] = []
     /// The attempts in progress. An attempt is aborted as too slow when its `timeLeft` is used up.
     private var running: [(pending: Pending, timeLeft: Duration)] = []
@@ -62,7 +63,7 @@ public final class BucketClient {
     /// with the keys of their objects.
     private var ruleLookups: [String: (id: HTTPTransfer.ID, answers: [(Finished, String)])] = [:]
     private var roleKey: RoleKey?
-    /// Nil unless the key of a role is being fetched.
+    /// Nil unless a role's access key is being fetched.
     private var renewal: (identity: WebIdentity, deadline: Instant)?
 
     public init(
@@ -74,7 +75,7 @@ public final class BucketClient {
             proxy: proxy)
     }
 
-    /// Whether `wait` has work even without a request.
+    /// Whether a role's access key is being fetched. `wait` then has work even without a request.
     public var isRenewingKey: Bool { renewal != nil }
 
     /// A sentence for the operator about a request that keeps failing and is being retried. There
@@ -181,6 +182,8 @@ public final class BucketClient {
                 finished.append(Finished(id: pending.id, result: .failure(error)))
                 continue
             }
+            // The attempt gets the time that its bytes need at the minimum speed, and a fixed
+            // allowance for connecting and for the server's answer.
             let limit = policy.timeout * 5 + .seconds(request.bytes / Self.bytesPerSecondMinimum)
             running.append((pending, limit))
         }
@@ -250,6 +253,8 @@ public final class BucketClient {
         if isAnswer {
             return finished.append(Finished(id: pending.id, result: .success(nil)))
         }
+        // `create` is a write with `If-None-Match`. A server that does not implement that header
+        // gets a plain write.
         if refusal.isUnsupported, case .create(let key, let body) = pending.request {
             var plain = pending
             plain.request = .write(key: key, body)
@@ -261,8 +266,8 @@ public final class BucketClient {
                 ". The key needs s3:GetObject. Some servers also answer so for a missing object,"
                 + " unless the key has s3:ListBucket on the whole bucket"
         }
-        // Some services allow one write a second for each key. A cluster that takes ownership of a
-        // prefix sends `create` for the same key twice.
+        // Some services allow only one write a second to each object, so wait that long. A cluster
+        // that takes ownership of a prefix creates one object twice, to test `If-None-Match`.
         if case .create = pending.request { failed.retryAfter = failed.retryAfter ?? .seconds(1) }
         if refusal.isStaleKey, case .role = environment.credentials {
             roleKey = nil
@@ -296,7 +301,7 @@ public final class BucketClient {
         nextNotice = now + Self.noticeInterval
     }
 
-    // MARK: Keys
+    // MARK: Access keys
 
     /// Returns the signer for the next attempts, or nil while a role has no valid key. It also
     /// starts the renewal of that key when it is due.

@@ -11,8 +11,8 @@ struct ExternalIDQueue: Sendable {
     private var asked: [HookQueue.Item] = []
     private var waiting: [HookQueue.Item] = []
 
-    /// Whether the readers (`HookReader`), which make the events, may begin new work. They may not
-    /// while events wait for the next look-up, which bounds this queue.
+    /// Whether the `HookReader`s, which read replica groups and make the events, may begin new
+    /// work. They may not while events wait for the next look-up, which bounds this queue.
     var hasRoom: Bool { waiting.isEmpty }
 
     mutating func add(_ items: [HookQueue.Item]) { waiting += items }

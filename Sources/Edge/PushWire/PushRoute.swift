@@ -9,8 +9,8 @@ public struct PushRoute: Hashable, Sendable {
     /// The position of this route among the provider's routes, in the order of `names`.
     public let index: Int
 
-    /// Nil if the node does not send to this push token by itself. The operator's webhooks then get
-    /// the token's notifications.
+    /// Nil if the node's settings do not let it send to this token's push service. The operator's
+    /// webhooks then get the token's notifications.
     public init?(
         provider name: String, token: String, options: PushOptions,
         under settings: PushSettings

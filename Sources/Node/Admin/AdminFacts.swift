@@ -16,9 +16,9 @@ public struct AdminFacts: Sendable {
     let accounts: PartitionMap
     let limits: MachineLimits
     public var clusterID: ClusterID?
-    /// The wall time that the nodes agree on.
+    /// This node's wall time, corrected to the time on which the nodes' clocks agree.
     public var agreedTime: WallTime = WallTime(milliseconds: 0)
-    /// The time that clients are told, by which tokens and mailed codes expire.
+    /// The same time, as clients are told it. Tokens and mailed codes expire by it.
     public var clientTime: WallTime = WallTime(milliseconds: 0)
     /// Whether an operator's test mail is on its way.
     public var isTestingMail: Bool = false

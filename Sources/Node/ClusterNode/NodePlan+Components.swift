@@ -63,7 +63,8 @@ extension NodePlan {
         var identity = PeeringIdentity(
             cluster: LogIdentity.hash(ofClusterName: cluster), node: node,
             incarnation: log.incarnation, secret: secrets.cluster,
-            // The log's format is in force, so all peers must read it.
+            // The cluster has already reached the format of this node's log, so a peer that reads
+            // only older formats gets no link.
             formats: max(.oldestServed, log.format)...formats.upperBound)
         identity.clusterID = id
         var peering = PeeringInstance(

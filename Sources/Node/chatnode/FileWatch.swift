@@ -2,7 +2,8 @@ import Base
 import SystemIO
 
 /// Runs the `FileInspection` of the node's configuration, secrets and certificates on a thread, one
-/// inspection at a time.
+/// inspection at a time. An inspection reloads changed certificates, and finds *obstacles*: faults
+/// that would keep the node from starting again.
 struct FileWatch {
     /// An inspection that takes longer is itself reported as an obstacle to a restart, because a
     /// restart would hang on the same files.
@@ -34,6 +35,7 @@ struct FileWatch {
         isLooking = true
     }
 
+    /// Takes an inspection's result, which is nil if no file has changed since a recent report.
     mutating func answered(_ report: FileInspection.Report?) {
         (isLooking, secondsWaited) = (false, 0)
         if let report { reported = report.restartObstacles }

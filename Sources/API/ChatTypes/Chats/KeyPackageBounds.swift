@@ -17,8 +17,9 @@ public enum KeyPackageBounds {
     /// The most bytes of one device's packages in all suites together: the size of one full stock
     /// of the largest packages.
     public static let deviceBytesMaximum = (oneTimeMaximum + 1) * bytesMaximum
-    /// When a device refills an empty stock, each sealed chat of its user gets an entry that says
-    /// so, and a user can have 10,000 chats. So once changes of one user's devices have added this
-    /// many entries within an hour, no device of that user may refill an empty stock.
+    /// Once a user has caused this many notices within an hour, no device of that user may refill
+    /// an empty stock. A notice is an entry that tells a sealed chat of a member's removed device,
+    /// or of a device whose empty stock was filled. Each sealed chat of the user gets one, and a
+    /// user can have 10,000 chats.
     public static let noticesMaximum = 20_000
 }

@@ -6,12 +6,14 @@ internal import MembershipWire
 // that registered it ends.
 //
 // An `index` is a user's position in `users`, and a `place` is a position among that user's
-// devices. A token's `identity` is its normal form.
+// devices. A token's `identity` is equal for all its spellings. A device's `registrar` is set if
+// another device of the user has registered its token. A log-in is known by its `generation`.
+// `restores.isUpgraded` says that the state has been converted to the rules of format 3.
 //
-// With several membership groups (`isDivided`), each token hashes to a partition, which keeps a
-// pointer to an owner in another group. The pointer's `ticket` is the log index of the
-// registration. `enqueue` queues a cross-partition command only if its receiver is in another
-// membership group.
+// With several membership groups (`isDivided`), each token hashes to a partition, which decides who
+// owns it. If the owner is in another group, the partition keeps a `Pointer` with the owner's id.
+// The pointer's `ticket` is the log index of the registration. `enqueue` queues a cross-partition
+// command only if its receiver is in another membership group, and returns whether it has.
 extension MembershipMachine {
     /// - Parameter logIn: the caller's log-in; nil for a server key that acts on behalf of the
     ///   user.
@@ -78,8 +80,8 @@ extension MembershipMachine {
         }
     }
 
-    /// Removes the push tokens after all log-ins have ended. Server keys stay valid, and so do
-    /// their push tokens.
+    /// Removes the push tokens after all log-ins have ended. Server keys, which are stored as
+    /// devices of their bots, stay valid and keep their push tokens.
     mutating func endAllPush() {
         let keys = Set(apps.keys.map(\.key.id))
         for index in 0..<users.count where users[index].devices.hasPush {
@@ -120,6 +122,8 @@ extension MembershipMachine {
             pushOwners.add(index, for: target.identity)
             if isDivided { announce(target, of: index) }
         }
+        // A removed device may have been a bot's server key, of which another partition keeps
+        // count.
         if isDivided, after.all.count < before.all.count { releaseKeys(of: user(at: index)) }
         return result
     }

@@ -15,9 +15,10 @@ extension ChatEntry {
         return nil
     }
 
-    /// A copy without content, for a reader who may not see the content. It is not marked
-    /// `deleted`, because clients would then delete the whole message. It is marked `edited`,
-    /// because gateways of format 2 send the content's hash only for such entries.
+    /// A copy without content, for a reader who may not see the content. It keeps the content's
+    /// hash, from which the chat's digest can still be calculated. It is not marked `deleted`,
+    /// because clients would then delete the whole message. It is marked `edited`, because gateways
+    /// of format 2 send the hash only for such entries.
     public var withheld: ChatEntry {
         var rest = self
         rest.body = MessageBody(text: Bytes())

@@ -17,7 +17,7 @@ public enum ChatSurvey: Hashable, Sendable {
 
 /// The answer to a `ChatSurvey`. An empty page is the last one.
 public struct SurveyedChats: Hashable, Sendable {
-    /// Nil until the group has a timeline, which the first version of the rules lacks.
+    /// The message group's timeline. Nil until it has one: version 1 of the rules has no timelines.
     public var timeline: Timeline?
     public var chats: [ChatDigest]
 

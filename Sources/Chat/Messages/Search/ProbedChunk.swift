@@ -3,9 +3,9 @@ internal import Base
 /// Which entries of a chunk may have the words of a search. A chunk is some 2 KiB of one chat's
 /// consecutive entries in a history file.
 ///
-/// A search index names whole chunks, in which few entries match. One pass over the packed bytes
-/// rules out the others with a quick test of their text (`WordProbe`). So they are neither decoded
-/// nor ordered among the entries of other chats.
+/// A search index only says in which chunks a word may be, and few entries of such a chunk match.
+/// One pass over the packed bytes rules out the others with a quick test of their text
+/// (`WordProbe`). The search then skips them without decoding them.
 struct ProbedChunk {
     struct Entry {
         let time: WallTime
@@ -44,7 +44,7 @@ struct ProbedChunk {
         }
     }
 
-    /// Nil if the chunk lacks this position.
+    /// Nil if the entry is not in this chunk.
     subscript(seq: SequenceNumber) -> Entry? {
         seq.rawValue &- first < entries.count ? entries[Int(seq.rawValue - first)] : nil
     }

@@ -4,9 +4,10 @@ internal import MessageWire
 internal import Settings
 
 /// The replies to one message that are not deleted. The chat's index of edits and reactions
-/// (`AmendmentTree`) stores this with that message. Each change of the index has a number.
+/// (`AmendmentTree`) stores this with that message. The index numbers its changes in ascending
+/// order, and adding a reply is such a change.
 ///
-/// It has the author and the lifetime of each reply, in about 10 bytes. So it can count the replies
+/// The thread has each reply's author and lifetime, in about 10 bytes. So it can count the replies
 /// that are neither expired nor erased without reading any of them.
 struct MessageThread: Hashable, Sendable {
     struct Reply: Sendable {
@@ -40,9 +41,9 @@ struct MessageThread: Hashable, Sendable {
     private var authors: [Author] = []
     /// Ascending.
     private var pieces: [Piece] = []
-    /// Whether any reply has a `Lifetime` with more than its time: an end that the chat's timer has
-    /// set, or an exemption from earlier purges. If not, only a retention can end replies, the
-    /// oldest first.
+    /// Whether any reply's `Lifetime` has more than the time of sending: an end that the chat's
+    /// timer has set, or an exemption from earlier purges, which an imported reply with an old time
+    /// needs. If not, only the operator's retention can end replies, the oldest first.
     private var hasLifetimes = false
 
     init(startedBy starter: UserID) { self.starter = starter }
@@ -66,9 +67,9 @@ struct MessageThread: Hashable, Sendable {
 
     // MARK: Changing
 
-    /// - Parameter reply: its `bundle` must be its own number in the index. If the previous reply
-    ///   is in the same piece and not flushed yet, the reply joins that reply's bundle instead.
-    /// - Parameter flushedCount: the last number in the index that is flushed.
+    /// - Parameter reply: its `bundle` must be the number of the index's change that adds it. If
+    ///   the previous reply is in the same piece and not flushed yet, it joins that reply's bundle.
+    /// - Parameter flushedCount: the number of the index's last change that is flushed.
     mutating func add(_ reply: Reply, flushedCount: UInt64) {
         var reply = reply
         let author = authors.firstIndex { $0.user == reply.author } ?? authors.count
@@ -118,6 +119,8 @@ struct MessageThread: Hashable, Sendable {
         )
         let needsOldest = history.expiry.hasOrHadRetention || lowest > .zero
         let oldest = needsOldest ? pieces.first.map(Self.unpack)?.first : nil
+        // The stored counts hold unless a reply may be expired, erased or before `lowest`. Only
+        // then are all replies unpacked.
         if hasLifetimes || history.expiry.hasEnded(oldest?.lifetime)
             || oldest?.seq ?? lowest < lowest
             || users.contains(where: { history.erased[$0] != nil })

@@ -5,9 +5,9 @@ internal import MessageWire
 /// chat's index of edits, reactions and threads (`AmendmentTree`). A bundle has the copies of
 /// consecutive replies from one flush.
 ///
-/// The replies of a thread can lie far apart in the chat's log, and then each would cost the read
-/// of a block. Copies only save these reads. A reader takes a reply without a copy from the chat's
-/// log, so a purge simply drops the copies of all entries that it changes.
+/// The replies of a thread can lie far apart in the chat's log, and then each would cost a read
+/// from disk. Copies only save these reads. If a reply has no copy, a reader takes it from the
+/// chat's log. So a purge simply drops the copies of all entries that it changes.
 enum ReplyCopies {
     /// The index stores a bundle of copies like a tree node of this level. No real node has that
     /// level.

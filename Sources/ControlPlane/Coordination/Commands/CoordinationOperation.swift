@@ -6,7 +6,7 @@ public import ZooKeeperWire
 /// Its encoding is the protocol's own operation code and record, except for a multi, which is
 /// stored as a counted list.
 public enum CoordinationOperation: Hashable, Sendable {
-    /// A single operation. A check outside of a multi is refused.
+    /// A single operation. ZooKeeper's `check` of a version is refused outside of a multi.
     case one(MultiOperation)
     case setACL(SetACLRequest)
     case multi([MultiOperation])

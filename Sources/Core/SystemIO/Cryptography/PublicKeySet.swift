@@ -112,6 +112,7 @@ public struct PublicKeySet: Sendable {
             let point = [try number("x"), try number("y")].flatMap {
                 [UInt8](repeating: 0, count: max(0, curve.numberBytes - $0.count)) + $0
             }
+            // The byte 4 marks an uncompressed point: both x and y follow.
             return DER.publicKey([4] + point, of: curve.der)
         case ("OKP"?, "Ed25519"?): return DER.publicKey(try number("x"), of: DER.ed25519)
         default: throw unknown

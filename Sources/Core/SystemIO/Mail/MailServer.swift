@@ -4,7 +4,7 @@ public import Base
 public struct MailServer: Sendable {
     /// Why the server has not accepted a mail.
     public struct Failure: Error, Hashable, Sendable {
-        /// Printable ASCII, without the password, the recipient and the mail's secret.
+        /// Printable ASCII, without the password, the recipient and the `secret` given to `send`.
         public let reason: String
         /// The server's status was 5xx, so a retry would fail too.
         public var isFinal = false
@@ -63,6 +63,8 @@ public struct MailServer: Sendable {
     ///   - text: headers and body with CRLF. libcurl doubles a dot at the start of a line.
     ///   - secret: a part of `text` that a failure must not quote. Empty for none.
     public func send(_ text: Bytes, to recipient: String, hiding secret: String) throws(Failure) {
+        // A space, a line break or an angle bracket would let an address inject text into SMTP's
+        // commands.
         guard (sender + recipient).utf8.allSatisfy({ $0 > 0x20 && !"<>".utf8.contains($0) }) else {
             throw Failure(reason: "an address would end its command of SMTP", isFinal: true)
         }

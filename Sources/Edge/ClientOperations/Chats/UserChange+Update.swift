@@ -18,6 +18,7 @@ extension UserChange {
                 ConversationChange(
                     chat: chat, change: .settings, settings: ConversationSettings(settings)))
         case .data(let key, let version): self = .data(key: key, version: version)
+        // The user no longer hides a chat's old messages. Only chat lists use this update.
         case .uncleared: return nil
         }
     }

@@ -5,7 +5,7 @@ import MembershipWire
 
 /// What the caller may do if it is a server key. A key has rights such as `read`, `write`,
 /// `members` and `users`. The right `chats` extends the first three to chats of which the key is no
-/// member.
+/// member. If `serverKey?.bot == user`, the key acts as its own bot, and not on behalf of a user.
 extension OperationRequest {
     /// Whether a server key makes the call: over HTTP, or in its session.
     var isFromKey: Bool { serverKey != nil || identity.ownKey != nil }

@@ -25,7 +25,8 @@ extension GatewayInstance {
     mutating func passOnTyping(
         _ isOn: Bool, in chat: ChatID, by user: UserID, from connection: ConnectionID
     ) {
-        // Drop "stopped typing" too: clients hide the indicator after some seconds anyway.
+        // An overloaded gateway drops typing indicators. It drops "stopped typing" too:
+        // clients hide the indicator after some seconds anyway.
         if traffic.isOverloaded {
             traffic.typingShed += 1
             return
@@ -51,7 +52,10 @@ extension GatewayInstance {
         findRecipients(of: PendingSignal(signal, from: identity, on: connection), among: users)
     }
 
-    /// Returns the call's result, or nil if an answer must arrive first.
+    /// Passes on the signal of an HTTP call. Returns the call's result, or nil if the recipients or
+    /// their blocks must be looked up first.
+    ///
+    /// - Parameter recipients: nil unless the call has found them already.
     mutating func passOn(
         _ call: SignalCall, recipients: [UserID]?, for context: RequestContext
     ) -> OperationResult? {

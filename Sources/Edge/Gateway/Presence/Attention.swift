@@ -5,9 +5,10 @@ import Base
 /// A user who is looking at the app needs no push notification, but an open socket does not prove
 /// that. A **sign** does: a message, typing, a ping with `front: true`, or a mark that moves the
 /// read position. This type keeps the session's marks until the chat reports whether they have
-/// moved it.
+/// moved the position.
 ///
-/// The time of the last sign is in `ClientConnection`, which a `send` reads anyway.
+/// The time of the last sign is kept in `ClientConnection` instead, because the gateway looks that
+/// up for each `send` frame anyway.
 struct Attention: Sendable {
     private struct ReadMark: Sendable {
         let chat: ChatID

@@ -64,12 +64,13 @@ struct IncomingReplica: Equatable, Sendable {
 
 /// Finds stalled replica moves: it remembers when each incoming replica last made progress.
 struct ArrivalWatch: Sendable {
-    /// The number of snapshot pieces that this process has taken. A leader resends the last piece
-    /// while the snapshot cannot be saved, and these duplicates do not count.
+    /// The number of snapshot pieces that this process has accepted from leaders. A leader resends
+    /// the last piece while the snapshot cannot be saved, and these duplicates do not count.
     var snapshotPiecesCount: UInt64 = 0
     private var known: [(replica: IncomingReplica, since: Instant)] = []
 
-    /// Replaces the watched replicas by `incoming`. A replica without progress keeps its time.
+    /// Replaces the watched replicas by `incoming`. A replica whose counters have not changed keeps
+    /// the time of its last progress.
     mutating func record(_ incoming: [IncomingReplica], at now: Instant) {
         known = incoming.map { [known] replica in
             known.first { $0.replica == replica } ?? (replica, now)

@@ -6,8 +6,9 @@ import Settings
 
 /// Says what drains, removals, moves and splits still need: the bytes left, or the obstacle.
 ///
-/// The sentences are for operators, and change when the work advances. They name numbers of bytes
-/// only if `facts` has the nodes' status reports.
+/// The sentences are for operators, and change when the work advances. They are made from `facts`:
+/// this node's tables and, if they were collected, the status reports of all nodes. Numbers of
+/// bytes come only from those reports.
 struct ChangeProgress: Sendable {
     private let facts: GrowthFacts
     private var tables: ClusterTables { facts.tables }
@@ -35,7 +36,8 @@ struct ChangeProgress: Sendable {
         return state == .leaving && sentences.isEmpty ? lastCopies(on: node) : sentences
     }
 
-    /// The sentence for a node that the group still lists as a former voter.
+    /// The sentence for a node that the group's assignment lists as a former voter. The node may
+    /// still vote until the group's leader has confirmed the new voters.
     private func confirmation(by group: ReplicaGroupID, of node: NodeID) -> String {
         let head = "it may still vote in \(group)"
         guard facts.leader(of: group) == nil else {
@@ -51,6 +53,7 @@ struct ChangeProgress: Sendable {
         guard facts.has(RookeryPaths.hasHistory(of: node)),
             !facts.has(RookeryPaths.lossAccepted(of: node))
         else { return [] }
+        // Whether some node lacks a file that it could not get from any other node.
         let isLost = tables.nodes.contains { facts.has(RookeryPaths.lostHistory(of: $0.id)) }
         guard isLost else {
             guard facts.answers(node) else { return [] }
@@ -154,6 +157,7 @@ struct ChangeProgress: Sendable {
             return lacks.isEmpty
                 ? [] : ["\(head): for \(successor), \(lacks.joined(separator: "; "))"]
         }
+        // To retire the parent is to delete its assignment, the last step of a split.
         return left.isEmpty ? ["\(head): the controller has to retire it"] : left
     }
 

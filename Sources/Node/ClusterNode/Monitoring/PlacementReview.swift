@@ -16,6 +16,7 @@ struct PlacementReview {
     private(set) var symptoms: [Symptom] = []
 
     init(on node: borrowing NodeInstance) {
+        // Judge nothing before the tables are read, or while the cluster waits for its upgrade.
         guard node.tables.isServed else { return }
         let tables = node.tables
         if node.replicas.isLeader(of: GroupNumbers.coordination),
@@ -24,6 +25,7 @@ struct PlacementReview {
         {
             symptoms.append(symptom)
         }
+        // A group with successors is being split and will be replaced, so it is skipped.
         for group in node.ledGroups where tables.assignments[group]?.successors.isEmpty == true {
             guard let configuration = node.replicas.raft(of: group)?.configuration else { continue }
             let voterNodes = configuration.voterNodes
@@ -70,6 +72,8 @@ struct PlacementReview {
             let (isTree, count) = (
                 group == GroupNumbers.coordination, Self.domainsCount(kind, of: able)
             )
+            // The coordination group gets three voters on three nodes whatever the setting
+            // `replicas` is, so the advice for it leaves that setting out.
             let replicas = isTree ? 3 : tables.settings?.replicas ?? wanted
             let advice = Self.advice(kind, count, replicas: replicas)
             symptoms.append(
@@ -77,7 +81,7 @@ struct PlacementReview {
         }
     }
 
-    /// Whether fewer voters would share a zone or a host with this node in place of one of them.
+    /// Whether fewer voters would share a zone or a host if `node` replaced one of them.
     private static func helps(_ node: PlacementNode, among voters: [PlacementNode]) -> Bool {
         voters.contains { going in
             VoterSpread(voters.filter { $0 != going } + [node]).colocatedPairs
@@ -85,8 +89,8 @@ struct PlacementReview {
         }
     }
 
-    /// A symptom if all nodes that serve clients are on one node, host or zone, although the
-    /// cluster has others. It names the smallest such domain.
+    /// A symptom if only one node, host or zone serves clients, although the cluster has others. It
+    /// names the smallest of these that has all gateways.
     private static func gatewaySymptom(among nodes: [NodeDescription]) -> Symptom? {
         let places = nodes.filter { $0.roles.contains(.gateway) }.map { PlacementNode($0).domains }
         let shared = places.first?.first { domain in
@@ -130,6 +134,8 @@ struct PlacementReview {
 
     /// What the operator should do so that a group has three voters in three nodes, hosts or zones,
     /// and survives the loss of any one.
+    ///
+    /// - Parameter count: how many nodes, hosts or zones (by `kind`) can have a voter now.
     private static func advice(_ kind: FailureDomain.Kind, _ count: Int, replicas: Int) -> String {
         let more =
             kind == .node

@@ -14,8 +14,9 @@ import Settings
 ///        ▲                   │                                       │ ▲
 ///        └─────no result─────┘                                       └─┘ no result: again
 ///
-/// - A change is in force when its chat's message group has applied it. Only then does the caller
-///   get a reply to the decision, the command that has made the change.
+/// - A *decision* is a command that may put a change into the outbox, where the change is also
+///   called a *record*. The change is in force when its chat's message group has applied it. Only
+///   then does the decision's caller get its reply.
 /// - The outbox belongs to the replicated state. A new leader continues from there, and the version
 ///   of a change keeps it from being applied twice.
 /// - The dispatcher sends nothing before the leader has applied an entry of its own term. Until
@@ -70,8 +71,8 @@ public struct OutboxDispatcher: Sendable {
         var version: UInt64
         /// False if the decision has found an existing chat or member.
         var isNew: Bool
-        /// The membership group's reply. It may also name other things that the caller must wait
-        /// for.
+        /// The membership group's reply. It may also list work in other groups, such as
+        /// cross-partition commands, for which the caller must wait too.
         var reply: MembershipReply
     }
 
@@ -196,8 +197,8 @@ public struct OutboxDispatcher: Sendable {
 
     private var hasEnded: Bool { if case .ended = phase { true } else { false } }
 
-    /// The group was split, so all callers are answered at once. A router sends nothing to the
-    /// successors until each of its requests to the parent has a result.
+    /// The group was split, so all callers are answered at once. Waiting would hold up their nodes,
+    /// whose routers send nothing to the successors until each request to the parent has a result.
     package mutating func groupEnded() {
         guard !hasEnded else { return }
         phase = .ended

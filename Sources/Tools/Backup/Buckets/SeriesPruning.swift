@@ -7,12 +7,12 @@ import LogStorage
 /// manifest that lists those it needs.
 ///
 /// - Manifests are deleted before files, so each backup that is listed stays complete.
-/// - An old backup stays if the newest backup lacks files and so may not replace it
-///   (`BackupManifest.mayReplace`).
+/// - If the cluster has lost files, the newest backup lacks them. An old backup then stays if it is
+///   complete, or has one of those files (`BackupManifest.mayReplace`).
 /// - Before each batch of deletions, the nodes confirm that no other backup has begun, since that
 ///   backup could reuse the files.
-/// - Objects whose names are not those of a backup's files stay. The exception is the object with
-///   which a cluster has reserved a series that never got a backup.
+/// - Objects whose names are not those of a backup's files stay. The exception is the object that a
+///   cluster writes to reserve a new series for itself, if that series never got a backup.
 public struct SeriesPruning<Store: ObjectStore> {
     /// How long files that no manifest names are kept, so that an interrupted backup can be retried
     /// without uploading them again.

@@ -1,7 +1,7 @@
 import Base
 
 /// Reads Rookery's own import format: a line of JSON for each user, chat and entry. Programs write
-/// these lines, so it refuses mistakes that the readers of other services would repair.
+/// these lines, so a mistake is refused. The readers of other messengers' exports would repair it.
 ///
 /// Users and chats are named by their `external` ids, and entries by their `source` ids. Both are
 /// the ids of the system that they come from.
@@ -72,6 +72,7 @@ struct HistoryLines {
         (authors, sources, time) = (members.union(new.former), [:], 0)
         new.parent = try parent(in: line)
         new.time = try advance(to: line["time"])
+        // Two chats converted from WhatsApp can have the same id. The second then gets another.
         history.separateBroadcast(&new)
         chat = history.add(new)
     }

@@ -23,11 +23,12 @@ public enum WhatsAppMarks {
     /// A text of another length is none of the phrases above, and is not compared.
     private static let phraseBytes = 16...48
 
-    /// Whether the text stands for a file that was left out of the export, or out of its conversion
-    /// to JSON lines.
+    /// Whether the text is a placeholder for a file that was left out of the export, or out of the
+    /// export's conversion to Rookery's import format (JSON lines).
     public static func standsForFile(_ text: String) -> Bool {
         if WhatsAppFile(in: text) != nil { return true }
-        // JSON lines have a file as `[name.jpg]`, so the ending includes the bracket.
+        // The conversion writes a file as `[name.jpg]`. So `fileEnding` has an extension of 2 to 5
+        // characters, and the bracket.
         return text.hasSuffix("]") && text.has("[") && (3...6).contains(text.fileEnding.count)
     }
 
@@ -52,9 +53,9 @@ public enum WhatsAppMarks {
 
     static func isOwnDeletion(_ text: String) -> Bool { ownDeletions.contains(phrase(text)) }
 
-    /// Whether the text begins with the invisible mark that an iPhone puts before its own notices.
-    /// Locations and polls have the mark too, but are messages. So a text with a link or with
-    /// several lines does not count.
+    /// Whether the text begins with the invisible left-to-right mark, which WhatsApp on an iPhone
+    /// puts before its own notices. Locations and polls have the mark too, but are messages. So a
+    /// text with a link or with several lines does not count.
     static func isMarked(_ text: String) -> Bool {
         text.unicodeScalars.first == "\u{200E}" && !text.has("://") && !text.trimmed.has("\n")
     }

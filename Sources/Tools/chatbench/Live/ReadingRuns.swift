@@ -30,6 +30,7 @@ struct ReadingRuns {
             figures = try loop.run { (client, response) throws(BenchFailure) in
                 if let response, response.body != checked {
                     let page: ConversationPage = try PopulationBuilder.decode(response, of: "list")
+                    // The people are the other member of each chat, and the user.
                     guard page.chats.count == min(settings.chats, Page.limitDefault),
                         page.people.count == page.chats.count + 1
                     else {
@@ -54,6 +55,7 @@ struct ReadingRuns {
         var loop = try ClosedLoop(clientsCount: 1)
         var began = SystemClock.instant()
         let end = began + .seconds(settings.seconds)
+        // The longest time for all pages of one search.
         var longest = Duration.zero
         var figures = try loop.run { (_, response) throws(BenchFailure) in
             var cursor: String?
