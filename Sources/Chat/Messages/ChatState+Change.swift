@@ -5,11 +5,14 @@ internal import MessageWire
 // Applies what the membership group has decided about a chat: who joins or leaves, roles, the
 // title, the settings, silences, which forbid a member to write until some time, and the deletion.
 // The changes of a chat have the versions 1, 2, 3, ..., and most of them add one entry to its log.
+//
+// `rare` holds fields that few chats need, such as the MLS Welcome messages that are kept for
+// members' devices. `storedRare` is nil while none of those fields is set.
 
 extension ChatState {
     /// Applies a change from the membership group's outbox once, in order of versions. A retry
-    /// returns the `seq` of the first attempt. If the chat no longer remembers that, it returns the
-    /// `seq` of a later change.
+    /// returns the `seq` of the first attempt. The chat remembers only its latest changes, so a
+    /// very late retry gets the `seq` of the oldest of those.
     mutating func change(
         _ change: MembershipChange, at position: AppliedPosition, under rules: MessageRules,
         into effects: inout [AppliedChange]
@@ -67,8 +70,8 @@ extension ChatState {
             if storedRare != nil {
                 rare.commits.forgetWelcomes(for: change.actor, on: devices.removed)
             }
-            // Released clients accept no new kind of entry, so this is a `settings` entry that
-            // changes no setting.
+            // Tell the chat that a member's devices have changed. Released clients accept no new
+            // kind of entry, so this is a `settings` entry that changes no setting.
             var entry = entry(.settings, by: change.actor, users: [], at: position)
             entry.details = [.devices(devices)]
             return append(entry, removed: nil, at: position, into: &effects)
@@ -101,7 +104,7 @@ extension ChatState {
         if members.isEmpty { members.reserveCapacity(joining.count) }
         for member in joining {
             let index = memberLowerBound(of: member.user)
-            // A user who is a member already keeps the earlier position of joining.
+            // A user who is a member already keeps the `seq` of the earlier join.
             if index < members.count, members[index].user == member.user {
                 members[index].role = member.role
             } else {

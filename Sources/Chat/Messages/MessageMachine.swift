@@ -23,7 +23,8 @@ internal import Settings
 ///
 /// An "open" chat is one that commands have touched since the last flush, and open entries are
 /// those that are not flushed yet. A chat's `slot` is its index among the open chats of its
-/// partition. A command without a result gets the reply `marked`.
+/// partition. The reply `marked` means success without a result, for marks and other commands.
+/// `ord` is the number of messages up to an entry, while `seq` counts all entries.
 public struct MessageMachine: ReplicatedMachine {
     public typealias Effect = AppliedChange
 
@@ -55,7 +56,7 @@ public struct MessageMachine: ReplicatedMachine {
     private var ownPartitions = 0..<Limits.partitionsCount
     /// Whether the group's log has rules that name its partitions. A log of format 1 has none.
     private(set) var hasLoggedRules = false
-    /// The timeline that the log's rules name; nil before their second version.
+    /// The group's present timeline; nil under the rules of cluster formats that have no timelines.
     private(set) var timeline: Timeline?
     /// For a successor in a split, the groups from which it comes.
     private var descent: Descent?
@@ -75,16 +76,18 @@ public struct MessageMachine: ReplicatedMachine {
     private(set) var totals = Totals()
     /// Bloom filters of recent client ids, which save most searches of history files for a retry.
     private(set) var recentIDs: RecentClientIDs = RecentClientIDs()
-    /// No flushed message has a client id with a later time. It only saves lookups, so it is not
-    /// replicated state.
+    /// Each client id contains the time at which it was made. No flushed message has an id with a
+    /// later time than this, so a newer id needs no search of history files. It only saves lookups,
+    /// so it is not replicated state.
     private(set) var newestFlushedID = WallTime.zero
     /// The time of the newest entry in any chat.
     private(set) var newestEntryTime = WallTime.distantPast
     /// How many bytes of unflushed entries searches have scanned, for lack of an index. Only
     /// leaders count this, so it is not replicated state.
     var openScans = OpenScans()
-    /// The chats that this leader has counted in unread totals for notifications since the last
-    /// `takeBadges`. They are not replicated state.
+    /// A badge is the unread total on an app's icon. These are the chats that this leader has
+    /// counted for badges since the last `takeBadges`. If one of them changes, its badge may need a
+    /// correction. They are not replicated state.
     var badges: [BadgeShare] = []
 
     public init(group: ReplicaGroupID) {
@@ -116,6 +119,7 @@ public struct MessageMachine: ReplicatedMachine {
         // A flushed chat is restored without entries, so it adds nothing to the open totals.
         totals.add(chat, isOpen: true)
         newestEntryTime = max(newestEntryTime, chat.entries.end.time)
+        // A snapshot has no Bloom filters, so any client id up to the newest may have been stored.
         recentIDs.assumeAll(
             through: chat.members.reduce(chat.newestFormerID) { max($0, $1.newestID) })
         for user in chat.formerMembers { departures.add(chat.chat, of: user, at: chat.changedAt) }
@@ -196,15 +200,17 @@ public struct MessageMachine: ReplicatedMachine {
 
     public var lastFlush: HistoryFlush { chats.lastFlush }
 
-    /// The size by which a flush becomes due. The open chats' own memory counts only a quarter,
+    /// The size that decides when a flush is due: the memory of the unflushed entries and
+    /// attachments, or a quarter of the open chats' own memory if that is more. Chats count less,
     /// because a flush that frees few entries costs as much as any other.
     public var openBytes: Int {
         max(totals.openBytes + attachments.openBytes, chats.openChatsBytes / 4)
     }
 
     public var wantsFlush: Bool {
-        // With `needsDates`, the leader must look up the times of old messages for the retention.
-        // It makes no lookups before the first flush, so that flush is due.
+        // `needsDates` means that a retention is set, and the state lacks the times of some old
+        // messages with attachments. The leader looks those up only after the group's first flush,
+        // so that flush is due.
         chats.erasures.wantsFlush || isRemovalDue(at: applied.time)
             || lastFlush.number == 0 && needsDates || openScans.justifyFlush
             || attachments.bucket?.isFlushOrdered == true
@@ -223,7 +229,7 @@ public struct MessageMachine: ReplicatedMachine {
     /// The memory of the packed rows.
     public var rowBytes: Int { chats.rowBytes }
 
-    /// Roughly the memory of the chat lists that `serve` has cached.
+    /// Roughly the memory of the users' chat lists that are cached for queries.
     public var keptListBytes: Int { chats.lists.bytesCount }
 
     public func flushCommand(stamp: UInt64) -> Bytes {
@@ -251,6 +257,7 @@ public struct MessageMachine: ReplicatedMachine {
         var adopted = AdoptedFlush(
             snapshot: snapshot, rowBytes: rows.bytesCount + table.appendix.bytesEstimate,
             released: released)
+        // Files are removed, evicted or purged only once a snapshot includes this flush.
         adopted.wantsSnapshot =
             !table.changes.removedParts.isEmpty || !table.changes.cooledParts.isEmpty
             || table.appendix.attachments.bucket?.returnFlush == table.flush.number
@@ -289,8 +296,8 @@ public struct MessageMachine: ReplicatedMachine {
     }
 
     /// The fast path for a message with only a text. Nil unless the message is added: retries and
-    /// refusals take the general path. So does a message whose time an earlier purge of expired
-    /// messages covers, as after the clocks were set back.
+    /// refusals take the general path. So does a message that is expired at once, because a purge
+    /// has removed all messages up to a later time. That can happen after the clocks were set back.
     private mutating func carryOut(
         _ post: PlainPost, into effects: inout [AppliedChange]
     ) -> MessageOutcome? {
@@ -343,7 +350,8 @@ public struct MessageMachine: ReplicatedMachine {
         return carryOut(decoded, knowing: findings, into: &effects)
     }
 
-    /// Lets the present command judge expiry by its log time.
+    /// Updates `rules.expiry`, so that the present command decides by its own log time which
+    /// messages have expired.
     private mutating func updateExpiry() {
         rules.expiry = chats.expiry
         rules.expiry.now = applied.time
@@ -364,8 +372,8 @@ public struct MessageMachine: ReplicatedMachine {
             }
             return MessageOutcome(repair(change, to: image, into: &effects))
         case .mark(let marks):
-            // All marks of members are applied. A refusal says only that some other mark was
-            // ignored.
+            // The command carries many marks. One whose user is not in its chat is ignored, and
+            // makes the reply a refusal. The others are applied all the same.
             var isRefused = marks.isEmpty
             for mark in marks where !carryOut(mark, knowing: findings, into: &effects) {
                 isRefused = true

@@ -19,10 +19,10 @@ public enum PeeringDirective: Sendable {
     /// The peer's address accepted the connection, but the handshake failed. The next dial should
     /// try another of its addresses.
     case greetingFailed(NodeID, PeerChannel)
-    /// This node has learnt a part of its cluster id that it did not know. It must save the id
-    /// before it acts on any later directive.
+    /// This node has learnt its cluster id, or the half of it that it did not know (see
+    /// `ClusterID`). It must save the id before it acts on any later directive.
     case identified(ClusterID)
-    /// The process at the peer's address has proved the secret, but has this other id.
+    /// The process at the peer's address knows the cluster's secret, but has this other cluster id.
     case metOtherCluster(NodeID, ClusterID)
     /// A frame has arrived with these sections.
     case received(NodeID, PeerChannel, [PeerSection], PeerProgress)
@@ -48,7 +48,7 @@ public enum PeerRejection: Hashable, Sendable {
     case unknownNode(NodeID)
     /// The dialer wanted to reach another node than this one.
     case wrongAddressee(NodeID)
-    /// The peer's program reads other formats than this one, or not the one in force.
+    /// There is no cluster format that both the peer and this node accept.
     case noCommonFormat(NodeID, ClosedRange<ClusterFormat>, own: ClosedRange<ClusterFormat>)
     case wrongSecret(NodeID)
     /// The proof comes from another process of the peer than the one that began the handshake.

@@ -24,16 +24,19 @@ extension ReplicaInstance {
         return loggedRules ?? MachineRules(limits: limits.withoutLoggedRules)
     }
 
-    /// The first commands of a new group wait for its first rules.
+    /// Whether this leader of a new group has yet to propose its first rules. Commands wait for
+    /// that.
     var awaitsFirstRules: Bool {
         guard case nil = loggedRules, case .some = wantedRules else { return false }
         return isLeader && proposedRules?.term != term
     }
 
-    /// Whether commands and queries wait for the rules of a format that this program serves.
+    /// Whether commands and queries wait until the log has rules of `oldestServed` or later. That
+    /// is the cluster format of the previous release, the oldest in which this program serves
+    /// clients.
     ///
-    /// Nodes build commands for `oldestServed` or a later format. After an upgrade from older data,
-    /// the log still has old rules, which would ignore the newer fields of such a command.
+    /// Nodes build commands for that format or a later one. After an upgrade from older data, the
+    /// log still has old rules, which would ignore the newer fields of such a command.
     var awaitsServedRules: Bool {
         // Nothing waits if no new rules will come: the log has the wanted ones already
         // (`hasWantedRules`), or a split has ended the group.
@@ -59,7 +62,9 @@ extension ReplicaInstance {
             (next.timelines, next.descent) = (loggedRules.timelines, loggedRules.descent)
             if loggedRules.shardsCount > 0 { next.shardsCount = loggedRules.shardsCount }
             next.limits.retentionSeconds = next.retentionSeconds(after: loggedRules)
-            // Outdated settings must not keep a group under rules that this program does not serve.
+            // Rules with an older revision of the cluster's settings cannot supersede those in the
+            // log. That must not keep the group in a format that this program does not serve, so
+            // only the format changes, and the settings stay.
             if loggedRules.format < .oldestServed, next.format >= .oldestServed,
                 next.revision < loggedRules.revision
             {
@@ -139,7 +144,7 @@ extension ReplicaInstance {
     // MARK: Log time
 
     /// The log time for the commands that are proposed now. It is never earlier than the time of
-    /// the entry before.
+    /// the entry before, which is `stamped`.
     ///
     /// Log time that ran ahead while clocks were wrong would keep people from writing until the
     /// clocks have caught up. So an entry sets it back when the clocks of a majority are behind it.

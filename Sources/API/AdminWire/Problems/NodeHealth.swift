@@ -10,7 +10,7 @@ public struct NodeHealth: AdminShape {
     public var symptoms: [Symptom] = []
     /// The rates and levels of the last 10 seconds, such as messages per second.
     public var figures = Figures()
-    /// The error codes that clients got in that time.
+    /// The error codes that clients got in the last 10 seconds.
     public var refusals: [String] = []
     /// The replicas with the hashes of their states, as they were when an operator last ran
     /// `clusterctl groups --digests`.
@@ -30,7 +30,8 @@ public struct NodeHealth: AdminShape {
     /// The disk space of the node's log, snapshots, history files and attachments. Nil from earlier
     /// releases.
     public var filesBytes: UInt64?
-    /// The node's message groups that use the S3 bucket, except those that another node leads.
+    /// The state of the S3 bucket for each message group that uses it and has a replica here. A
+    /// group that another node leads is left to that node's report.
     public var bucket: [BucketStatus.Group] = []
 
     public init() {}

@@ -48,8 +48,9 @@ extension MembershipMachine {
         let key = UniqueKey(name)
         if let id = ownerElsewhere(of: key) { return .partition(.referred(Referral(id: id))) }
         guard !decides(key) else { return nil }
-        // If the name's partition has sent the command here, it has not heard yet that the name is
-        // free.
+        // Another group decides about the name. If it has just referred the command to an owner
+        // here, it has not heard yet that this owner has given the name up. Referring the command
+        // back would loop, so it is refused.
         return context.referral?.id == nil ? .referred(to: key.partition) : .refused(.nameTaken)
     }
 
@@ -79,8 +80,8 @@ extension MembershipMachine {
         return index
     }
 
-    /// Revokes one server key of a bot or, if `key` is nil, all of them. Revoking all keys can be
-    /// retried, and the retry again waits until all nodes know of it.
+    /// Revokes one server key of a bot or, if `key` is nil, all of them. Revoking all succeeds also
+    /// if no key is left, so a caller can retry it to wait until all nodes know of the revocation.
     mutating func revokeKeys(
         of name: String, _ key: DeviceID?, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -105,6 +106,7 @@ extension MembershipMachine {
             return answerElsewhere(UniqueKey(.serverKey, hash))
         }
         guard let user, user != key.bot else { return .app(.key(key, .active)) }
+        // If another group stores the user, the caller must ask that group about the user.
         guard holds(user) else { return .partition(.instead(.partition(.subject(user, of: key)))) }
         return .app(.key(key, subject(user)))
     }

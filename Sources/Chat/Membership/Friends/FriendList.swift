@@ -12,14 +12,17 @@ public struct FriendList: Sendable {
 
     var incomingCount: Int { relations.values.count { $0 == .incoming } }
 
+    /// Whether the user has reached the limit of friends. The user's own open friend requests count
+    /// towards it, and incoming ones do not.
     var isFull: Bool { relations.count - incomingCount >= MembershipBounds.friendsMaximum }
 
-    /// Whether no further relation can be stored. Only concurrent calls in several membership
-    /// groups can get this far beyond the usual limits.
+    /// Whether no further relation can be stored. Calls are refused at the limits of friends and of
+    /// friend requests, but concurrent calls in several membership groups can exceed those.
     var isOverfull: Bool { relations.count >= Self.relationsMaximum }
 
-    /// Orders the users for an answer that includes their profiles. If not all profiles fit, the
-    /// senders of friend requests come last, so theirs are left out.
+    /// Orders the users for looking up their profiles. An answer has only the first `peopleMaximum`
+    /// profiles. If there are more users, the senders of friend requests come last, so that theirs
+    /// are left out.
     public static func named(_ users: [UserID], _ relations: [FriendRelation]) -> [UserID] {
         guard users.count > MembershipBounds.peopleMaximum else { return users }
         return zip(users, relations).sorted { $0.1 != .incoming && $1.1 == .incoming }.map(\.0)

@@ -6,7 +6,8 @@ internal import MembershipWire
 // that user's account. Cross-partition commands tell both users.
 //
 // `facts` reads what a user's account says about another user, such as a block or a reached limit.
-// For a user of another membership group, the command carries these facts.
+// Its `marks` are yes-or-no flags. For a user of another membership group, the call has read these
+// facts beforehand, and the command carries them.
 extension MembershipMachine {
     mutating func change(
         _ change: AccountCommand.Change, of user: UserID, with other: UserID,

@@ -13,7 +13,10 @@ enum ClaimantStanding: UInt8, Hashable, Sendable, ByteCodable {
     fileprivate var claimsMaximum: Int { self == .stranger ? 10 : 60 }
 }
 
-/// The key packages of one user's devices, and who has taken one-time packages lately.
+/// The MLS key packages of one user's devices, and who has taken one-time packages lately.
+///
+/// Another user claims a package to add the device to a sealed chat. A one-time package is given
+/// out once. A package of last resort is given whenever no one-time package can be.
 struct UserKeyPackages: Hashable, Sendable {
     fileprivate struct Claim: Hashable, Sendable {
         let claimant: UserID
@@ -21,7 +24,8 @@ struct UserKeyPackages: Hashable, Sendable {
         let time: WallTime
     }
 
-    /// How often chats were told of the user's devices in the hour from `start` on.
+    /// How many notices the user has caused in the hour from `start` on. A notice tells one sealed
+    /// chat that a device of the user was removed, or has packages again after it had none.
     fileprivate struct Notices: Hashable, Sendable {
         let start: WallTime
         var count: UInt64
@@ -53,9 +57,9 @@ struct UserKeyPackages: Hashable, Sendable {
         stock(of: device, in: suite).count(at: now)
     }
 
-    /// One count for each device: the lowest among its named suites that can still give a package.
-    /// The app may no longer use its other stocks, so the first stock is reported only if there is
-    /// no such suite.
+    /// For each device, how many packages it has left: the lowest count among its stocks that name
+    /// a suite and can still give a package. The app may no longer use any other stock, so the
+    /// device's first stock is reported only if there is no such one.
     func counts(at now: WallTime) -> [KeyPackageCount] {
         var counts: [KeyPackageCount] = []
         for stock in stocks where counts.last?.device != stock.device {
@@ -97,6 +101,8 @@ struct UserKeyPackages: Hashable, Sendable {
             !others.contains { $0.knows(one) || $0.isLastResort(one) }
         }
         stock.add(new, lastResort: lastResort, until: label.expires, at: now)
+        // The package of last resort is given many times, so it must never have been a one-time
+        // package (`knows`).
         if let lastResort,
             !sizes.contains(lastResort.count)
                 || (others + [stock]).contains(where: { $0.knows(lastResort) })

@@ -1,7 +1,7 @@
 internal import Base
 
-/// Some of a user's direct chats, by their other member. While it is empty, it takes only the
-/// memory of one pointer.
+/// Those direct chats of a user that other membership groups store, by their other member, the
+/// peer. While it is empty, it takes only the memory of one pointer.
 struct DirectChats: Sendable {
     /// Ascending by peer.
     private(set) var all: [(peer: UserID, chat: ChatID)] = []

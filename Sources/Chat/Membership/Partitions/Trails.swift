@@ -12,8 +12,10 @@ internal import MembershipWire
 struct Trails: Sendable {
     struct Trail: Hashable, Sendable {
         let receiver: PartitionID
+        /// The command's sequence number, which the sending group has given it.
         let number: UInt64
-        /// When the group applied the command, by its clock `accountsAge`, in milliseconds.
+        /// When the group applied the command, by its clock `accountsAge`: milliseconds of log
+        /// time, with large jumps left out.
         let age: UInt64
         /// The further work that the command has caused.
         let consequences: [Consequence]

@@ -2,14 +2,15 @@ public import Base
 
 /// A command that logs in to an account, or changes who can log in.
 public enum AccessCommand: Hashable, Sendable {
-    /// Like `MembershipCommand.register`, but the address counts as unverified and gets no reset
-    /// codes.
+    /// Like `MembershipCommand.register`, but the e-mail address counts as unverified, and gets no
+    /// codes for resetting the password.
     case register(name: String, displayName: String, email: String, hash: Bytes)
     /// A log-in with a password. If the device is nil or is not one of the user's, the log-in
     /// creates a device.
     case logIn(UserID, DeviceID?, PasswordProof, LogInTerms)
     /// The operator asks for a user's tokens. This opens a log-in on a new device, and needs no
-    /// second factor.
+    /// second factor. `PasswordMark` identifies the password's hash: the command is refused if the
+    /// password has changed meanwhile.
     case issueToken(UserID, PasswordMark)
     /// A log-in with a signed token that the node has verified (see `AssertedUser`). It creates an
     /// account if none has the user's id from that token.
@@ -24,7 +25,8 @@ public enum AccessCommand: Hashable, Sendable {
         // Once the client has used the next refresh token, a retry of this one looks like theft and
         // ends the log-in.
         case .refresh: false
-        // A one-time code works once, so a retry would count as a wrong code.
+        // Deleting or erasing an account twice is harmless. But a second factor's code works once,
+        // so a retry with one would count as a wrong code.
         case .change(_, .account(let change), let caller):
             (change == .delete || change == .erase) && caller.proof?.code == nil
         case .register, .logIn, .issueToken, .assertion, .change: false

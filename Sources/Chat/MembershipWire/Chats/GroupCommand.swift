@@ -28,7 +28,8 @@ public struct GroupCommand: Hashable, Sendable {
     public var change: Change
     /// Whether the actor is the bot of a server key that manages all chats.
     public var isByKey = false
-    /// The time that an import wants for the entries which the command adds.
+    /// When a chat is imported from another messenger: the original time of the change, for the
+    /// entries that the command adds. Nil otherwise.
     public var importTime: WallTime?
 
     public init(_ change: Change, in chat: ChatID, by actor: UserID) {
@@ -41,6 +42,7 @@ public struct GroupCommand: Hashable, Sendable {
 extension GroupCommand: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(actor, chat)
+        // This writes a byte only for a server key.
         writer.writeKeyMark(if: isByKey)
         writer.write(importTime: importTime)
         switch change {

@@ -16,8 +16,8 @@ extension HistoryStore {
         enum Verdict: Sendable { case released, wanted, retained }
 
         /// Identifies this series of offers, and the replies repeat it. A reply to an earlier
-        /// series must not count: the node may have had a new replica since, and the leader may
-        /// have removed its own copy because that replica had one.
+        /// series must not count. Since then the group may have had a replica on this node again,
+        /// and the leader may have removed its own copy of a file because that replica had one.
         let question: HistoryJob
         /// The groups that must release each file (its readers): the orphan itself, or the groups
         /// into which it was split.
@@ -107,12 +107,14 @@ extension HistoryStore {
 
     /// Whether a replica on this node uses the file, and no other group needs it. That happens
     /// after a split: a successor copies its own chats out of the parent's file, and the copy keeps
-    /// the parent's number in its name. So the next start lists the copy under the parent too.
+    /// the parent's number in its name. So after a restart, the node takes the copy for one of the
+    /// parent's files too.
     private func hasItsOnlyReaderHere(_ run: Run) -> Bool {
         groups.contains { $1.runs.intact.contains(run) && !scope(of: $0).shares(run.name) }
     }
 
-    /// Begins at a random file, so that those which must stay do not hold up the others.
+    /// Chooses the files of one offer. It begins at a random file, so that those which the leader
+    /// does not release cannot hold up the others.
     private mutating func nextOffer(among files: [HistoryFile]) -> [HistoryFile] {
         let start = random.below(files.count + 1)
         var runsCount = 0
@@ -140,8 +142,9 @@ extension HistoryStore {
         sendOffer(of: orphan, to: reader)
     }
 
-    /// The orphans' history files that the group's leader has accepted as part of its history. No
-    /// others are served, because they may be of a history that a recovery has abandoned.
+    /// The orphans' history files that the leader of `group` has asked for; none if the group has a
+    /// replica here. No other files are served, because they may be of a history that a recovery
+    /// has abandoned.
     func orphanedRuns(wantedBy group: ReplicaGroupID) -> [Run] {
         if isPlanted(.keptRunNotServed) { return [] }
         guard groups[group]?.isOpen != true else { return [] }
@@ -154,7 +157,8 @@ extension HistoryStore {
     /// Whether the node has any history file or part.
     public var hasFiles: Bool { groups.values.contains(where: \.hasFiles) }
 
-    /// The files that stay only because they may be last copies. No purge reaches them.
+    /// The files that stay only because they may be last copies. Purges do not rewrite them, so
+    /// they may still have deleted texts.
     public func keptHistory(at now: Instant) -> [HistoryFile] {
         groups.flatMap { group, state -> [HistoryFile] in
             guard let offering = state.offering else {

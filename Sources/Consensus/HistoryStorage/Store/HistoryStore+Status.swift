@@ -2,7 +2,8 @@ public import Base
 
 /// What the store has done since the node's start.
 public struct HistoryCounts: Hashable, Sendable {
-    /// Hits in the cache of the history files' directory pages.
+    /// Hits in the cache of directory pages, which say where a history file has each chat's
+    /// entries.
     public var cacheHits: UInt64 = 0
     public var cacheMisses: UInt64 = 0
     public var flushedBytes: UInt64 = 0
@@ -30,7 +31,7 @@ public struct HistoryShortfall: Hashable, Sendable {
     public let damagedRuns: [RunName]
     /// Parts that are missing or damaged.
     public let partsCount: Int
-    /// Whether the replica catches up: a received snapshot waits for these files.
+    /// Whether the replica has received a snapshot, and must fetch these files to install it.
     public let isCatchingUp: Bool
     /// Those of `flushes` that no replica has supplied, although all were asked.
     public let unsuppliedFlushes: [ClosedRange<UInt64>]
@@ -49,9 +50,12 @@ extension HistoryStore {
     public func shortfall(of group: ReplicaGroupID) -> HistoryShortfall? {
         guard let state = groups[group] else { return nil }
         let (holes, parts) = (state.runs.holes, state.parts)
+        // The present state needs the `missing` parts, and a received snapshot the `lacking` ones.
         let partsCount =
             parts.lacking.count + parts.missing.all.count { !parts.lacking.contains($0) }
         guard !holes.isEmpty || partsCount > 0 || state.runs.awaited != nil else { return nil }
+        // A hole is a range of flushes without a file. `unsupplied` has only the first flush of
+        // each failed request, so extend it to where the next request begins or the hole ends.
         let starts = state.runs.flushesToAskFor
         let unsupplied = state.unsupplied.sorted().compactMap { flush in
             holes.first { $0.contains(flush) }.map { hole in
@@ -79,12 +83,13 @@ extension HistoryStore {
         } ?? 0
     }
 
-    /// The number of history files that may still have texts of the last purge.
+    /// The number of history files that may still have texts which the last purge must remove.
     public func unpurgedRunsCount(of group: ReplicaGroupID) -> Int {
         unpurged(of: group).count
     }
 
-    /// The number of the replica's history files that still have chats of other groups.
+    /// The number of history files that the replica has inherited in a split, and that still have
+    /// chats of other groups.
     public func sharedRunsCount(of group: ReplicaGroupID) -> Int {
         let scope = scope(of: group)
         return runs(of: group).count { scope.shares($0.name) }
@@ -95,7 +100,8 @@ extension HistoryStore {
         RunScope(of: group, descent: groups[group]?.descent)
     }
 
-    /// The number of parts that the replica needs and does not have intact.
+    /// The number of parts that the replica needs and does not have intact, including those that
+    /// are being copied back from the S3 bucket (`returning`).
     public func missingPartsCount(of group: ReplicaGroupID) -> Int {
         guard let parts = groups[group]?.parts else { return 0 }
         return parts.returning.count + parts.missing.all.count { !parts.returning.contains($0) }

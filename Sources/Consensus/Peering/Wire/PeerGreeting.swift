@@ -58,14 +58,14 @@ public struct PeerHello: Hashable, Sendable {
 }
 
 /// A proof that the sender knows the cluster's secret, with the sender's nonce. Both sides send
-/// one. The acceptor's comes first and is called the challenge, because the dialer's proof must
-/// cover its nonce.
+/// one. The acceptor's comes first and is called the challenge, because the dialer must include
+/// the acceptor's nonce in its own HMAC.
 public struct PeerProof: Hashable, Sendable {
     public var nonce: PeerNonce
     /// HMAC-SHA256, 32 bytes.
     public var code: Bytes
-    /// The sender's cluster id, which the code covers. Nil if one of the two nodes runs an old
-    /// release without cluster ids.
+    /// The sender's cluster id, which the HMAC authenticates too. Nil if one of the two nodes runs
+    /// an old release without cluster ids.
     public var clusterID: ClusterID?
 
     public init(nonce: PeerNonce, code: Bytes, clusterID: ClusterID? = nil) {

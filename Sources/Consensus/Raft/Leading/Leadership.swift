@@ -19,7 +19,8 @@ struct Leadership: Sendable {
     /// The reads that wait until a quorum confirms a round.
     var reads = ReadQueue()
     var heartbeatDeadline: Instant
-    /// In a group with many learners, rounds before this time go only to the voters.
+    /// In a group with many learners, rounds of heartbeats before this time go only to the voters.
+    /// That saves messages, and no quorum counts the responses of learners.
     var learnersDeadline: Instant?
     /// The payload bytes of the uncommitted entries after `firstIndex`.
     var uncommittedBytes = 0

@@ -4,8 +4,9 @@ import Base
 // most are removed at the front.
 
 extension Array {
-    /// Removes the used elements before `head` once they are half of the array and at least 64, or
-    /// all of it. Removing them one by one would move all the others every time.
+    /// Removes the elements before `head`, which have left the queue, once they are half of the
+    /// array and at least 64, or all of it. Removing them one by one would move all the others
+    /// every time.
     @inline(__always) mutating func removeUsed(before head: inout Int) {
         guard head == count || head >= 64 && head * 2 >= count else { return }
         removeFirst(head)

@@ -7,8 +7,8 @@ import ZooKeeperWire
 /// that leads the group, it also tracks which sessions are silent and expires them.
 ///
 /// The node reports events, calls `endTurn` after all events of an iteration of its event loop (a
-/// turn), and carries the directives out in order. `machine` is always this node's replica of the
-/// tree, in the state that the last `applied` reported and never ahead of it.
+/// turn), and carries the directives out in order. The argument `machine` is always this node's
+/// replica of the tree, in the state of the last call of `applied` and never ahead of it.
 ///
 /// A "slot" is a connection's index in `table`. A read barrier is passed when this node has applied
 /// all that was committed when it asked the leader. A "touch" tells the leader that a session's
@@ -35,7 +35,8 @@ public struct CoordinationServiceInstance: Sendable {
     /// The term of the last leader that this node has known.
     var lastTerm: Term?
     var leadership = CoordinationLeadership.unknown
-    /// Counts the leaders that this node has known.
+    /// Counts the leaders that this node has known. Each connection notes the count when it
+    /// proposes a command, and so can tell that the command went to an earlier leader.
     var leaderEpoch: UInt64 = 0
     /// Since when there has been no leader; nil while there is one.
     var leaderlessSince: Instant?
@@ -51,7 +52,7 @@ public struct CoordinationServiceInstance: Sendable {
     var nextTick: Instant
     /// When the leader next looks for empty containers and expired znodes.
     var nextReaping: Instant
-    /// Slots with output to send, or with output that waits for a confirmation.
+    /// Slots with output to send, or with output that waits until their lease is renewed.
     var dirty: [Int] = []
     /// Slots whose next request may be ready.
     var ready: [Int] = []
@@ -71,8 +72,9 @@ public struct CoordinationServiceInstance: Sendable {
     var disconnected: [CoordinationSessionID] = []
     /// Sessions to expire once the leader has proved that it still leads.
     var expiry: PendingExpiry?
-    /// The number of ephemeral znodes when the leader last proposed to delete more of an ended
-    /// session's znodes (`continueClosing`).
+    /// An ended session's ephemeral znodes may take several commands to delete (`continueClosing`).
+    /// This is the number of all ephemeral znodes when the leader proposed the last such command.
+    /// The leader waits for that number to change before it proposes the next.
     var lastClosingCount: Int?
     /// Counts the read-only sessions of this node, to give each an id.
     var readOnlySessions: Int64 = 0
@@ -131,8 +133,9 @@ public struct CoordinationServiceInstance: Sendable {
 
     // MARK: Iterations of the event loop
 
-    /// Returns the barrier that the latest reads wait for, if there are any. A node that already
-    /// knows the commit index calls this, then `readReached`, then `endTurn`.
+    /// Returns the barrier that the latest reads wait for, if there are any. `endTurn` requests it
+    /// by a directive, unless the node has taken it here before. The node reports the leader's
+    /// answer with `readReached` or `readFailed`.
     public mutating func takeBarrier() -> CoordinationBarrier? {
         guard hasLeader else { return nil }
         return barriers.request(maximum: settings.barriersMaximum)
@@ -165,8 +168,9 @@ public struct CoordinationServiceInstance: Sendable {
 
     // MARK: Writing to a connection
 
-    /// The largest reply. With a larger one, the connection's unsent output could exceed
-    /// `backlogBytesMaximum`, which closes it.
+    /// The size of the largest reply. Requests only pause at `backlogBytesPausing` of unsent
+    /// output. A larger reply on top of that could exceed `backlogBytesMaximum`, which closes the
+    /// connection.
     var answerBytesMaximum: Int { settings.backlogBytesMaximum - settings.backlogBytesPausing }
 
     /// Appends to the output that `endTurn` sends. If that output is too large already, it appends
@@ -222,8 +226,8 @@ public struct CoordinationServiceInstance: Sendable {
     }
 }
 
-/// Sessions that had been silent for too long when the leader asked for this barrier, which proves
-/// that it still leads.
+/// Sessions that had been silent for too long when the leader asked for this barrier. Passing the
+/// barrier proves that it still leads, and so may expire them.
 struct PendingExpiry: Sendable {
     let barrier: CoordinationBarrier
     let term: Term

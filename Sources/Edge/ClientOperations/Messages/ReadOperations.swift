@@ -51,8 +51,8 @@ struct ShowChat: Operation {
         case .found(.chatList(let account)):
             let own = account.settings(of: chat)
             settings = own
-            // If the user has cleared the chat or blocked somebody, read the row again without
-            // these messages.
+            // The user may have hidden messages, by clearing the chat's history or by blocking
+            // their authors. Then read the row again without those messages.
             guard own.hiddenThrough > .zero || !account.blocked.isEmpty else { break }
             query = .shownRow(
                 chat: chat, user: user, cleared: own.hiddenThrough, blocked: account.blocked)
@@ -71,6 +71,7 @@ struct ShowChat: Operation {
         let returned = settings.recordReturn(in: row, of: user, at: time)
         head.apply(settings, to: row)
         let accepted = row.hasLostAcceptance(settings) ? [row] : []
+        // An owner's answer also says whether the group chat can be deleted, in a further step.
         let step: Step =
             row.details?.role == .owner
             ? .continueWith(ShowOwnGroup(head: head, showsExternal: showsExternal))
@@ -142,10 +143,11 @@ struct ReadPage: Operation {
     private var reader: ChatReader
     private var user: UserID { reader.user }
     private var query: MessageQuery
-    /// Whether the user's blocks and cleared chats have been looked up: see `uncorrected`.
+    /// Whether the user's account has been asked which messages the user has hidden, by blocking
+    /// their authors or by clearing the chat's history.
     private var hasAskedForHidden = false
-    /// A page with unread replies, while the user's blocks and cleared chats are looked up. If
-    /// these change the unread counts, the page is read again.
+    /// A page with unread replies, kept while the account is asked for the hidden messages. Those
+    /// must not count as unread, so the page is read again if there are any.
     private var uncorrected: MessageAnswer?
     /// A page that begins with the user's own join, while the message group is asked whether the
     /// user's history starts there. If it does, the answer gets the digest (hash) of the earlier
@@ -285,7 +287,7 @@ struct ListGroupInfos: Operation {
 extension Step {
     /// This step, preceded by a command that records that the user has accepted these chat
     /// requests. A user accepts a request by acting in its chat, but a leader's crash can keep the
-    /// membership group from learning of that.
+    /// membership group from learning of that. `hasLostAcceptance` finds such chats.
     fileprivate func accepting(_ rows: [ChatHead], for user: UserID) -> Step {
         guard !rows.isEmpty else { return self }
         let chats = rows.map {

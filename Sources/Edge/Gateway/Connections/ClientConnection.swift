@@ -25,10 +25,10 @@ struct ClientConnection: Sendable {
     private var output = ByteWriter()
     /// The capacity to reserve for the next output.
     private var usualOutput = 0
-    /// Entries that come before this time may wait, because the socket was just written.
+    /// Until this time, new entries may wait for more, because output was sent just before.
     private var deferralEnd = Instant(nanoseconds: .min)
     private var outputState = OutputState.deferrable
-    /// Whether `welcome` was sent over this WebSocket.
+    /// Whether the session has begun: the frame `welcome` was sent over this WebSocket.
     var isOpen = false
     /// The user and device of a WebSocket after its `hello`.
     var identity = Identity(user: UserID(0), device: DeviceID(0))
@@ -62,7 +62,8 @@ struct ClientConnection: Sendable {
         return before == 0 || outputState == .deferred
     }
 
-    /// Keeps the output for later if it can wait, and returns whether it does.
+    /// Keeps the output for later if it can wait, and returns whether it does. It never waits while
+    /// the shell reports unsent bytes for the socket.
     mutating func deferOutput(at now: Instant) -> Bool {
         guard outputState == .deferrable, !output.isEmpty, now < deferralEnd, backlog.reported == 0
         else { return false }

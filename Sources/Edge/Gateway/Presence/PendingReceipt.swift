@@ -40,13 +40,13 @@ struct PendingReceipt: Sendable {
             let connections = sessions.select(audience, of: users, for: mark, in: table)
             if !connections.isEmpty { frames.append((receipt, connections)) }
         } else if mark.delivered == nil {
-            // Nothing may be sent. Return before `select` records this position as told, so that
-            // sessions with summaries get the next member's position.
+            // Nothing may be sent. `select` would record the position as sent to the sessions with
+            // summaries, and they would then miss another member who reaches the same position.
             return
         }
         guard !rest.isEmpty else { return }
-        // A recipient with read receipts off would not get the next member's read position either,
-        // so `select` may record this one as told.
+        // `select` records the read position as sent, although it is withheld. That is harmless for
+        // a recipient with read receipts off, who gets no other member's read position either.
         let others = sessions.select(audience, of: rest, for: mark, in: table)
         if let delivered = mark.delivered, !others.isEmpty {
             frames.append((Receipt(chat: mark.chat, user: mark.user, delivered: delivered), others))

@@ -7,10 +7,10 @@ import Placement
 import Settings
 import ZooKeeperWire
 
-/// Tells the controller what only this node knows: its free space, whether it has history, whether
-/// some of that is missing or lost, which of the groups that it leads share history files after a
-/// split, and which moves it has seen stall. Each fact is a znode, here called a mark. A mark for a
-/// yes-or-no fact exists while the fact holds.
+/// Tells the controller what only this node knows: its free space, whether it has history files,
+/// whether some are missing or lost, which of the groups that it leads still share history files
+/// after a split, and which moves of replicas to this node have stalled. Each fact is a znode, here
+/// called a mark. A mark for a yes-or-no fact exists while the fact holds.
 struct BalanceMarks {
     /// The writes that bring the marks in the tree up to date.
     private(set) var changes: [GroupDirective] = []
@@ -21,7 +21,8 @@ struct BalanceMarks {
         else { return }
         let disk = RookeryPaths.lowDisk(of: node.plan.node)
         set(disk, exists: node.storage.level > .ample, for: GroupNumbers.coordination, in: tree)
-        // Missing history files are reported only for groups that are ready to split (`isRipe`).
+        // The controller needs this mark only to delay a split. So missing history files count only
+        // in groups that are ready to split (`isRipe`).
         let lacks = node.history.shortfalls.contains {
             tree.size(of: $0.group)?.isRipe == true
         }
@@ -40,6 +41,7 @@ struct BalanceMarks {
         let timeout = node.plan.settings.controller.moveStallTimeout
         for (group, mark) in node.reconciler.read({ $0.arrivals.stalled(for: timeout, at: now) }) {
             let path = RookeryPaths.stalled(group)
+            // The epoch is the version of the group's assignment, so each move is reported once.
             guard tree.table(at: path, StalledMove.init(decoding:))?.value?.epoch != mark.epoch
             else { continue }
             changes.append(.mark(tree.writing(mark.encoded(), to: path), for: group))
@@ -50,8 +52,8 @@ struct BalanceMarks {
     {
         let (id, group) = (node.plan.node, GroupNumbers.coordination)
         set(RookeryPaths.hasHistory(of: id), exists: node.history.hasFiles, for: group, in: tree)
-        // Keep the mark while files are missing. After a restart, the node needs a moment to ask
-        // all replicas again and to find that none of them has the files.
+        // Files are lost if no replica supplies them. After a restart, the node needs a moment to
+        // ask all replicas again. So an existing mark stays as long as any files are missing.
         let lost = RookeryPaths.lostHistory(of: id)
         let stillLacks = !node.history.shortfalls.isEmpty && tree.has(lost)
         set(lost, exists: node.history.hasLostFiles || stillLacks, for: group, in: tree)
@@ -69,7 +71,8 @@ struct BalanceMarks {
         changes.append(.mark(write, for: GroupNumbers.coordination))
     }
 
-    /// Adds the write that creates or deletes a mark, unless the tree already agrees.
+    /// Adds the write that creates or deletes a mark, unless the tree already agrees. The node
+    /// skips the write while another one for `group` is under way.
     private mutating func set(
         _ path: ZnodePath, exists: Bool, for group: ReplicaGroupID, in tree: CoordinationMachine
     ) {

@@ -8,7 +8,8 @@ public struct BucketReport: Hashable, Sendable {
     /// Why the bucket is failing, for operators; nil if it works.
     public var failure: String?
     public var failingSince: Instant?
-    /// Whether the bucket has lost the only copy of a part, or is going to.
+    /// Whether the only copy of a part is gone from the bucket or in danger there, for example
+    /// because a lifecycle rule will delete it.
     public var isCritical = false
     /// The attachment part whose object has failed a read or a periodic check.
     public var failedPart: AttachmentPart?

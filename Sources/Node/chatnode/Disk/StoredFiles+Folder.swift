@@ -6,11 +6,12 @@ public import SystemIO
 
 extension StoredFiles {
     /// Lists the data directory at a node's start. It reads the content of the log's segments, the
-    /// snapshots and the file `marks`. Of other files it records only the name, or also the size.
+    /// snapshots and the file `marks`, which helps to detect a disk that was rolled back. Of other
+    /// files it records the name, and for history files and unused (spare) segments also the size.
     ///
-    /// - Parameter keptLog: the number of `--keep-log`. A node sets its log aside under a number if
-    ///   its disk seems to have gone back to an older state. This option restores that log, so its
-    ///   files are read too.
+    /// - Parameter keptLog: the value of the option `--keep-log`. A node sets its log aside under a
+    ///   number if its disk seems to have gone back to an older state. The option restores the log
+    ///   with that number, so its files are read too.
     /// - Throws: if the folder cannot be read, or if a file cannot be read for another reason than
     ///   a fault of the disk.
     public init(in folder: Folder, keptLog: UInt64? = nil) throws(SystemCallFailure) {

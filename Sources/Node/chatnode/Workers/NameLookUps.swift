@@ -1,9 +1,10 @@
 import Configuration
 import SystemIO
 
-/// Looks names up on threads of their own, so that a name which hangs delays no other.
+/// Resolves the host names of peers on threads of their own, so that a look-up which hangs delays
+/// no other.
 ///
-/// A thread starts when all others are busy. A cluster whose addresses are numbers needs none.
+/// A thread starts when all others are busy. A cluster that uses only IP addresses needs none.
 struct NameLookUps {
     private static let workersMaximum = 8
 

@@ -1,6 +1,7 @@
 /// Compares the benchmark figures of this checkout of Rookery with those of another checkout. For
-/// each case it takes the ratios between runs that directly followed each other, so a drift in the
-/// machine's speed cancels out, and reports their median.
+/// each case (a named workload) it takes the ratios of pairs of runs, one of each checkout, and
+/// reports their median. The runs of a pair directly follow each other, so a drift in the machine's
+/// speed cancels out.
 struct PairReport {
     private struct RatioTarget {
         let figure: String

@@ -58,8 +58,8 @@ struct BackupCommand: Command {
             }
             return
         }
-        // A series is a folder in the bucket whose backups continue each other. Only commands that
-        // read a backup accept its name at the end of the address.
+        // A series is a folder in the bucket whose backups continue each other. An address may end
+        // with the name of a series only in commands that read a backup.
         guard prefix.removeChoice() == nil else {
             throw .usage("a backup chooses its series itself: name only \(prefix)")
         }
@@ -120,9 +120,10 @@ struct BackupCommand: Command {
     private static func recordCompletion(
         _ endpoints: AdminEndpoints, _ console: inout some Console
     ) throws(ControlFailure) -> Bool {
+        // Nodes ignore the id of the backup in this step, so 0 will do.
         let call = AdminRoutes.backup(BackupRequest(.completed, of: 0))
         var reasons: [String] = []
-        // Ask the nodes that answer first, so that a node that hangs causes no delay.
+        // Begin with the nodes that answer a health check, so that one that hangs causes no delay.
         let probes = try endpoints.askAll(AdminRoutes.health())
         for probe in probes.filter(\.isReached) + probes.filter({ !$0.isReached }) {
             guard let answer = try endpoints.ask(probe.node, call) else { continue }

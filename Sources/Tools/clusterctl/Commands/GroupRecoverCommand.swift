@@ -125,8 +125,8 @@ struct GroupRecoverCommand: Command {
         summary.leader == nil && summary.kind != .coordination
     }
 
-    /// Chooses the replica from which the group goes on. A replica without members has no data yet,
-    /// and cannot be chosen.
+    /// Chooses the replica from which the group goes on. A replica that knows no voters or learners
+    /// (`members`) has no data yet, and cannot be chosen.
     private func recovery(
         of summary: GroupSummary, _ responses: NodeResponses<[GroupStatus]>, roster: RosterStatus?
     ) throws(ControlFailure) -> PlannedRecovery {
@@ -153,7 +153,8 @@ struct GroupRecoverCommand: Command {
             !summary.replicas.contains { $0.node == voter.node && $0.replica == voter.replica }
         }
         let answered = responses.answered.map(\.node.id)
-        // List the nodes that answer and have no replica to go on from. Nodes without a vote count
+        // A recovery is refused while other replicas could still elect a leader. So the chosen node
+        // is told which running nodes have no replica to go on from. Nodes without a vote count
         // too, because an earlier, interrupted recovery may have chosen one of them.
         let without = answered.filter { node in
             gone.contains { $0.node == node }

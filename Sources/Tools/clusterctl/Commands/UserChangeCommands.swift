@@ -111,6 +111,7 @@ struct UserResetPasswordCommand: Command {
     /// out.
     private static let alphabet = Array("abcdefghijkmnpqrstuvwxyz23456789")
     private static let passwordLength = 16
+    /// The cost of yescrypt: the same as the default of the setting `passwordHashCost`.
     private static let hashCost = 5
 
     private let operand: UserOperand

@@ -23,8 +23,8 @@ struct ExportCalls {
     /// The shorter limit for further files, once something has stayed unreadable for
     /// `retryMaximum`.
     private static let retryAfterLoss = Duration.seconds(2)
-    /// The longest step of the search for the end of an unreadable range. So the range that it
-    /// finds may include readable entries, but fewer than this in a row.
+    /// The longest step of the search for the end of an unreadable range. A step can jump over
+    /// readable entries, which then count as unreadable, but never over this many in a row.
     private static let strideMaximum: UInt64 = 256
     /// The search gives up after this many unreadable entries in a row.
     private static let lostEntriesMaximum: UInt64 = 1 << 27
