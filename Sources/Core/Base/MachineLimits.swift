@@ -1,8 +1,9 @@
 /// The limits that a state machine checks when it applies a command. They are part of the rules,
 /// and so are the same on every replica.
 ///
-/// A new limit is a property here and a line in `all`. That gives it its key in configuration
-/// files, in `/rookery/settings` and for `clusterctl set`, its bounds and its bytes in the log.
+/// A new limit is a property here and a line in `all`. That line defines the limit's bounds, its
+/// place in the encoded rules, and its key for configuration files, `/rookery/settings` and
+/// `clusterctl set`.
 public struct MachineLimits: Hashable, Sendable {
     /// Members of one group chat, creator included.
     public var chatMembersMaximum = Limits.chatMembersMaximum
@@ -14,7 +15,8 @@ public struct MachineLimits: Hashable, Sendable {
 
     /// How long messages are kept at most; 0 for ever.
     public var retentionSeconds = 0
-    /// How many of a chat's newest messages are always counted exactly in unread counts.
+    /// How many of a chat's newest messages are always counted exactly in unread counts. The count
+    /// of older unread messages can be too high.
     public var recentMessagesCount = 128
     /// The most threads of one chat in which a member can have a read position.
     public var threadPositionsMaximum = 64

@@ -17,10 +17,11 @@ public struct Endpoint: Sendable {
 
     /// Whose calls the audit log records. An entry of that log names the call's route.
     enum Audit: Sendable {
-        /// For reads, messages and log-ins. An operation that removes what others have written
-        /// ends with a `Step.audit` of its own.
+        /// For reads, messages and log-ins. If such a call removes what others have written, its
+        /// operation records that itself, with `Step.audit`.
         case never
-        /// Only calls by server keys. A user who makes such a call moderates nothing.
+        /// Only calls by server keys. A user's own call is no act of moderation, and is not
+        /// recorded.
         case forKeys
         /// Calls by keys and by users, because the call changes a group chat or its members.
         case always
@@ -36,7 +37,8 @@ public struct Endpoint: Sendable {
     public let access: Access
     let onBehalf: KeyAccess
     let audit: Audit
-    /// Without this parameter in the query, the endpoint does not match.
+    /// The endpoint matches only if the URL's query has this parameter. That tells endpoints with
+    /// the same path apart, such as `GET /v1/users?name=` and `GET /v1/users?ids=`.
     let requiredParameter: StaticString?
 
     /// `onBehalf` and `audit` have no defaults, so that each new endpoint must decide them.

@@ -2,15 +2,15 @@ import AdminWire
 import Base
 import ZooKeeperWire
 
-/// The steps of an operator's request, if they wait for the nodes' status reports, the coordination
-/// tree or the S3 bucket. When the result arrives, `AdminServer` sets `result`, and `start` is
-/// called again.
+/// A small state machine that serves an operator's request, and can wait for the nodes' status
+/// reports, the coordination tree or the S3 bucket. When the result arrives, `AdminServer` sets
+/// `result`, and `start` is called again.
 public protocol ResumedSteps: AdminSteps {
     var result: AwaitedResult? { get set }
 }
 
 public enum AwaitedResult: Sendable {
-    /// Each node that answered has a report here, in ascending order.
+    /// Each node that answered has a report here, in the order of node ids.
     case reports([StatusReport])
     /// The tree has accepted or refused a change of the tables.
     case written(ZooKeeperError?)

@@ -100,6 +100,8 @@ extension NodeInstance {
     /// between groups after a recovery. Call it about once a second.
     mutating func startSweepsAndRepairs(at moment: Moment) {
         guard isReady, !isFenced, stopping == nil, tables.isServed else { return }
+        // `now` has the wall time on which the nodes agree. `reached` is the time that the clocks
+        // of most nodes have reached, beyond which no purge may go.
         let (now, reached) = (agreed(moment), peers.reachedTime(at: moment))
         let wanted = sweeps.call { [settings = plan.settings.history] in
             $0.timeDidAdvance(to: now, reached: reached, replicas, tables.partitions, settings)
@@ -133,11 +135,14 @@ extension NodeInstance {
         directives.append(.work(id, request))
     }
 
+    /// Passes a worker's result to the component that has asked for it. `restored` is the result of
+    /// any job that returns a value of its own type, not only of restoring a snapshot.
     mutating func handleWork(
         _ work: WorkID, _ result: WorkResult, at moment: Moment,
         into directives: inout [NodeDirective]
     ) {
         guard let purpose = self.work.end(work) else { return }
+        // A worker frees a large value, which would take too long on the event loop.
         func release(_ state: any Sendable) {
             startWork(.release(state), for: .release, into: &directives)
         }

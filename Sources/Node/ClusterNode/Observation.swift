@@ -15,7 +15,7 @@ public import ZooKeeperWire
 /// What happened on a node, for operators. Only the shell prints.
 public enum Observation: Hashable, Sendable {
     case started(NodeID, Incarnation, ClusterID)
-    /// The node has learnt more of its cluster's id.
+    /// The node has learnt a part of the cluster id that it lacked, such as the nonce.
     case identified(ClusterID)
     /// A write that a crash had interrupted was cut from the end of the log.
     case tornTailCut(FileName, offset: Int)
@@ -65,10 +65,11 @@ public enum Observation: Hashable, Sendable {
     /// new ids, and their groups add them again by themselves.
     case damaged(LogDamage)
     /// The disk was rolled back to an older copy: peers remember more of this node's log than the
-    /// disk has, which ends at `frame`. So the node sets the log aside.
+    /// disk has, whose last synced batch of records has the number `frame`. So the node keeps the
+    /// old files unused, and starts again with new replicas.
     case rolledBack(frame: UInt64, RollbackVerdict)
-    /// The disk was rolled back, but groups may need the log, so the node keeps it and takes no
-    /// part.
+    /// The disk was rolled back, but some groups may have no majority without this log. So the node
+    /// keeps the log, and takes no part in its groups for now.
     case logHeldBack(RollbackVerdict)
     /// The node uses a rolled-back log, as an operator has ordered.
     case logKept
@@ -90,10 +91,11 @@ public enum Observation: Hashable, Sendable {
     case formatFollowed(ClusterFormat)
     /// The cluster writes a format that this program does not read, so the node rejects clients.
     case formatUnknown(ClusterFormat, supported: ClosedRange<ClusterFormat>)
-    /// The cluster writes a format that this program does not serve, and cannot upgrade yet.
+    /// The cluster's format is too old for this program to serve clients, and something prevents
+    /// the automatic upgrade.
     case upgradeAwaited(ClusterFormat, advice: String)
-    /// The configuration file has another value for a limit than the cluster. The cluster's value
-    /// counts.
+    /// The configuration file has another value for a limit than the cluster. The cluster's value,
+    /// which comes last here, counts.
     case limitIgnored(String, file: Int64, Int64)
     /// The group's log time was this far ahead of its voters' clocks, and has been set back.
     case logTimeCorrected(ReplicaGroupID, milliseconds: Int64)

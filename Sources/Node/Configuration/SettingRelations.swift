@@ -30,6 +30,7 @@ enum SettingRelations {
     /// - Parameter given: the names of the section's keys that the file has.
     static func adapt(_ section: String, given: Set<String>, in settings: inout ClusterSettings) {
         if section == "backup" {
+            // With this key, the warning about an old backup is also given if there is no backup.
             settings.node.expectsBackups = given.contains("ageSecondsMaximum")
         }
         if section == "delivery" { adapt(&settings.node.delivery, given: given) }

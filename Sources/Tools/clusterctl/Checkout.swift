@@ -8,8 +8,8 @@ enum Checkout {
         let program: String
         /// The real path of its configuration.
         let file: String
-        /// Whether `scripts/cluster` started the node, with a configuration file that the script
-        /// did not write itself.
+        /// Whether `scripts/cluster` started the node, with the cluster's configuration file. False
+        /// for a node that the script has added later, which has a generated file of its own.
         let isFromScript: Bool
     }
 
@@ -76,7 +76,8 @@ enum Checkout {
             let path = words.drop(while: { $0 != "--config" }).dropFirst().first,
             let file = realPath(path.hasPrefix("/") ? path : process.path(of: "cwd/\(path)"))
         else { return nil }
-        // The script keeps n1.pid beside n1.log, and n1.added if it wrote the node's file itself.
+        // The script sends n1's standard error to n1.log. Beside that file it keeps n1.pid, and
+        // n1.added if it has added the node later.
         let stem = (realPath(process.path(of: "fd/2")) ?? "").dropLast(".log".count)
         return RunningNode(
             program: program, file: file,

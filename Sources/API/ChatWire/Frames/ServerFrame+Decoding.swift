@@ -57,7 +57,7 @@ extension ServerFrame {
 }
 
 extension ServerFrame.Answer {
-    /// Each kind of answer has a member that no other has.
+    /// An `ok` frame does not name its kind of answer, so the kind is told from its JSON fields.
     init(_ fields: Fields) throws(ErrorReport) {
         if let status = try fields.optionalCount("status") {
             self = .called(status: status, body: fields.optional("body")?.encoded())

@@ -24,7 +24,8 @@ struct AccountAccess: Hashable, Sendable {
 
     /// Rises with each event of which the user is told, such as a new password.
     var version: UInt64 = 0
-    /// A counter that each mailed code covers. Raising it invalidates all codes mailed so far.
+    /// A mailed code, such as for a password reset, is valid only while this counter keeps its
+    /// value. So raising it invalidates all codes mailed so far.
     var codesEnded: UInt64 = 0
     /// Where mailed codes and security notices go.
     var recovery: RecoveryAddress

@@ -7,7 +7,7 @@ internal import MembershipWire
 //
 // An `index` is a user's position in `users`. `enqueue` queues a cross-partition command if its
 // receiver is in another membership group. `send` does so too, and otherwise applies the command at
-// once.
+// once. `revoke` tells all nodes that the tokens of the user's ended log-ins are invalid.
 extension MembershipMachine {
     mutating func change(
         _ command: AccountCommand, into effects: inout [MembershipEffect]
@@ -21,8 +21,8 @@ extension MembershipMachine {
             return .refused(.notFound)
         }
         switch command.change {
-        case .logIn(let device, let mark):
-            return logIn(index, device, mark, into: &effects)
+        case .logIn(let device, let checkedPassword):
+            return logIn(index, device, checkedPassword, into: &effects)
         case .refresh(let use): return refresh(index, use, nil, into: &effects)
         case .describeDevice(let device, let client): return describe(device, client, of: index)
         case .logOut(let device):
@@ -43,6 +43,7 @@ extension MembershipMachine {
         case .setDisabled(let isDisabled):
             let hasChanged = users[index].isDisabled != isDisabled
             users[index].isDisabled = isDisabled
+            // The user's chats in other membership groups keep a copy of this flag.
             if hasChanged { tellChatsElsewhere(of: index) }
             if isDisabled { removeDevices(of: index) }
             return revoke(index, into: &effects)
@@ -86,6 +87,7 @@ extension MembershipMachine {
         _ chat: ChatID, _ change: ChatSettingsChange, of index: Int,
         into effects: inout [MembershipEffect]
     ) -> MembershipReply {
+        // The chat must be in the user's list of chats.
         guard users[index].isListed(chat) else { return .refused(.notFound) }
         let before = users[index].settings[chat] ?? ChatSettings()
         var settings = before
@@ -99,7 +101,8 @@ extension MembershipMachine {
         var muted = before
         muted.mutedUntil = settings.mutedUntil
         if settings != muted { tell(index, .settings(chat, settings), into: &effects) }
-        // The user no longer hides the chat's old messages.
+        // The user no longer hides the chat's old messages. Devices learn that from their next
+        // sync, not from a push.
         if before.hiddenThrough > .zero, settings.hiddenThrough == .zero {
             keepForSync(.uncleared(chat), of: index)
         }
@@ -147,16 +150,17 @@ extension MembershipMachine {
         _ index: Int, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         let user = user(at: index)
-        var left = 0
+        var leftCount = 0
         for chat in users[index].chats {
             guard let place = self.index(of: chat), chats[place].kind == .group,
                 let member = chats[place].memberIndex(of: user)
             else { continue }
-            guard left < MembershipBounds.groupsLeftMaximum else { return .unfinished }
+            guard leftCount < MembershipBounds.groupsLeftMaximum else { return .unfinished }
             _ = remove(at: member, from: place, as: .leave(user), by: user, into: &effects)
-            left += 1
+            leftCount += 1
         }
         let directChats = Set(users[index].directsElsewhere.all.map(\.chat))
+        // Leave the group chats that other membership groups store.
         for chat in users[index].chats where !holds(chat) && !directChats.contains(chat) {
             enqueue(.leave(chat, by: user))
         }
@@ -194,6 +198,7 @@ extension MembershipMachine {
         users[index].name = AppState.name(of: user)
         nameIndex.update(index, in: users)
         erasuresCount += 1
+        // `enqueue` returns false if the reports are in this group.
         if !enqueue(.erased(user)) { apps.reports.removeMessages(of: user) }
         return reply
     }

@@ -1,8 +1,8 @@
 internal import Base
 internal import MembershipWire
 
-/// The latest changes of which only one user's devices must learn, such as a muted chat. They are
-/// kept for devices that were offline.
+/// The latest changes that are private to one user, such as muting a chat. They are kept so that
+/// the user's devices can fetch them after being offline.
 struct UserUpdates: Sendable {
     private(set) var all: [(index: LogIndex, update: UserUpdate)] = []
     /// Updates up to this log index may have been dropped.

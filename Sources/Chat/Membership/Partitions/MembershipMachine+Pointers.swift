@@ -7,8 +7,9 @@ internal import Settings
 // in another group, the key's partition stores a `Pointer` to it.
 //
 // `enqueue` queues a cross-partition command only if its receiver is in another membership group.
-// The reply `referred` redirects a call to another partition, and `again` restarts it. A group
-// `isDivided` if other membership groups have some of the partitions.
+// The reply `referred` redirects a call to another partition, `again` restarts it, and `claimed`
+// says that the command was forwarded, so the caller must poll for its result. A group `isDivided`
+// if other membership groups have some of the partitions.
 extension MembershipMachine {
     /// Whether this group decides who has the key.
     func decides(_ key: UniqueKey) -> Bool { !isDivided || partitions.contains(key.partition) }
@@ -60,7 +61,8 @@ extension MembershipMachine {
     }
 
     /// Runs in the group of the user or chat to which the key points. If that user or chat no
-    /// longer has the key, the pointer is released, and `rival` gets the key.
+    /// longer has the key, the pointer is released, and `rival`, the pointer to a new owner, takes
+    /// its place. Otherwise the owner keeps the key, and a rival's push token is removed.
     mutating func check(_ key: UniqueKey, of id: UInt64, against rival: Pointer?) {
         guard owner(of: key) == id else {
             enqueue(.release(key, by: id))
@@ -126,6 +128,8 @@ extension MembershipMachine {
         return forward(command, by: referral)
     }
 
+    /// Executes a forwarded command whose key is claimed. The key's partition is then told the
+    /// key's new owner, or to drop the claim.
     mutating func carryOut(
         claimed command: MembershipCommand, in context: CallContext,
         into effects: inout [MembershipEffect]
@@ -133,6 +137,7 @@ extension MembershipMachine {
         guard let key = command.uniqueKey else { return .refused(.undecodable) }
         self.context = context
         defer { self.context = CallContext() }
+        // A refusal becomes `again` if the command lacked data about users of other groups.
         let reply = checkingFacts(of: command, carryOut(keyed: command, into: &effects))
         if case .partition(.referred(let referral)) = reply {
             return forward(command, by: referral)

@@ -9,8 +9,8 @@ public struct ChatSettings: Hashable, Sendable {
     public var notifiesMentionsOnly = false
     public var isPinned = false
     public var isArchived = false
-    /// Set if the chat is archived only until its next message. It marks the chat's newest entry at
-    /// the moment when the user archived it.
+    /// Set if the chat is archived only until its next message. It is the point that the chat's
+    /// history had reached when the user archived it.
     public var archivedAt: ActivityPoint?
     /// The user has cleared the chat up to and including this entry, which hides these entries from
     /// this user only.
@@ -63,8 +63,9 @@ public struct ChatSettingsChange: Hashable, Sendable {
     public var isArchived: Bool?
     /// Used only together with `isArchived`; see `ChatSettings.archivedAt`.
     public var archivedAt: ActivityPoint?
-    /// The activity that has brought the chat back from the archive. The change unarchives the chat
-    /// only if it was archived before this point, so a late command cannot undo a newer archiving.
+    /// The point in the chat's history at which a message has brought it back from the archive. The
+    /// change unarchives the chat only if it was archived before this point, so a late command
+    /// cannot undo a newer archiving.
     public var returnedAt: ActivityPoint?
     public var hiddenThrough: SequenceNumber?
 

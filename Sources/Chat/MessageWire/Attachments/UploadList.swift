@@ -40,7 +40,7 @@ public struct UploadList: Hashable, Sendable {
     public let rows: [Row]
     /// The bytes that all of the user's attachments count towards the quota.
     public let usedBytes: UInt64
-    /// The `before` of the next page; nil after the last page.
+    /// Pass it as the query's `before` to get the next page; nil after the last page.
     public let next: UploadPlace?
 
     public init(rows: [Row], usedBytes: UInt64, next: UploadPlace?) {

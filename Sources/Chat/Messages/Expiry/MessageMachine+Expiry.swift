@@ -4,9 +4,10 @@ public import MessageWire
 // The commands that purge expired messages and release their attachments.
 //
 // A leader orders a purge, and the next flush gives it a horizon: the times up to which it destroys
-// messages. If log time jumps ahead by more than a day, the clocks may be wrong, so these purges
-// wait until an operator confirms the time. A claim is the reference that keeps an attachment alive
-// for a chat. The reply `marked` means plain success.
+// messages. A purge *covers* the messages within its horizon. If log time jumps ahead by more than
+// a day, the clocks may be wrong, so these purges wait until an operator confirms the time. A claim
+// is the reference that keeps an attachment alive for a chat. The reply `marked` means plain
+// success.
 
 extension MessageMachine {
     /// The most attachments, or messages with attachments, in one command.
@@ -42,9 +43,9 @@ extension MessageMachine {
         return schedule.isActive && !hour.contains(applied.time)
     }
 
-    /// The next batch of claims to release, because a purge has destroyed their messages or their
-    /// chats were deleted. `unused` leaves out the attachments that their chats have used again
-    /// since.
+    /// The next batch of claims to release (`listed`), because a purge has destroyed their messages
+    /// or their chats were deleted. `unused` leaves out the attachments that their chats have used
+    /// again since.
     public var expiredFiles: (listed: [AttachmentClaim], unused: ExpiredFiles)? {
         guard let files = chats.erasures.expiredFiles else { return nil }
         let listed = Array(files.claims.suffix(Self.expiryBatchMaximum))
@@ -64,6 +65,7 @@ extension MessageMachine {
             if chats.erasures.schedule.take(order, at: applied.time) {
                 chats.erasures.recordRemoval(at: applied.time, under: rules)
             }
+            // An operator's order also goes to the groups with the attachments of deleted chats.
             chats.erasures.passOn(order)
             chats.erasures.orderPurge()
         case .purgeExpired(let order): _ = chats.erasures.schedule.take(order, at: applied.time)
@@ -77,6 +79,7 @@ extension MessageMachine {
             }
         case .releaseFiles(let files):
             release(files)
+            // A claim stays while a new message with the attachment may be on its way.
             if files.claims.contains(where: attachments.has) {
                 return .refused(.tooSoon(afterMilliseconds: 1_000))
             }
@@ -98,13 +101,14 @@ extension MessageMachine {
     /// Schedules a purge at `end` for data that the next flush writes, or that no history file
     /// contains.
     mutating func planPurge(at end: WallTime) {
+        // With 0, the purge rewrites the history files of all flushes.
         let flush = rules.has(.partialPurges) ? lastFlush.number + 1 : 0
         chats.erasures.schedule.record(end: end, inFlush: flush)
     }
 
-    /// If a purge of expired messages was ordered, gives this flush its horizon, and lists the
-    /// attachments whose last message the horizon covers. Returns the lowest flush that the purge
-    /// must rewrite.
+    /// If a purge of expired messages was ordered, gives this flush its horizon, and adds to
+    /// `expiredFiles` the attachments whose last message the purge destroys. Returns the number of
+    /// the oldest flush whose history file the purge must rewrite.
     mutating func expire(byFlush number: UInt64) -> UInt64? {
         guard let due = chats.erasures.schedule.flush(number, at: applied.time) else { return nil }
         let claims = uses.removeAll(purgedBy: chats.expiry)

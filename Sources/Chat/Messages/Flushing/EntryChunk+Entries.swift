@@ -10,6 +10,9 @@ internal import MessageWire
 ///     message  the same, then length and bytes of what follows the text in memory
 ///     other    length and bytes of what follows the sender in memory
 ///     expired  the id as above, the hash of the content (8 bytes)
+///
+/// The digest is the chat's running hash. The id is the message's client id. "In memory" means the
+/// entry's bytes as `ChatEntry.encodeContent` writes them.
 extension EntryChunk {
     enum Form: UInt8, ByteCodable {
         /// A message with only a text, a message with further fields, and any other entry.
@@ -21,8 +24,8 @@ extension EntryChunk {
         var isExpired: Bool { self == .expired || self == .expiredImport }
     }
 
-    /// A chunk ends with the entry that reaches this size. It is small, because reading a page
-    /// unpacks whole chunks.
+    /// A chunk ends with the entry that reaches this size. It is small, because reading a few
+    /// entries for a client unpacks whole chunks.
     private static let bytesMaximum = 2 << 10
 
     /// Packs entries of `log` from `first` on.

@@ -3,11 +3,11 @@ internal import Base
 /// Bloom filters of the client ids that a replica has stored lately. They are not part of the
 /// replicated state.
 ///
-/// During an overload, newer messages overtake a refused one. Each id contains the time at which it
-/// was made, and an id that is newer than all flushed ones cannot be a retry of those. But the
-/// retry of the refused message has an older id than the sender's flushed messages, and the leader
-/// would search the history files for it in vain, just when it has no time for that. The filters
-/// show that nearly all such ids were never stored.
+/// To detect a duplicate, the leader may have to search the history files for a message's id. Each
+/// id contains the time at which it was made, so an id that is newer than all flushed ones needs no
+/// search. But during an overload a message can be refused while the sender's later messages are
+/// stored and flushed. Its retry then has an old id, and the leader would search in vain, just when
+/// it has no time for that. The filters show that nearly all such ids were never stored.
 ///
 /// Invariant: if the id of a stored post has a time after `assumedThrough`, one filter has it. An
 /// id from a fast clock can move that time up to a minute ahead, which only costs searches.
@@ -57,7 +57,7 @@ struct RecentClientIDs: Sendable {
     private static var capacities: ClosedRange<Int> { 16...65_536 }
     private static var filtersMaximum: Int { 16 }
 
-    /// Any id up to this time is assumed to be stored, because no filter covers it.
+    /// Any id up to this time is assumed to be stored, because it may be missing from the filters.
     private var assumedThrough: WallTime = .zero
     /// The log time at which an id last differed from it by `untimelyMilliseconds` or more.
     private var lastUntimelyAt: WallTime = .zero

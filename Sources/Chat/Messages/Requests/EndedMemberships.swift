@@ -1,8 +1,8 @@
 internal import Base
 internal import ChatTypes
 
-/// The ranges of entries in which users were members of a chat, so that they can still report what
-/// they received then.
+/// The ranges of entries in which users were members of a chat, so that they can still report an
+/// abusive message that they received then.
 ///
 /// A membership stays here even if its user joins again, because the new membership may not allow
 /// reading the earlier messages.
@@ -11,8 +11,8 @@ struct EndedMemberships: Sendable {
         let user: UserID
         var joined: SequenceNumber
         let left: SequenceNumber
-        /// Whether the user had written in the chat or read the group chat, which accepts a chat
-        /// request.
+        /// Whether the user had written in the chat or, in a group chat, had read something. Either
+        /// counts as accepting a chat request.
         var hadAnswered: Bool
 
         var entries: Range<SequenceNumber> { joined..<left }

@@ -5,8 +5,8 @@ internal import Settings
 
 // Keeps the data behind unread counts in step with the chat's log: the chat's list of its newest
 // messages (`RecentMessages`), and each member's sums of the unread messages that have left that
-// list (`OlderMessages`). Messages leave the list in batches. A `member` of type `Int` is an index
-// into `members`.
+// list (`OlderMessages`). Messages leave the list in batches, and those up to
+// `recent.completeAfter` have left it. A `member` of type `Int` is an index into `members`.
 extension ChatState {
     /// Switches the chat to the unread counts of format 4. That changes no count and no position.
     mutating func beginRecentMessages() {
@@ -51,8 +51,9 @@ extension ChatState {
         let whole = OlderMessages?(main, rules.expiry)
         for member in members.indices where members[member].unreadAfter < newest {
             let (user, read) = (members[member].user, members[member].read)
-            // A member's messages are summed before they are added, as `whole` is. Otherwise the
-            // result would depend on when the group has flushed.
+            // Both branches must give the same result for the same unread messages, so both sum
+            // them first and then add the sums. The branch can depend on when the group has
+            // flushed, because a flush drops from `recent` the messages that nobody has unread.
             let unread =
                 main.allSatisfy { $0.seq > read && $0.author != user }
                 ? whole : OlderMessages?(main.filter(members[member].hasUnread), rules.expiry)
@@ -70,7 +71,8 @@ extension ChatState {
         }
     }
 
-    /// Stops counting a deleted message. Call it before the message's mentions end.
+    /// Stops counting a deleted message. Call it before the message is removed from the members'
+    /// lists of unread mentions.
     mutating func recordDeletion(of message: RecentMessage, under rules: MessageRules) {
         recent?.remove(message.seq)
         removeOlder(message, under: rules) { _ in true }
@@ -107,8 +109,8 @@ extension ChatState {
         guard message.seq <= recent?.completeAfter.seq ?? .zero, rules.isPresent(message) else {
             return
         }
-        // The sum that was taken over from format 3 counts as having no expiry timer, even if its
-        // messages have one.
+        // Messages with and without an expiry time have separate sums. Those from format 3, up to
+        // `recent.start`, were summed as having none, even if they have one.
         let hasTimer = message.lifetime.end != nil && message.seq > recent?.start ?? .zero
         for member in members.indices
         where members[member].hasUnread(message) && isChosen(members[member]) {

@@ -55,8 +55,8 @@ extension MemberState {
     /// Finds or adds the member's state for a thread, and returns its index. A thread has a
     /// `choice` if the member has explicitly followed or unfollowed it, or a reply has mentioned
     /// the member by name. A member keeps `limit` such threads and as many others, so that busy
-    /// threads cannot undo a choice. A new thread replaces the one with the least `worth`, so
-    /// unread threads go last.
+    /// threads cannot undo a choice. A new thread replaces the one with the least `worth`: read
+    /// threads go before unread ones, and among equals the least recently used goes first.
     ///
     /// - Parameter author: the sender of the reply that needs the thread. If an unread thread must
     ///   go, and a quarter of the threads have only this sender's replies, one of those goes. So a

@@ -14,8 +14,8 @@ extension RaftInstance {
     /// Another campaign would only abort it.
     func awaitsElection(at now: Instant) -> Bool {
         guard let electionAwaitedSince else { return false }
-        // A refusal suggests a split vote. The election should then be repeated soon, so wait only
-        // as long as the fastest majority needs.
+        // A refused vote suggests a split vote. The election should then be repeated soon, so wait
+        // only as long as the fastest majority needs.
         let isUnopposed = role == .candidate && ballot?.refused == 0
         let delay = isUnopposed ? delays.slowest : delays.quorum
         return now - electionAwaitedSince < delay.writeAllowance

@@ -17,15 +17,15 @@ extension RaftInstance {
         configurations.forget(before: position.index)
     }
 
-    /// Drops the entries up to `index` from memory, but only those that a snapshot covers. Freeing
-    /// many entries at once would stall the node, so this and each later call of the instance drop
-    /// at most 1,024.
+    /// Drops the entries up to `index` from memory, but only those that are in the saved snapshot.
+    /// Freeing many entries at once would stall the node, so this and each later call of the
+    /// instance drop at most 1,024.
     public mutating func compact(through index: LogIndex) {
         compactsThrough = max(compactsThrough, min(index, snapshotPosition?.index ?? .zero))
         dropCovered()
     }
 
-    /// Drops the next batch of the entries that `compact(through:)` has released.
+    /// Drops the next batch of the entries that `compact(through:)` has asked to drop.
     mutating func dropCovered() {
         guard compactsThrough > log.base.index else { return }
         let next = log.base.index.advanced(by: Self.droppedEntriesMaximum)
@@ -85,6 +85,7 @@ extension RaftInstance {
         }
         checkForRemoval(in: configuration, into: &directives)
         if let leader = leaderMember, role == .follower {
+            // Round 0 confirms no heartbeat of the leader.
             let response = RaftMessage.AppendResponse(
                 term: term, round: 0, outcome: .matched(position.index))
             sendWhenDurable(.appendResponse(response), to: leader, into: &directives)

@@ -43,7 +43,7 @@ public struct RaftInstance: Sendable {
 
     var log: RaftLog
     var configurations: ConfigurationStack
-    /// The configuration in force, prepared for counting.
+    /// The configuration in force, with a bit for each voter, for counting votes and quorums.
     var electorate: Electorate
     /// Some committed configuration contained this replica.
     public internal(set) var wasInConfiguration: Bool
@@ -52,7 +52,7 @@ public struct RaftInstance: Sendable {
     /// The latest era of the group that this node knows of. Each recovery from a lost majority
     /// begins a new era.
     var newestEra = Era.first
-    /// Whether the node lets this replica lead.
+    /// Whether the node lets this replica lead. A fenced node, for example, may lead only `g0`.
     var mayLead = true
     /// The group exists, although this replica may have no data of it. Another node has said so, or
     /// has sent a message to a replica that this node had before it lost its disk.
@@ -99,13 +99,15 @@ public struct RaftInstance: Sendable {
     /// is dropped if the leader's port refuses a connection.
     var voteLease: (leader: RaftMember, until: Instant)?
     /// True from a restart until this replica hears from a leader or campaigns. Meanwhile it cannot
-    /// tell whether its disk was restored from an old copy.
+    /// tell whether its disk was restored from an old copy. So its campaign skips some terms, in
+    /// case it has forgotten that they were used.
     var mayBeRestored: Bool
     /// A restarted voter has forgotten its vote lease. So it refuses all candidates until this
     /// time, at which any such lease has expired.
     var votesWithheldUntil: Instant
     /// During this term, the replica repeats its pre-vote after each heartbeat interval instead of
-    /// each election timeout. `beginGroup` sets it.
+    /// each election timeout. `beginGroup` sets it, because a new group's other replicas may not
+    /// exist yet.
     var eagerTerm: Term?
     /// The entries that were last received, proposed or read from the log. The write and the next
     /// follower that need the same entries share this array. Cleared at the end of each call.

@@ -37,13 +37,15 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
         /// Whether the request may be retried if its outcome is unknown.
         var repetition: Repetition
         let lane: LaneKind
+        /// Whether the request may wait briefly, to share a batch with later ones.
         let isDeferrable: Bool
         /// The partition that the request is about, which selects the successor after a split. Nil
         /// for a request to the group as a whole, which no successor can answer.
         var partition: PartitionID?
         let submittedAt: Instant
-        /// When its caller stops waiting, at `deadline` or earlier.
+        /// When the request's caller stops waiting, at `deadline` or earlier.
         let wantedUntil: Instant
+        /// When the router gives the request up.
         let deadline: Instant
         var state: State
         /// Whether an earlier attempt may have reached a leader's log.
@@ -71,7 +73,7 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
     var voters: [NodeID]
     /// The leader as this node's own replica knows it.
     var followedLeader: NodeID?
-    /// The deadline under which the router has listed this route.
+    /// This route's entry in the router's queue of deadlines.
     var listedDeadline: Instant?
     /// The groups into which this one was split; nil as long as this node knows of no split.
     var successors: [GroupShare]?
@@ -173,9 +175,9 @@ struct GroupRoute<Purpose: Sendable>: Sendable {
             for lane in lanes.indices { lanes[lane].window?.clear() }
         }
         if leaderSince == nil, target != nil { leaderSince = now }
-        // Each window begins with a share of a fixed budget, which is divided among all routes that
-        // load the same node. That node gets the requests of all nodes for one group, and may lead
-        // several groups.
+        // All nodes together must not flood a leader. So each window begins with a share of a fixed
+        // number of requests and bytes. This estimates how many routes send to the leader's node:
+        // one from each node, or more if that node leads several busy groups.
         let routesCount = max(environment.nodes.count, environment.busyRoutesCount * voters.count)
         for lane in lanes.indices {
             while lanes[lane].waiting.hasQueued {

@@ -81,6 +81,7 @@ extension CoordinationMachine {
         var budget = CoordinationBounds.ephemeralsDeletedPerEntryMaximum
         var count = 0
         for entry in expiring.prefix(CoordinationBounds.sessionsExpiredPerEntryMaximum) {
+            // A session stays if its client has reconnected since the leader decided to expire it.
             guard let state = sessions[entry.session], state.closing == nil,
                 state.attachment == entry.attachment
             else { continue }
@@ -118,6 +119,7 @@ extension CoordinationMachine {
         guard let state = sessions[id] else { return true }
         let owner = state.owner
         var slots = state.ephemerals.slots
+        // Descending, because `deleteRemaining` takes them from the end.
         slots.sort { tree[$1].path < tree[$0].path }
         if isPlanted(.ephemeralsOutliveTheirSession) { slots = [] }
         sessions.update(id) { state in
@@ -125,6 +127,7 @@ extension CoordinationMachine {
             state.closing = SessionState.Closing(remaining: slots, requester: requester)
         }
         var isDone = false
+        // As in `continueClosing`, znodes that fit into one log entry are deleted together.
         let fitsLater = slots.count <= CoordinationBounds.ephemeralsDeletedPerEntryMaximum
         if slots.count <= budget || !fitsLater {
             isDone = deleteRemaining(of: id, budget: &budget, into: &effects)

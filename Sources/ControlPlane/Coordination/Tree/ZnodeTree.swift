@@ -22,6 +22,7 @@ struct ZnodeTree: Sendable {
     private(set) var ephemeralsCount = 0
     /// The znodes that the cluster deletes by itself: containers, and znodes with a time to live.
     private(set) var reapable = SlotSet()
+    /// The size and the quota of the subtree at each znode.
     private(set) var subtrees = SubtreeIndex()
 
     /// Creates the znodes that always exist.
@@ -39,7 +40,7 @@ struct ZnodeTree: Sendable {
         }
     }
 
-    /// A tree without a root, for restoring.
+    /// A tree without even a root, into which the znodes of a snapshot are inserted.
     static var empty: ZnodeTree {
         var tree = ZnodeTree()
         tree.nodes = ChunkedArray()
@@ -168,7 +169,8 @@ struct ZnodeTree: Sendable {
         recordQuota(SubtreeQuota(node.data), storedAt: node.path)
     }
 
-    /// Does nothing unless the znode at `path` holds the limits of a subtree.
+    /// As in ZooKeeper, a subtree's quota is the data of a znode below `/zookeeper/quota`. If
+    /// `path` is such a znode, this updates the quota in `subtrees`.
     private mutating func recordQuota(
         _ quota: @autoclosure () -> SubtreeQuota?, storedAt path: ZnodePath
     ) {

@@ -60,6 +60,7 @@ struct OpenSession: Operation {
     mutating func next(_ result: OperationWorkResult) -> Step? {
         guard case .verified(let isRight) = result else { return nil }
         guard isRight, let account else { return verifyNext() }
+        // The mark identifies the checked hash, so the group can tell if the password has changed.
         let proof = PasswordProof(
             PasswordMark(account.hash), code: request.otp.flatMap(OneTimeCode.init(typed:)))
         return .ask(.decide(.access(.logIn(account.user, request.device, proof, terms))))
@@ -110,7 +111,7 @@ struct RefreshSession: Operation {
         switch answer {
         case .membership(.opened(let opened)):
             return .renewSession(token, opened, asCookie: isCookie)
-        // The log-in has ended: somebody else has used the token, or it is too old.
+        // The log-in has ended, for example because the token was used before and so may be stolen.
         case .membership(.revoked), .membership(.refused(.notFound)):
             return .end(.refused(ErrorReport(MembershipRefusal.tokenRevoked)))
         default: return nil

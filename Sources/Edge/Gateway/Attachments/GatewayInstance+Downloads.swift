@@ -7,7 +7,9 @@ import MessageWire
 
 // Downloads. An attachment is read one part at a time, and only as fast as the client takes it: the
 // next part is asked for only when the socket has room. `exchanges` has the HTTP state of each
-// connection, and an *exchange* is one request with its response.
+// connection, and an *exchange* is one request with its response. `download.head` has the
+// response's status and headers until they are sent, and `download.rest` is the range of bytes
+// still to send.
 extension GatewayInstance {
     mutating func begin(_ download: Download, for context: RequestContext) {
         var download = download
@@ -30,6 +32,7 @@ extension GatewayInstance {
     ) {
         let connection = context.connection
         guard exchanges.contains(connection) else { return }
+        // The part is only in the S3 bucket, so this node reads it from there.
         if case .page(.attachment(.cold(let range))) = answer {
             return ask(.coldBytes(range), .download(download, context))
         }

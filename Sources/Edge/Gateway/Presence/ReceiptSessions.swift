@@ -26,13 +26,15 @@ struct ReceiptSessions: Sendable {
 
     mutating func closed(_ connection: ConnectionID) { told[connection] = nil }
 
+    /// Whether the user has a session in this audience that has not lost its connection.
     func hasSession(_ user: UserID, of audience: Audience, in table: SessionTable) -> Bool {
         table.connections(of: user).contains {
             belongs($0, to: audience) && !table.suspended.contains($0)
         }
     }
 
-    /// Whether one of the user's sessions with summaries knows only a lower position of this kind.
+    /// Whether one of the user's sessions with summaries has not been told this position or a
+    /// higher one.
     func lacks(_ position: SummaryPosition, _ user: UserID, in table: SessionTable) -> Bool {
         table.connections(of: user).contains { connection in
             told[connection]?.allSatisfy { !$0.covers(position) } == true

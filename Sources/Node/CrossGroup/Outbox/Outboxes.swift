@@ -89,9 +89,10 @@ public struct Outboxes: Sendable {
         return sending.first { $0.partitions.contains(partition) }?.group
     }
 
-    /// A decision is a command whose caller waits until the message group has the change. This
-    /// passes its result to the group's dispatcher, which then replies to the requester. Returns
-    /// false if the result belongs to another kind of request.
+    /// A *decision* is a membership command whose caller waits until the chat's message group has
+    /// applied the change. This passes the membership group's result to the group's dispatcher,
+    /// which then replies to the requester. Returns false if the result belongs to another kind of
+    /// request.
     public mutating func takes(
         _ result: RequestResult, for requester: Requester, in group: ReplicaGroupID
     ) -> Bool {
@@ -105,6 +106,7 @@ public struct Outboxes: Sendable {
 
     // MARK: Leadership
 
+    /// Call it when a decision is proposed, so that `takes` recognises its result.
     public mutating func proposed(by requester: Requester, in group: ReplicaGroupID) {
         open(group)
         call(group) { $0.proposed(by: requester) }
@@ -123,8 +125,9 @@ public struct Outboxes: Sendable {
         }
     }
 
-    /// Call it when the replica has applied entries: it may have caught up as a leader, or its
-    /// group may have been split.
+    /// Call it when the replica has applied entries: its group may have been split, or it may have
+    /// caught up. A new leader has caught up when it has applied an entry of its own term. Before
+    /// that its outbox may be outdated, so it sends nothing.
     public mutating func follow(
         _ group: ReplicaGroupID, in replicas: ReplicaSet, _ partitions: PartitionMap
     ) {

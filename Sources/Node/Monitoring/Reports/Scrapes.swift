@@ -10,8 +10,9 @@ import Replication
 /// that for its own scrape, they would send 65,000 reports. So a node asks a voter of the
 /// coordination group, which shares the result of one gathering with all that ask.
 ///
-/// The parameter `voters` of the methods lists the voters that are worth asking now, in the same
-/// order on all nodes. If there are none, this node gathers.
+/// The parameter `voters` of the methods lists the voters that are not silent, in the same order on
+/// all nodes. If the list is empty, this node gathers. It is always empty on a voter and in a small
+/// cluster.
 public struct Scrapes: Sendable {
     public enum Directive: Sendable {
         case send(PeerSection, to: NodeID)
@@ -106,8 +107,8 @@ public struct Scrapes: Sendable {
 
     private mutating func begin(_ voters: [NodeID], at now: Instant) -> [Directive] {
         guard question == nil, !isGathering else { return [] }
-        // The number follows the clock, like those of `Gatherings`. The top bit distinguishes it
-        // from those.
+        // The number is taken from the clock, because a late answer may still arrive for a question
+        // from before a restart. The top bit distinguishes it from the numbers of `Gatherings`.
         question = RequestID(1 << 63 | UInt64(clamping: now.nanoseconds))
         (asked, timeoutsCount) = ([], 0)
         return ask(voters, at: now)

@@ -1,7 +1,8 @@
 import Base
 
-/// Converts Slack's links, blocks and cards (its "attachments") to plain text. Mattermost has the
-/// same cards. The accessor `words` gives a JSON field as text, or nil if it is missing or empty.
+/// Converts Slack's links, blocks (the elements of a formatted message) and cards (its
+/// "attachments") to plain text. Mattermost has the same cards. The accessor `words` gives a JSON
+/// field as text, or nil if it is missing or empty.
 struct SlackMarkup {
     private static let entities = ["amp": "&", "lt": "<", "gt": ">", "quot": "\""]
     private static let comparedWordsMaximum: Int = 1_000

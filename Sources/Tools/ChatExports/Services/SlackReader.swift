@@ -24,12 +24,15 @@ struct SlackReader {
     private var days: [String: [String]] = [:]
     /// The paths of attached files, by Slack's file id. Tools such as slackdump add those files.
     private var uploads: [String: String] = [:]
-    /// The user who pinned each message of the present chat, by `ts`, until that message is read.
+
+    // The next four fields describe the chat that is being read.
+
+    /// The user who pinned each message, if known, by `ts`. A pin is removed when the reader
+    /// reaches its message, so those that remain have no message in the export.
     private var pins: [String: String?] = [:]
-    /// The users whose last notice in the present chat says that they have left.
+    /// The users whose last notice says that they have left.
     private var gone: Set<String> = []
-    /// The `ts` of each thread's deleted first message in the present chat, until a reply takes its
-    /// place.
+    /// The `ts` of each thread's deleted first message, until a reply takes its place.
     private var tombstones: Set<String> = []
     /// The reply that replaces each deleted first message, by that message's `ts`.
     private var firstReplies: [String: String] = [:]
@@ -48,7 +51,8 @@ struct SlackReader {
         try reader.countUnlisted()
     }
 
-    /// Fills `days` and `uploads`, and returns all other files.
+    /// Fills `days` and `uploads`, and returns all other files. An attached file lies at
+    /// `__uploads/ID/NAME` or at `attachments/ID-NAME`, where the id begins with "F".
     private mutating func sortFiles() -> [String] {
         var others: [String] = []
         for path in history.files.paths {
@@ -192,6 +196,7 @@ struct SlackReader {
         try addAmendments(of: raw, to: message, in: &chat)
     }
 
+    /// A message's own files. The `file` of a comment is only the file that it comments on.
     private static func files(of raw: JSONValue) -> [JSONValue] {
         let single = raw["comment"] == nil ? raw["file"] : nil
         return raw["files"]?.array ?? single.map { [$0] } ?? []
@@ -248,7 +253,8 @@ struct SlackReader {
     }
 
     /// Handles folders of messages that no list of chats names. They are refused, because nobody
-    /// knows who may read them. Comments on canvases are only counted as left out.
+    /// knows who may read them. The exception is a folder whose name begins with "FC". It has the
+    /// comments on a canvas (a document in Slack), which are only counted as left out.
     private func countUnlisted() throws(ExportFailure) {
         for (folder, paths) in days.sorted(by: { $0.key < $1.key }) {
             guard String(folder.dropLast()).lastPathPart.hasPrefix("FC") else {

@@ -35,7 +35,7 @@ enum LogInsRun {
             peer: Comparison.ourName, caseName: "logins\(requests.count)", values: figures)
     }
 
-    /// Creates one account for each connection, and returns their log-ins.
+    /// Creates one account for each connection, and returns a log-in request for each.
     private static func register(
         _ builder: inout PopulationBuilder
     ) throws(BenchFailure) -> [SessionRequest] {
