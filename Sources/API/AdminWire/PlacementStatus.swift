@@ -86,7 +86,7 @@ public struct GroupPlacement: AdminShape {
     /// Nil until the controller has written an assignment for the group.
     public var assignment: Assignment?
     /// The voters, ascending: from the replica on the answering node if it has one, otherwise as
-    /// the group's leader has published them.
+    /// the group's leader has written them into the cluster's tables.
     public var voters: [NodeID]
     /// The leader, as far as the answering node knows.
     public var leader: NodeID?

@@ -32,8 +32,9 @@ public struct MembershipMachine: ReplicatedMachine {
     public internal(set) var partitions = PartitionRange.allPartitions
     /// The limits of the command that is being applied.
     private(set) var limits = MachineLimits()
-    /// The format of the rules under which the present or last command is applied. `follow` does
-    /// not change it, because a split must follow the rules of the parent's last command.
+    /// The cluster format under which the present or last command is applied. A change of rules
+    /// (`follow`) does not set it, because a split must use the format of the parent's last
+    /// command.
     private(set) var format: ClusterFormat = .first
     /// Ascending by id, see `index(of:)`.
     var users = ChunkedArray<UserState>()
@@ -41,7 +42,8 @@ public struct MembershipMachine: ReplicatedMachine {
     var chats = ChunkedArray<ChatRecord>()
     /// The id of the newest device.
     var devicesCreated: UInt64 = 0
-    /// What restores and recoveries have left in the state. It also maps ids to indexes.
+    /// What the group keeps because of restores and recoveries, such as the ids that it has skipped
+    /// so that no lost id is given out again. It therefore also maps ids to indexes.
     var restores = Restores()
     /// Finds an account by its exact name.
     var names = LookupTable<AccountName>()
@@ -67,14 +69,15 @@ public struct MembershipMachine: ReplicatedMachine {
     /// The chats that have changes in the outbox. `outboxCount` is the number of these changes.
     var pendingChats = PendingChats()
     var outboxCount = 0
-    // These three stay empty in a group that has all partitions: the owners of unique keys (such as
-    // names) who are in other groups, the commands that wait for other groups, and what the
-    // commands from other groups have caused.
+    // These three stay empty in a group that has all partitions. `pointers` has the owners of
+    // unique keys (such as names) who are in other groups. `crossPartitionQueue` has the commands
+    // that other groups have yet to apply. `trails` records what further work the commands from
+    // other groups have caused, so that their callers can wait for it.
     var pointers = PointerTable()
     var crossPartitionQueue = CrossPartitionQueue()
     var trails = Trails()
-    /// Whether a divided group has ever counted an erasure. Snapshots store this, so that
-    /// `erasuresCount` is not 0 after a restore.
+    /// Whether `erasuresCount` has ever risen in a divided group. Snapshots store this, so that the
+    /// count is not 0 in a state that was read from one.
     var knowsOfErasure = false
     /// For the command that is being applied: what its call has read from other groups, and the
     /// work for which the caller must wait.
@@ -113,7 +116,7 @@ public struct MembershipMachine: ReplicatedMachine {
         let isFirst = version == MembershipSnapshot.firstVersion
         if !isFirst { (accountsAge, latestTime) = (try reader.read(), try reader.read()) }
         try reader.expect(accountsAge < 1 << 62, "age of the accounts")
-        // The bytes that are left bound the reservation, in case the count is damaged.
+        // The count may be damaged, so reserve room for at most one user per 32 remaining bytes.
         names.reserve(min(Int(usersCount), reader.left / 32))
         for _ in 0..<usersCount { try restoreUser(from: &reader, isFirst: isFirst) }
         restoreRevocations()
@@ -142,9 +145,9 @@ public struct MembershipMachine: ReplicatedMachine {
         if version != MembershipSnapshot.firstVersion {
             accountsAge += MembershipBounds.step(from: applied.time, to: position.time)
         }
-        // A group that has never had a command has just drawn a new token epoch, which invalidates
-        // all earlier tokens. After an upgrade, nodes may be serving clients already, so they must
-        // be told.
+        // Each token's signature covers a number, the token epoch. Before a group's first command,
+        // `follow` has chosen a new one, which invalidates all earlier tokens. After an upgrade,
+        // nodes may be serving clients already, so they must be told.
         if applied.index == .zero, restores.timeline != nil { effects.append(.tokensVoided) }
         applied = AppliedPosition(
             index: max(applied.index, position.index), time: position.time)
@@ -158,8 +161,9 @@ public struct MembershipMachine: ReplicatedMachine {
             return MembershipReply.refused(.undecodable).encoded()
         }
         let reply = call(decoded, into: &effects)
-        // This comes after the reply is made, so the caller does not wait for these notices.
-        // Otherwise a log-out would need the groups of all the user's chats.
+        // Tell the user's sealed chats of added and removed devices. This comes after the reply is
+        // made, so the caller does not wait for it. Otherwise a log-out would need the groups of
+        // all the user's chats.
         if !deviceChanges.isEmpty { announceDeviceChanges(into: &effects) }
         // No caller waits for the remaining consequences, but the leader must still be told to send
         // their commands.

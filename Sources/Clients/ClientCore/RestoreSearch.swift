@@ -1,8 +1,8 @@
 import Base
 import ChatWire
 
-/// Finds the last entry of a chat that the client has reported and the cluster still has, by
-/// reading the chat backwards.
+/// Of the entries of a chat that this client has reported to its app, finds the last one that the
+/// cluster still has. It reads the chat backwards.
 ///
 /// A restore or a recovery cuts a chat's log short, and new entries then reuse the lost numbers.
 /// Each entry has a digest, which is a running hash of the log up to it. If the last reported entry
@@ -39,7 +39,8 @@ struct RestoreSearch: Sendable {
             before = first.seq
             if before.rawValue > 1 { return nil }
         }
-        // The user may read no earlier entry.
+        // No entry that this user may read has survived, so the result is the position before them,
+        // or the chat's end if that is lower.
         let seq = min(SequenceNumber(before.rawValue - 1), page.head)
         return Checkpoint(seq: seq, time: reported.time, digest: nil)
     }

@@ -4,9 +4,10 @@ import Base
 /// The handshake begins with the dialer's *hello*, which lists the cluster formats that the dialer
 /// accepts.
 ///
-/// Such a peer logs the formats only when it refuses a hello, and then closes the connection
-/// without an answer. It names its own formats only in its hello, or in its answer to a hello that
-/// offers one of them. So each side must get one hello or answer that it cannot accept.
+/// An older peer logs this node's formats only when it refuses this node's hello, and it then
+/// closes the connection without an answer. This node learns the peer's formats only from the
+/// peer's hello, or from its answer to a hello that offers one of them. So each side must get one
+/// hello or answer that it cannot accept.
 extension PeeringInstance {
     /// After the peer has closed a handshake, the next hello offers the old formats too. An older
     /// peer then answers in its newest format. The link's decoder refuses that answer, so no link

@@ -7,8 +7,8 @@ import ZooKeeperWire
 /// table means to create it if it is missing, and `foundation` has the initial tables from the
 /// configuration file. A "vacant" znode is missing or empty.
 ///
-/// A group's assignment is the znode that says which nodes should vote in it, and which should
-/// lead.
+/// `tables.facts` is the controller's raw input: the znodes, and what the groups and this node
+/// report. A tree without the ring's znode is taken for that of a new cluster.
 extension ControllerPlanner {
     /// Returns a change that creates the missing znodes, parents first; nil if there is nothing
     /// that it could create.
@@ -43,9 +43,10 @@ extension ControllerPlanner {
             reason: .bootstrap(znodesCount: operations.count), operations: operations)
     }
 
-    /// Writes the cluster's id after an upgrade from a format without one. A tree that was
-    /// recovered from an old replica may lack the id or an upgrade, although the nodes have them.
-    /// The groups never go back to older rules, so the tree must catch up.
+    /// Writes the cluster's id into the format table, after an upgrade from a format without one.
+    /// It also raises the table's format to the one in use: after a recovery from an old replica,
+    /// the tree may lack an id or an upgrade that the nodes have, and groups never go back to an
+    /// older format.
     func identification(_ tables: DecodedTables) -> ControllerChange? {
         guard let written = tables.formatTable, let id = tables.facts.clusterID,
             written.format.has(.clusterID) || tables.facts.isClusterIDInUse
@@ -205,6 +206,7 @@ extension ControllerPlanner {
     }
 
     /// The ring of the configuration file, with an epoch that no ring of this cluster has had.
+    /// `tables.deltas` lists the recent epochs whose changes the tree still stores.
     private func firstRing(_ tables: DecodedTables, _ epochSeen: RingEpoch) -> Ring {
         let ring = foundation.ring
         let before = max(epochSeen, tables.deltas.last ?? epochSeen)

@@ -9,7 +9,8 @@ public import Base
 /// - Arcs of nodes that have left move at once. The number of other moves in one step is bounded.
 /// - Several bounded steps lead to the same shares as one unbounded step, and move as many arcs in
 ///   total.
-/// - While a disconnected node lacks arcs, nothing moves for balance alone.
+/// - While a disconnected node owns less than its share, only the arcs of nodes that have left or
+///   are draining move. A draining node is one that gives up all its arcs.
 /// - The same ring and nodes lead to the same plan, whatever the order of the nodes.
 public struct RingPlan: Hashable, Sendable {
     /// The planned ring, one epoch after the present one.
@@ -63,8 +64,8 @@ private struct RingMoves {
     private var zones = SortedMap<NodeID, String>()
     private var givers: [Giver] = []
     private let runs: [Ring.Run]
-    /// Whether a disconnected node lacks arcs. No arcs then move for balance alone, because they
-    /// would move again when that node returns.
+    /// Whether a disconnected node owns less than its share, so that the targets will change when
+    /// it returns. No arcs then move for balance alone, because they would have to move again.
     private let areProvisional: Bool
 
     init?(ring: Ring, nodes: [RingNode]) {

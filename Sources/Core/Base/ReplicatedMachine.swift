@@ -19,8 +19,8 @@ public protocol ReplicatedMachine: Sendable {
         _ command: Bytes, at position: AppliedPosition, into effects: inout [Effect]
     ) -> Reply
 
-    /// These rules are in force from now on, also for queries. Called for each change, and after a
-    /// restore, because the bytes of the state do not contain them.
+    /// These rules are in force from now on, also for queries. Called for each change, and after
+    /// the state was read from a snapshot, because the bytes of the state do not contain the rules.
     mutating func follow(_ rules: MachineRules)
 
     /// Whether the machine must learn of each new `Timeline`, through `follow`, before it gets a
@@ -34,15 +34,15 @@ public protocol ReplicatedMachine: Sendable {
     /// Answers a query about the present state. Like `apply`, it accepts any bytes.
     func answer(_ query: Bytes) -> Bytes
 
-    /// Like `answer`, but returns a read for a worker if the query needs flushed entries.
+    /// Like `answer`. But if the query needs flushed entries, the response is a job that reads the
+    /// history files on a worker thread, and computes the answer there.
     func respond(to query: Bytes) -> MachineResponse
 
     /// Like `respond`, but may cache what makes the next query cheaper. Such a cache is not part of
     /// the state, and changes no answer.
     mutating func serve(_ query: Bytes) -> MachineResponse
 
-    /// Offers the machine the answer that a worker has computed for a read from `serve`, so that
-    /// the machine can cache it.
+    /// Offers the machine the answer of such a job from `serve`, so that the machine can cache it.
     mutating func keep(_ answer: Bytes, of reading: any HistoryReading)
 
     /// An immutable view of the present state. It is cheap to take, because it only holds
@@ -83,7 +83,8 @@ public protocol ReplicatedMachine: Sendable {
     /// What the state needs on the disk. This visits every attachment, so it is slow.
     var flushedContents: FlushedContents { get }
 
-    /// Detaches a backup's state from its cluster's bucket, and returns whether that changed it.
+    /// Makes a state from a backup forget the S3 bucket of the cluster that was backed up. Returns
+    /// whether that changed the state.
     ///
     /// - Parameter address: a bucket prefix that no cluster owns yet, which gets the cold
     ///   attachment parts. With nil, all parts belong on the nodes' disks.
@@ -91,8 +92,9 @@ public protocol ReplicatedMachine: Sendable {
 
     /// `apply` cannot read history files, so the leader reads them before it proposes a command.
     ///
-    /// If `command` depends on flushed entries, the response is that command together with what the
-    /// entries say. It is valid until the next flush. The result is nil for nearly all commands.
+    /// If `command` depends on flushed entries, the response yields the command to propose: the
+    /// original, with what it must know of these entries added. That addition is valid until the
+    /// next flush. The result is nil for nearly all commands.
     func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse?
 
     /// The chat whose commands must keep their order: while one of them waits for `lookUp`, the

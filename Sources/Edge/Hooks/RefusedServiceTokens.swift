@@ -5,12 +5,14 @@ import MembershipWire
 /// for each route: FCM, one host of Web Push, or one app at APNs.
 ///
 /// A wrong setting causes the same refusal for nearly all tokens, and must not remove them. Such a
-/// setting may still let a developer's phone through, so one success proves little. Each delivery
-/// on the route therefore allows the removal of only one token.
+/// setting may still let a developer's phone through, so one success proves little. Each
+/// notification that the service accepts on the route (a delivery) therefore allows the removal of
+/// only one token.
 package struct RefusedServiceTokens: Sendable {
     /// How many removals the deliveries so far still allow.
     private var deliveriesCount = 0
-    /// The last refusal that no delivery has confirmed, so that a wrong setting may be its cause.
+    /// The last refusal that came while no removal was allowed. A wrong setting may be its cause,
+    /// until a delivery to another device shows that the route works.
     package private(set) var unconfirmed:
         (receiver: HookEvent.Receiver, reason: String, time: Instant)?
 
@@ -28,7 +30,8 @@ package struct RefusedServiceTokens: Sendable {
         return true
     }
 
-    /// Returns the receiver whose token this delivery proves to be dead.
+    /// Returns the receiver of the `unconfirmed` refusal, whose token now counts as dead. If there
+    /// is none, or it is this device, the delivery allows one later removal instead.
     package mutating func recordDelivery(to device: PushDevice) -> HookEvent.Receiver? {
         let refused = unconfirmed?.receiver
         unconfirmed = nil

@@ -44,8 +44,8 @@ struct SecretFile {
         return source.flatMap(absence(of:))
     }
 
-    /// A failure if this password file is missing. Such a file is named after the section of the
-    /// configuration that has its `user`.
+    /// A failure if this password file is missing. The file has the name of a section of the
+    /// configuration, such as `mail`, and holds the password of that section's `user`.
     var absenceOfPassword: SecretsFailure? {
         absence(of: "the password of \"user\" in \"\(name)\"")
     }

@@ -6,8 +6,8 @@ package import SystemIO
 /// Where the other nodes are. Their names are looked up again whenever they are dialled.
 ///
 /// An address in this node's configuration file wins over that in the cluster's node list, so that
-/// tunnels and relays work. A host name may have several addresses: dials try them one after the
-/// other, and stay with the one that works.
+/// a peer can be reached through a tunnel or a proxy. A host name may have several addresses: dials
+/// try them one after the other, and stay with the one that works.
 package struct PeerAddresses {
     /// One attempt to reach an endpoint.
     package struct Dial {
@@ -28,8 +28,8 @@ package struct PeerAddresses {
 
     /// The names that wait for `takeLookUps`.
     private var lookUps: [PeerEndpoint] = []
-    /// The seeds: the addresses through which this node joins its cluster. A node without seeds
-    /// gets one when a member of its cluster calls it.
+    /// The seeds: the addresses through which this node joins its cluster. A node that was started
+    /// without seeds learns one when a node of its cluster connects to it.
     private var seeds: [PeerEndpoint]
     /// The addresses in the configuration file, and those in the cluster's node list.
     private var inFile = SortedMap<NodeID, PeerEndpoint>()
@@ -145,9 +145,9 @@ package struct PeerAddresses {
     }
 
     /// A connection was accepted, but its handshake failed. Another program may listen at that
-    /// address, so a later refusal there no longer proves that the peer is gone. If it was the
-    /// peer, and it died during the handshake, its leaderships move only after the election
-    /// timeouts.
+    /// address, so a later refusal there no longer proves that the peer is gone (`isConclusive`).
+    /// The price: if the peer itself died during the handshake, its groups elect new leaders only
+    /// after their election timeouts.
     package mutating func failedGreeting(_ dial: Dial) {
         failed(dial)
         guard names["\(dial.endpoint)"]?.answering == dial.address else { return }

@@ -1,5 +1,5 @@
-/// The problems that cost service or redundancy. `clusterctl status` exits with 0 only if there are
-/// none.
+/// The problems because of which the cluster does not serve fully, or survives fewer failures than
+/// it should. `clusterctl status` exits with 0 only if there are none.
 public struct Redundancy {
     /// Sentences about conditions that may pass if the operator waits, such as a node that is
     /// starting. While they last, the loss of one more node could stop a service.

@@ -10,7 +10,7 @@ public struct KeyPackagesRequest: Hashable, Sendable {
     /// one.
     public var lastResort: Bytes?
     /// The number of the packages' cipher suite in MLS. A device's packages are kept separately for
-    /// each suite.
+    /// each suite, and those without a suite form one more such stock.
     public var suite: UInt16?
     /// When the packages of this request are no longer given out.
     public var expires: WallTime?

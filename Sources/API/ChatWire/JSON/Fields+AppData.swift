@@ -10,9 +10,9 @@ extension Fields {
 }
 
 extension AppData {
-    /// Refuses a change that is too long by itself, too deep, or has a number that is too large to
-    /// stay exact. The change is later merged into the stored data, and only the membership group
-    /// can check the size of that result.
+    /// Refuses a change of `data` that is too long, is nested too deeply, or has a number that is
+    /// too large to stay exact. The change is later merged into the stored data, and only the
+    /// membership group can check the size of that result.
     public func checkLimits() throws(ErrorReport) {
         guard fits else { throw .invalidField("data", Self.rule) }
         let value: JSONValue

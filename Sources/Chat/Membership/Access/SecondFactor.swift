@@ -6,9 +6,10 @@ internal import Settings
 /// A TOTP secret with its recovery codes.
 ///
 /// Six digits can be guessed, so wrong codes are counted here, for the whole cluster. Only a caller
-/// with the right password gets this far. A new password does not reset the count, or whoever can
-/// read the mailed reset codes could guess without end. Recovery codes cannot be guessed and are
-/// never delayed, so a guesser cannot lock the user out.
+/// with the right password gets this far. A new password does not reset the count. Otherwise
+/// somebody who reads the user's mail could reset the password again and again, and guess without
+/// end. Recovery codes cannot be guessed and are never delayed, so a guesser cannot lock the user
+/// out.
 struct SecondFactor: Hashable, Sendable {
     private let secret: Bytes
     /// False until the user has entered a valid code for the secret.
@@ -65,9 +66,9 @@ struct SecondFactor: Hashable, Sendable {
         return true
     }
 
-    /// The milliseconds until the next code may be tried; nil if it may be tried now. The delay is
-    /// one second at first, and doubles with each wrong code. If `lastWrong` is far in the future,
-    /// a clock was wrong, and there is no delay.
+    /// The milliseconds until the next code may be tried; nil if it may be tried now. After a few
+    /// wrong codes the delay is one second, and it doubles with each further one. If `lastWrong` is
+    /// far in the future, a clock was wrong, and there is no delay.
     private func wait(at now: WallTime) -> UInt32? {
         guard wrongCount >= AccessBounds.freeWrongCodesCount else { return nil }
         let doublings = min(wrongCount - AccessBounds.freeWrongCodesCount, 20)

@@ -23,7 +23,8 @@ extension MembershipMachine {
         let isFirst = chats[index].pending.isEmpty
         let version = chats[index].decide(action, by: actor, importTime: importTime)
         outboxCount += 1
-        // With several membership groups, the caller is told to wait for this change.
+        // If there are several membership groups, the reply lists the unfinished work that the
+        // command has caused (`consequences`), and the caller waits for it.
         if isDivided { consequences.append(.change(chats[index].chat, version: version)) }
         if isFirst {
             pendingChats.insert(chats[index].chat)
@@ -45,6 +46,7 @@ extension MembershipMachine {
         }
         let settled = chats[index].pending[0].action
         chats[index].settle(at: seq)
+        // Tell the devices of those who have left, unless they have been added again since.
         for user in settled.leavers where chats[index].memberIndex(of: user) == nil {
             send(.left(chat, by: user), into: &effects)
         }
@@ -58,8 +60,9 @@ extension MembershipMachine {
         return .recorded
     }
 
-    /// The reply to `awaitChanges`. Among the chats in this range, it finds the last one with a
-    /// pending change by this user, and names that chat's latest change.
+    /// The reply to the command `awaitChanges`, with which a caller learns which change to wait
+    /// for. Among the chats in this range, it finds the last one with a pending change by this
+    /// user, and names that chat's latest change.
     func lastPendingChange(by user: UserID, after first: ChatID, through last: ChatID)
         -> MembershipReply
     {

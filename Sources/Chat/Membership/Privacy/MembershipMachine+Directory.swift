@@ -2,9 +2,9 @@ internal import Base
 internal import ChatTypes
 internal import MembershipWire
 
-// The directory, in which users search for others by name. A search reads the candidates of
-// `NameIndex`, and all accounts that the index does not cover yet. An `index` or a `place` is a
-// position in `users`. A group `isDivided` if other membership groups have some of the partitions.
+// The directory, in which users search for others by name. A search reads the accounts that
+// `NameIndex` suggests, and all that it does not cover yet. An `index` or a `place` is a position
+// in `users`. A group `isDivided` if other membership groups have some of the partitions.
 extension MembershipMachine {
     /// The most work of one query, in the steps that `NameWords` counts. It takes about a
     /// millisecond, so that other requests do not wait long.
@@ -15,8 +15,8 @@ extension MembershipMachine {
     /// The steps that are charged for checking whether the viewer may see a matching account.
     private static let listingSteps = 32
 
-    /// Only searches build the index, so it costs nothing when a node starts, or in a cluster
-    /// without a directory.
+    /// Adds some more accounts to `nameIndex`. Only searches call this, so the index costs nothing
+    /// when a node starts, or in a cluster without a directory.
     mutating func extendNameIndex() {
         nameIndex.extend(over: users, stepsMaximum: Self.directoryStepsMaximum)
     }
@@ -29,6 +29,8 @@ extension MembershipMachine {
 
     /// One page of a search. The account with exactly this name comes first. Then each membership
     /// group is read in turn.
+    ///
+    /// - Parameter position: 0 for the first page, and then the `next` of the previous page.
     func directory(_ text: String, from position: UInt64, for viewer: Viewer) -> MembershipAnswer {
         var matcher = NameWords(text)
         let name = AccountName(text)
@@ -38,6 +40,8 @@ extension MembershipMachine {
         var (place, steps) = (Int(clamping: position), 0)
         if isDivided {
             guard let reached = DirectoryPosition(position) else {
+                // The first page looks only for the exact name. If that account is in another
+                // group, the answer refers the caller there.
                 if position == 0, let name, ownerElsewhere(of: UniqueKey(name)) != nil {
                     return answerElsewhere(UniqueKey(name))
                 }

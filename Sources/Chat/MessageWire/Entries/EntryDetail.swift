@@ -27,12 +27,12 @@ public enum EntryDetail: Hashable, Sendable {
     case thread(SequenceNumber)
     /// The content of a message in an end-to-end encrypted chat.
     indirect case ciphertext(Ciphertext)
-    /// The app's check has replaced the text or `data` before the entry was added. No digest covers
-    /// this detail, and a purge keeps it.
+    /// The app's check has replaced the text or `data` before the entry was added. The chat's
+    /// digest, the running hash of its entries, leaves this detail out, and a purge keeps it.
     case changed
     /// Consecutive replies in threads form a streak. Each reply stores where its streak begins, so
-    /// that pages can skip the whole streak. The chat adds this detail, like `lifetime`, and no
-    /// digest covers it.
+    /// that a read of the main conversation can skip the whole streak. Like `lifetime`, this detail
+    /// comes from the state machine and not from the sender. The digest leaves it out.
     case streak(ReplyStreak)
     /// When the message expires.
     case lifetime(Lifetime)

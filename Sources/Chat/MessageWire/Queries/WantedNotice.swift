@@ -5,8 +5,8 @@ public import Base
 public struct WantedNotice: Hashable, Sendable, ByteCodable {
     /// How a chat notifies while it is a chat request to the member.
     public enum Request: UInt8, Hashable, Sendable, ByteCodable {
-        /// The chat causes only one notification. It stays silent if a message between the member's
-        /// join and `after` may have caused a notification already.
+        /// The chat causes only one notification in all. So there is none now if an earlier
+        /// message, between the member's join and `after`, may have caused it already.
         case ringsOnce = 0
         /// The chat causes no notification.
         case silent = 1
@@ -66,6 +66,8 @@ public struct NoticeMessage: Hashable, Sendable, ByteCodable {
     /// are encoded by `MessageAnswer`, so that answers without them keep the bytes of earlier
     /// formats.
     public var isRequest = false
+    /// Whether the chat is a group chat without a title, which an empty `chatTitle` cannot tell
+    /// from a direct chat.
     public var isUntitledGroup: Bool = false
 
     public init(_ entry: ChatEntry, chatTitle: String, isRequest: Bool = false) {

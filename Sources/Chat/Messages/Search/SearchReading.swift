@@ -21,7 +21,8 @@ struct SearchReading: EntryReading {
     private var open = SortedMap<ChatID, ReadableChat>()
     /// The size of the unflushed entries in these chats.
     private(set) var openBytes = 0
-    /// All chats as of the last flush.
+    /// All chats as of the last flush. Its `held` tables are the recent flushes whose entries are
+    /// still in memory.
     private let flushed: ChatTable
     /// Whether the user is the bot of a server key, which need not be a member.
     private let isByKey: Bool
@@ -84,6 +85,7 @@ struct SearchReading: EntryReading {
         var source = open[chat]
         if source == nil { source = flushed.readable(chat, by: search.user, isByKey: isByKey) }
         guard let source else { return nil }
+        // The last entry that the search indexes cover. All later ones are candidates.
         let head = flushed.heldHead(of: chat, in: 0...flush) ?? source.history.flushedEnd.head
         let candidates = SearchCandidates(in: source, indexed: ranges, through: head)
         guard !candidates.isEmpty else { return nil }

@@ -86,8 +86,8 @@ struct PartSet: Sendable {
         }
     }
 
-    /// The number of cold parts to remove at once. One flush can evict 100,000 parts, and removing
-    /// them all would hold up the next flushes.
+    /// About how many files of cold parts are removed at once. One flush can make 100,000 parts
+    /// cold, and removing all their files would hold up the next flushes.
     private static let coldRemovalsCount = 1_024
 
     /// The parts that the state needs and that are here.
@@ -96,19 +96,21 @@ struct PartSet: Sendable {
     private(set) var missing = Index()
     /// Those of `missing` whose file was found damaged.
     private var damaged = Index()
-    /// Parts that are here although the state does not need them. A later state may need them, or a
-    /// snapshot from before `cooledFlush`.
+    /// Parts that are here although the state does not need them. A later state may need them. So
+    /// may a snapshot from before `cooledFlush`, in which they are not cold yet.
     private var spare = Index()
     /// Removed parts, by the flush that removed them. Their files stay until a snapshot has that
     /// flush, because a start with an older snapshot needs them.
     private var removed = SortedMap<UInt64, [AttachmentPart]>()
-    /// The parts for which a received snapshot waits.
+    /// The parts that must be fetched before a snapshot from the leader can be installed.
     private(set) var lacking = Index()
     /// Those of `missing` and `lacking` for which all replicas were asked in vain.
     private(set) var unsupplied = Index()
-    /// The parts for which another replica has asked in vain. No snapshot waits for them.
+    /// The parts that another replica has reported as lost, after asking all others in vain. No
+    /// snapshot waits for them.
     private(set) var lost = Index()
-    /// The address of the group's bucket. A cold part is in no list once its file is removed.
+    /// The address of the group's bucket. This type does not track the bucket's objects: it forgets
+    /// a cold part once its file is removed.
     private(set) var bucket: String?
     /// The parts that the state needs, and that are being copied back from the bucket.
     private(set) var returning = Index()
@@ -214,8 +216,8 @@ struct PartSet: Sendable {
         (unsupplied, lost, returning, bucket) = (Index(), Index(), Index(), nil)
     }
 
-    /// Lists the parts for which a received snapshot must wait. It does not wait for those that the
-    /// bucket has.
+    /// Fills `lacking` for a received snapshot that needs `contents`. The snapshot does not wait
+    /// for parts that can be copied back from the bucket.
     mutating func expect(_ contents: FlushedContents) {
         lacking = Index()
         let returned = Set(contents.returnedParts)
@@ -276,8 +278,8 @@ struct PartSet: Sendable {
         if isPlanted(.coldPartRemovedEarly) { isCoolingDurable = true }
         guard isCoolingDurable else { return useless }
         guard bucket != nil else { return useless + spare.take(through: flush, count: .max) }
-        // Keep the cold files while a snapshot is awaited. The group may have left the bucket by
-        // then, and would need them again.
+        // Keep the files of cold parts while a received snapshot waits. In that snapshot the bucket
+        // may be turned off, and the files would be needed again.
         guard awaited == nil else { return useless }
         return useless + spare.take(through: flush, count: Self.coldRemovalsCount)
     }

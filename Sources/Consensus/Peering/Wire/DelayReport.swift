@@ -14,8 +14,10 @@ struct DelayReport: Sendable {
 
     /// The sender's monotonic clock. The receiver only sends it back.
     var stamp: Int64
-    /// The receiver's last stamp, and how long the sender has had it.
+    /// The last stamp that the sender got from the receiver, and how long ago. The receiver
+    /// subtracts both from its clock to get the round trip.
     var echo: (stamp: Int64, held: Duration)?
+    /// How long the sender's disk takes to sync, and its round trips to its peers.
     var delays: NodeDelays
 
     func encoded() -> Bytes {

@@ -5,7 +5,8 @@ import Settings
 /// a `Duration` is slow.
 struct LeaderDurations: Sendable {
     /// A disk counts as stalled when a write has waited longer than this: about three eighths of
-    /// the shortest election timeout.
+    /// the shortest election timeout. If other voters have faster disks, the leader then stops its
+    /// heartbeats, to make way for one of them.
     let diskStall: Duration
     /// If a heartbeat is overdue by this much when the leader sends it, the leader's process was
     /// suspended.

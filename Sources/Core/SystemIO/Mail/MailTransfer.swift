@@ -1,7 +1,7 @@
 import Base
 import Glibc
 
-/// One mail inside libcurl, and what the server has replied.
+/// The sending of one mail through libcurl, and what the server has replied.
 final class MailTransfer {
     private typealias Callback =
         @convention(c) (UnsafeMutableRawPointer?, Int, Int, UnsafeRawPointer) -> Int
@@ -42,6 +42,8 @@ final class MailTransfer {
         curl.freeLines(recipients)
     }
 
+    /// Sends the mail, and blocks meanwhile. If the server's error text quotes one of `secrets`,
+    /// the failure shows `***` in its place.
     func perform(hiding secrets: [Bytes]) throws(MailServer.Failure) {
         let code = withExtendedLifetime(self) { curl.performAlone(handle) }
         guard code != 0 else { return }
@@ -55,6 +57,7 @@ final class MailTransfer {
         let milliseconds = Int(EventPoll.milliseconds(of: server.timeout))
         try set(.url, server.urlWithGreeting)
         try set(.protocols, 1 << 16 | 1 << 17)
+        // The empty text keeps libcurl from using a proxy that the environment names.
         try set(.proxy, "")
         try set(.noSignal, 1)
         try set(.totalMilliseconds, milliseconds)
@@ -71,6 +74,8 @@ final class MailTransfer {
     private func setTLS(of server: MailServer) throws(MailServer.Failure) {
         let (ifOffered, required, tls12OrNewer) = (1, 3, 6)
         try set(.tlsVersion, tls12OrNewer)
+        // Traffic to a server on this machine never leaves it, so TLS is optional there, and any
+        // certificate will do.
         if server.isLoopback, server.url.hasPrefix("smtp://") {
             try set(.startTLS, ifOffered)
             try set(.verifiesChain, 0)

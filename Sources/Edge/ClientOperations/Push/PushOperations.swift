@@ -56,7 +56,8 @@ struct SetPush: Operation {
         let target = PushTarget(provider: body.provider, token: body.token, options: body.options)
         let caller = request.identity
         let logIn = caller.logIn
-        // A server key that acts on behalf of a user has no log-in of that user.
+        // `registerPush` removes the push token when the caller's log-in ends. A server key that
+        // acts on behalf of a user has no log-in of that user, so it uses `setPush`.
         let hasLogIn = caller.device != Identity.nobody.device
         command = AccountCommand(
             request.user,

@@ -6,7 +6,7 @@ import ClusterRequests
 import Credentials
 import MembershipWire
 
-/// Wraps an operation, and adds its outcome to the audit log. There is no entry if the call was
+/// Wraps an operation, and adds its outcome to the audit log. Nothing is recorded if the call was
 /// refused, or if the user or chat that it should create existed already.
 struct AuditedOperation: RunningOperation {
     private var operation: any RunningOperation
@@ -52,7 +52,7 @@ struct AuditedOperation: RunningOperation {
         return .audit(AuditedAct(action, as: user, result: outcome), end: result)
     }
 
-    /// The result for the audit log; nil if the call needs no entry.
+    /// The result for the audit log; nil if the call needs no record.
     private func outcome(of result: OperationResult) -> String? {
         if case .refused(let report) = result {
             guard report.isOutcomeUnknown else { return nil }
@@ -76,7 +76,8 @@ extension AuditedOperation {
         "role", "silenced_until", "disabled", "post", "slow_s", "dry_run",
     ]
 
-    /// The route with its ids. Other variable parts may be secrets, so they stay `{key}`.
+    /// The route, with the request's number in place of each `{id}`. Other placeholders, such as
+    /// `{key}`, are not filled in, because their values may be secrets.
     private static func path(of endpoint: Endpoint, _ request: OperationRequest) -> String {
         var ids = request.ids[...]
         return endpoint.route.split(separator: "/").map { part in

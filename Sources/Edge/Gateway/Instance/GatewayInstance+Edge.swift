@@ -6,8 +6,9 @@ import Settings
 
 // What all connections of clients have in common: accepting, output, closing and timers. A
 // connection's state is in `connections`, and also in `exchanges` while it speaks HTTP, or in
-// `sockets` once it is a WebSocket. A *suspended* session has lost its connection, and waits for
-// its client to return.
+// `sockets` once it is a WebSocket. A long-polling session in `polls` has a connection id but no
+// socket. A connection `isOpen` once its session has begun. A *suspended* session has lost its
+// connection, and waits for its client to return.
 extension GatewayInstance {
     mutating func accept(_ connection: ConnectionID) {
         let isFull = connections.count >= settings.connectionsMaximum
@@ -33,8 +34,9 @@ extension GatewayInstance {
     }
 
     /// How long a stopping node waits for a request's first bytes before it responds with 503.
-    /// If nginx gets a 503 before it has sent its request, it tries the next node, and gives its
-    /// client that node's body with the status 503, even if the call has succeeded.
+    /// Responding at once would confuse nginx: if it gets a 503 before it has sent its request, it
+    /// tries the next node, and gives its client that node's body with the status 503, even if the
+    /// call has succeeded there.
     private static let requestWaitWhileStopping: Duration = .milliseconds(500)
 
     /// A connection without a request must have arrived during the shutdown, because the start of

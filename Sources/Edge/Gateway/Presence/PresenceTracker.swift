@@ -14,8 +14,9 @@ import MembershipWire
 /// announces that to n1. If she connects to n3 after 4 s, Ben is told nothing. Otherwise n1 tells
 /// him after 10 to 11 s that she is offline, and when she was last seen.
 ///
-/// This type also remembers which nodes wait for a user's answer to a ping. Such a ping is a
-/// *probe*, and its answer decides whether the user gets a push notification.
+/// This type also remembers which nodes wait for a user's answer to a WebSocket ping. Such a ping
+/// is a *probe*: it tests whether the user is really still connected, which decides whether the
+/// user gets a push notification.
 struct PresenceTracker: Sendable {
     private var recent = RecentUsers()
     private var watches = PresenceWatches()
@@ -35,7 +36,8 @@ struct PresenceTracker: Sendable {
         }
     }
 
-    /// Returns some users who have not come back in time, and tells their watchers.
+    /// Returns the users who have not reconnected in time, and tells their watchers. One call
+    /// handles a limited number of users, so that it does not stall the event loop.
     mutating func takeOffline(_ connected: inout ConnectedUsers, at now: Instant) -> [LastSeen] {
         let settled = recent.takeSettled(&connected, at: now)
         let gone = settled.filter { state(of: $0.user, connected) == .offline }

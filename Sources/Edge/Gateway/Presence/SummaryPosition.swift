@@ -37,10 +37,10 @@ struct SummaryPosition: Sendable {
 
 extension Mark {
     /// Splits the mark into one mark for each position that has moved. If all threads were read as
-    /// far as `read`, that position stays in the same mark, which saves a frame.
+    /// far as the main conversation, one mark covers both, which saves a frame.
     ///
-    /// `delivered` is always apart. Otherwise the member that a summary names for it would depend
-    /// on read positions, which that member may hide.
+    /// `delivered` always gets its own mark. Otherwise read positions, which a member may hide from
+    /// others, would influence which member a summary names for the delivered position.
     var parts: [Mark] {
         var parts: [Mark] = []
         if read != nil {

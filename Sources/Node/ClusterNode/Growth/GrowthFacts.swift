@@ -22,7 +22,7 @@ struct GrowthFacts: Sendable {
     let knownRoster: SortedMap<NodeID, NodeRecord>
     /// The nodes that are registered.
     let alive: [NodeID]
-    /// The highest revision of the settings that a group here has followed.
+    /// The highest revision of the cluster's settings that is in force in a replica on this node.
     let latestRevision: UInt64
     /// Ascending by node. Nil if the nodes were not asked.
     var reports: [StatusReport]?
@@ -94,7 +94,7 @@ struct GrowthFacts: Sendable {
 
     // MARK: Groups
 
-    /// The voters in force. Empty until a leader has written them down.
+    /// The group's present voters. Empty until its leader has written them into the tables.
     func voters(of group: ReplicaGroupID) -> [NodeID] { tables.voters[group] ?? [] }
 
     func replica(of group: ReplicaGroupID, on node: NodeID) -> GroupStatus? {
@@ -127,7 +127,8 @@ struct GrowthFacts: Sendable {
 }
 
 extension NodeHoldings {
-    /// Nil while the node does not serve the cluster's format.
+    /// Nil until the node has read the cluster format, and while that format is too old for it to
+    /// serve clients.
     init?(of node: borrowing NodeInstance) {
         guard node.tables.isServed else { return nil }
         var replicas: [Replica] = []

@@ -4,7 +4,7 @@ import ChatTypes
 import Peering
 import Replication
 
-/// The operators' requests that wait for the partial answers of all nodes.
+/// The operators' requests that wait until each node has sent its part of the answer.
 ///
 /// One admin port answers for the whole cluster. Peers are asked only when an operator asks. Each
 /// such request, with the answers collected so far, is a `Gathering`.
@@ -39,8 +39,8 @@ public struct Gatherings: Sendable {
     public mutating func begin(
         _ new: Gathering, on own: NodeID, nodes: [NodeID], silent: [NodeID], at now: Instant
     ) -> [Directive] {
-        // A gathering for metrics has no connection and needs no limit, because `Scrapes` begins
-        // only one at a time.
+        // A gathering of the nodes' metrics has no connection. It needs no limit, because
+        // `Scrapes`, which serves Prometheus, begins only one at a time.
         if count >= Self.countMaximum, let connection = new.connection {
             return [.refuse(connection)]
         }

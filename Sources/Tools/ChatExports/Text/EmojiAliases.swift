@@ -1,5 +1,5 @@
-/// Common names of emoji that differ from those in Unicode. Each is written as name=emoji, with `_`
-/// for both `_` and `-`.
+/// Common names of emoji that differ from those in Unicode. Each is written as name=emoji. A lookup
+/// turns each `-` into `_` first, so `_1` here is the name `-1`.
 enum EmojiAliases {
     static let pairs = """
         +1=👍 _1=👎 thumbsup=👍 thumbsdown=👎 100=💯 skin_tone_2=🏻 skin_tone_3=🏼

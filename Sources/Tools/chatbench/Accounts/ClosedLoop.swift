@@ -43,6 +43,7 @@ struct ClosedLoop: ~Copyable {
             guard SystemClock.instant() < answeredAt + PopulationBuilder.timeout else {
                 throw .unreachable("\(busyCount) calls got no answer. Is the cluster running?")
             }
+            // The pool itself retries a call that got a temporary error, such as 503.
             for answer in try pool.collect() where !answer.isTemporary {
                 answeredAt = SystemClock.instant()
                 let latency = answeredAt - sentAt[answer.number]

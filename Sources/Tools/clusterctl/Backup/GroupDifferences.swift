@@ -21,7 +21,8 @@ struct GroupDifferences {
             && Set(crossPartition).isSuperset(of: other.crossPartition)
     }
 
-    /// The warnings for a backup that was kept because its cluster had these differences too.
+    /// The warnings to print for a backup with these differences. A backup is accepted with them
+    /// only if two attempts in a row have found them, which shows that the cluster itself has them.
     var warnings: [String] {
         var warnings: [String] = []
         if !chats.isEmpty {

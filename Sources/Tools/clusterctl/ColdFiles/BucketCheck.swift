@@ -7,11 +7,12 @@ import SystemIO
 /// Compares the objects in the bucket with the cold parts, which are the attachment parts that the
 /// groups keep only there. It works on a few groups at a time.
 ///
-/// Copying and deleting go on meanwhile. So it reads the cold parts before it lists the objects,
-/// and then asks the groups again about each difference. A part that was cold both before and after
-/// the listing must be in the listing.
+/// The cluster goes on copying and deleting objects meanwhile. So the check reads the cold parts
+/// before it lists the objects, and then asks the groups again about each difference. A part that
+/// was cold both before and after the listing must be in the listing.
 ///
-/// It reads the objects that a node has failed to read, and a random sample of the others.
+/// The check downloads the objects that a node has failed to read, and a random sample of the
+/// others.
 struct BucketCheck {
     /// A part whose object is missing, damaged, archived or unreadable.
     private typealias Flaw = (part: AttachmentPart, kind: BucketFindings.Kind)
@@ -23,7 +24,10 @@ struct BucketCheck {
     /// the backup from which it was restored.
     private static let markers = [ObjectRequest.ownerKey, RestoredPrefix.markerKey]
 
+    /// Set by `--accept-loss`: gives up the parts of which no copy is left, and deletes the objects
+    /// that their group does not have.
     var acceptsLoss = false
+    /// Whether to read every object, and not only a sample.
     var readsAll = false
     private let calls: BucketCalls
     private let progress = ProgressLines()
@@ -93,7 +97,8 @@ struct BucketCheck {
         return findings
     }
 
-    /// Fills `unseen`, and returns the partitions that it covers.
+    /// Reads the cold parts of the next batch of groups into `unseen`, and returns the partitions
+    /// of these groups.
     private mutating func readColdParts(from first: UInt16) throws(ControlFailure) -> PartitionRange
     {
         unseen = []

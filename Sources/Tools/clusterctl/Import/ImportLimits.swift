@@ -17,7 +17,8 @@ struct ImportLimits {
     /// When the import began, in milliseconds since 1970.
     let now = SystemClock.now().wall.milliseconds
 
-    /// What the report says about a message of this time. Nil without a retention.
+    /// The warning in the import's final report for a message that was sent at this time. Nil if
+    /// the cluster has no retention.
     func retentionNote(at time: Int64) -> String? {
         guard chats.retentionSeconds > 0 else { return nil }
         return now - time >= Int64(chats.retentionSeconds) * 1_000
@@ -25,8 +26,8 @@ struct ImportLimits {
             : "messages will expire when they are as old as chats.retentionSeconds"
     }
 
-    /// Reads the limits from the configuration file and the cluster. If that fails, the file's
-    /// limits or the defaults remain.
+    /// Reads the limits from the configuration file, and then those in force from the cluster.
+    /// After an error, what was read so far and the defaults remain, so that a dry run can go on.
     mutating func ask(_ options: GlobalOptions) throws(ControlFailure) {
         let settings = try options.configuration().settings.node
         (chats, attachments) = (settings.limits, settings.gateway.attachments)
