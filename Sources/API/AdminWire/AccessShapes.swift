@@ -6,8 +6,8 @@ public struct AccessSummary: AdminShape {
     public enum Standing: String, CaseIterable, Hashable, Sendable {
         /// The user has only typed the address, so it gets no codes for resetting the password.
         case entered
-        /// A server key or the operator has set the address, or a release without confirmations has
-        /// stored it.
+        /// A server key or the operator has set the address, or it dates from a release that did
+        /// not confirm addresses.
         case vouched
         /// The user has entered a code that was sent to the address.
         case confirmed

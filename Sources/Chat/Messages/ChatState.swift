@@ -17,8 +17,8 @@ struct ChatState: Sendable {
     /// A deleted chat has no members, title or settings, and gets no further entry.
     var isDeleted = false
     var title: String
-    /// The settings, and the members who are silenced, so that they may not write. Nil while the
-    /// chat has never had either.
+    /// The settings of a group chat, and its silenced members, who may not write for a while. Nil
+    /// while the chat has never had either.
     var groupRules: Boxed<GroupRules>?
     var entries = EntryLog()
     /// Finds the messages in `entries` by their client ids.
@@ -29,11 +29,13 @@ struct ChatState: Sendable {
     private(set) var readers: [UserID] = []
     /// Users who have left and not rejoined, the most recent last.
     var formerMembers: [UserID] = []
-    /// When former members were in the chat, so that they can still report what they received then.
+    /// The ranges of entries in which former members were in the chat, so that they can still
+    /// report a message of that time as abuse.
     var endedMemberships = EndedMemberships()
     /// The pinned messages, ascending.
     var pins: [SequenceNumber] = []
-    /// The authors of the messages that are pinned or are unread mentions.
+    /// The authors of the messages that are pinned or are unread mentions. With it, erasing a user
+    /// removes those pins and mentions without reading any entry.
     var authors = MessageAuthors()
     /// The storage of `rare`, the fields that only chats with threads, MLS commits or expiry have.
     /// Nil until one of them is set.
@@ -43,11 +45,11 @@ struct ChatState: Sendable {
     var recent: RecentMessages?
     /// How many changes of its members and settings the chat has got from the membership group.
     var membersVersion: UInt64 = 0
-    /// The `seq` of each of the last changes up to `membersVersion`. Until the first flush it has
-    /// all changes.
+    /// For each of the last changes up to `membersVersion`, the `seq` with which it was answered,
+    /// so that a retry gets the same answer. Until the first flush it has all changes.
     var changes: [SequenceNumber] = []
-    /// The most by which the time in a client id was ahead of its entry's time. It bounds how far
-    /// back a search for an id must go.
+    /// A client id contains the time at which the client made it. This is the most by which such a
+    /// time was ahead of its entry's time. It bounds how far back a search for an id must go.
     var aheadMilliseconds: Int64 = 0
     /// The newest time in the client ids of former members, and of bots that have posted without
     /// being members.

@@ -29,6 +29,7 @@ extension ChatClientInstance {
 
     /// When to ask again for the list of chats or for missing entries, after a failure.
     private var catchUpDeadline: Instant? {
+        // With `pushes`, the client only reports what is pushed to it, and fetches nothing.
         guard settings.following != .pushes else { return nil }
         var earliest = fetchesPausedUntil
         if case .due(let at) = listState { earliest = min(earliest ?? at, at) }
@@ -84,8 +85,8 @@ extension ChatClientInstance {
         ping(at: now)
     }
 
-    /// Sends the messages again whose pause after a refusal has ended, and calculates the next
-    /// deadline of the sends.
+    /// A message that the server has refused for now pauses before its retry. This sends those
+    /// whose pause has ended, and calculates the next `sendsDeadline`.
     private mutating func sweepSends(at now: Instant) {
         guard let due = sendsDeadline, due <= now else { return }
         sends.resume(at: now)

@@ -29,7 +29,8 @@ extension ReplicaInstance {
     public mutating func setDelays(_ delays: RaftDelays) { raft.setDelays(delays) }
 
     /// Answers all waiting requests, because the replica has stopped or is about to be removed.
-    /// Commands that are already in the log get `unknown`, and all others `notLeader`.
+    /// Commands that are already in the log may still be committed, so they get `unknown`. All
+    /// other requests get `notLeader`.
     public mutating func abandon(into directives: inout [ReplicaDirective]) {
         while let waiting = pending.removeFirst() {
             directives.append(.reply(waiting.requester, .unknown))

@@ -11,7 +11,8 @@ import Settings
 /// timeline is due follows from the replicated state and the term alone. So if the leader crashes,
 /// the next one comes to the same conclusion.
 extension ReplicaInstance {
-    /// Whether commands and queries wait for a timeline.
+    /// Whether commands and queries wait for a new timeline. `loggedRules` are the rules in force.
+    /// `newerRules` are those that the cluster's tables ask for, if they are newer.
     var awaitsTimeline: Bool {
         guard Machine.followsTimelines, isLeader, !isCurrent(loggedRules), loggedRules?.end == nil
         else { return false }
@@ -61,9 +62,9 @@ extension ReplicaInstance {
     private func origin(after earlier: Timelines) -> (Timeline.Cause, shared: LogIndex) {
         if let index = earlier.restoredAt { return (.restore, index) }
         guard earlier.current == nil else { return (.recovery, lastIndexOfEarlierEras) }
-        // The group was recovered but has no timeline. Either the recovery happened in format 2, or
-        // it lost the first timeline. Both cases may have lost entries, so they count as a
-        // recovery.
+        // The group has no timeline yet. If its era is not the first, it was recovered: either in
+        // format 2, which had no timelines, or with the loss of its first timeline. Both recoveries
+        // may have lost entries.
         guard term.era == .first else { return (.recovery, raft.lastIndex) }
         return isNew ? (.creation, .zero) : (.upgrade, raft.lastIndex)
     }

@@ -9,11 +9,13 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
     var entriesSince = 0
     /// The size of the last snapshot.
     var lastBytes = 0
-    /// The log with which the replica started ends at this index.
+    /// The last index of the log with which the replica started. Applying the entries up to it is
+    /// the replay.
     var replayEnd = LogIndex.zero
     /// A snapshot is due, however little has been applied since the last one.
     var isWanted = false
-    /// While a snapshot is being encoded or saved: the last history flush that it includes.
+    /// Set while the replica encodes or saves ("keeps") a snapshot of its own: the last history
+    /// flush that the snapshot includes.
     var keeping: HistoryFlush?
     /// The file of the last snapshot is damaged, so the next snapshot may have the same index.
     var isDamaged = false
@@ -22,7 +24,7 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
     /// The encoded snapshot that followers get. It is kept for a while, so that an interrupted
     /// transfer can continue.
     var offer: Offer?
-    /// The position of the offer that a worker encodes.
+    /// While a worker encodes the next `offer`: the index and term of its last log entry.
     var encoding: SnapshotPosition?
     /// On a follower: the snapshot that is being received or installed.
     var arrival: Arrival?
@@ -45,7 +47,8 @@ struct SnapshotState<Machine: ReplicatedMachine>: Sendable {
 
         var position: SnapshotPosition
         var phase: Phase
-        /// How often in a row the follower asked for what it had been sent.
+        /// How often in a row the follower has asked again for bytes that it had been sent. Too
+        /// many such answers end the transfer.
         var repeats = 0
     }
 

@@ -1,4 +1,4 @@
-/// A rule broken on purpose, to show that a suite notices. Code asks for one with `isPlanted`.
+/// A rule broken on purpose, to show that the tests notice. Code checks for one with `isPlanted`.
 ///
 /// Each case is named after the bug that it plants: with `voteNotPersisted`, a replica sends its
 /// vote without writing it to disk. `PlantedFault+Search.swift` in the simulator states the broken
@@ -58,7 +58,7 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case objectDeletedOnce
     case bucketFailureStopsUploads
 
-    // MARK: Going back in time
+    // MARK: Backups, restores and recoveries
 
     case recoveryKeepsTimeline
     case staleCursorAccepted
@@ -153,7 +153,7 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case recoveryCodeWorksTwice
     case keyTakenWithoutClaim
 
-    // MARK: Growth
+    // MARK: Splits, the node list and cross-partition commands
 
     case endedGroupAnswersRead
     case successorBegunTwice
@@ -192,7 +192,7 @@ public enum PlantedFault: String, Hashable, Sendable, CaseIterable {
     case olderRepliesForgotten
     case joinCountsAsReceipt
 
-    // MARK: The check before publishing
+    // MARK: The app's check of a message before it is stored
 
     case refusalIgnored
     case checkedPostOvertakes

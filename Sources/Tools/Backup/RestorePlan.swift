@@ -10,7 +10,7 @@ public import Settings
 import ZooKeeperWire
 
 /// Makes the data directories of a new cluster from the states of a backup. Each voter gets a
-/// snapshot of its group, and a log that names it.
+/// snapshot of its group, and a write-ahead log whose records refer to that snapshot.
 ///
 /// The files depend only on the backup and the configuration. So each machine can run its own
 /// restore, and the directories fit together. What must differ between two restores comes from the
@@ -31,8 +31,8 @@ public struct RestorePlan: Sendable {
     /// A hash of all states so far, from which the ids of the replicas are derived.
     private var statesHash: UInt64 = 0
     private var firstSnapshots: [FirstSnapshot] = []
-    /// The partitions of the groups so far. An unsplit `g1` is left out, because it has all
-    /// partitions of accounts without an entry in the tables.
+    /// The partitions of each group whose snapshot was made. An unsplit `g1` is left out, because
+    /// it has all partitions of accounts without an entry in the tables.
     private var shares: [GroupShare] = []
     /// The rules with the highest revision among the states so far.
     private var rules = MachineRules()
@@ -121,6 +121,7 @@ public struct RestorePlan: Sendable {
     public mutating func coordinationSnapshot() -> SnapshotFile {
         let tree = CoordinationMachine(group: GroupNumbers.coordination, znodes: tables)
             .snapshot.encode()
+        // The rules come from another group, so clear its timelines and its records of splits.
         (rules.timelines, rules.descent, rules.end) = (Timelines(), nil, nil)
         let image = StateImage(time: WallTime(milliseconds: 0), rules: rules, machine: tree)
         return seed(GroupNumbers.coordination, with: image, at: LogIndex(1))
@@ -171,7 +172,8 @@ public struct RestorePlan: Sendable {
 
     // MARK: Logs
 
-    /// The files of a node's log, which names its snapshots; none for a node without any.
+    /// The files of a node's write-ahead log, which refers to the node's snapshots. Empty for a
+    /// node that gets no replica.
     public func log(of node: NodeID) -> SortedMap<FileName, Bytes> {
         let records = firstSnapshots.flatMap { seed -> [WriteAheadLogRecord] in
             guard let member = seed.voters.first(where: { $0.node == node }) else { return [] }

@@ -5,8 +5,8 @@ import HTTPWire
 /// Reads the responses to messages that the benchmark's clients have sent by HTTP `POST`. A message
 /// is known by its number in the run.
 extension LoadRun {
-    /// Handles the responses that have arrived on `link`, the client's socket. It stops if `lost`
-    /// closes that socket meanwhile.
+    /// Handles the responses that have arrived on `link`, the client's socket. It stops when the
+    /// connection ends: `lost` closes the socket, and the client connects again later.
     mutating func readAnswers(
         _ connection: LoadConnection, _ link: LoadLink, at now: Instant
     ) throws(BenchFailure) {

@@ -11,7 +11,8 @@ public enum ServerFrame: Hashable, Sendable {
     case welcome(Welcome)
     case ok(id: FrameID?, Answer)
     case error(id: FrameID?, ErrorReport)
-    /// Servers write pushed entries by `EntryFrame.write(push:tail:into:)`.
+    /// A server does not make this case. It encodes the entry once for all sessions, and puts each
+    /// session's number in front with `EntryFrame.write(push:tail:into:)`.
     case entry(push: UInt64, EntryFrame)
     /// The chat has entries up to `head` that were not pushed. The client fetches them.
     case gap(push: UInt64, chat: ChatID, head: SequenceNumber)
@@ -33,7 +34,8 @@ public enum ServerFrame: Hashable, Sendable {
         case sent(SendReceipt)
         case page(EntryPage)
         case conversations(ConversationPage)
-        /// The answer to a `call`. `body` is a JSON document.
+        /// The answer to a `call`, the frame that carries a request of the HTTP API. `body` is a
+        /// JSON document.
         case called(status: Int, body: Bytes?)
         case nothing
     }
@@ -61,7 +63,7 @@ public struct Welcome: Hashable, Sendable {
     public var time: WallTime
     public var heartbeatMilliseconds = 30_000
     public var isResumed = false
-    /// For the next `sync`. Opaque to clients.
+    /// The client passes it to its next `sync`, to get what has changed since. Opaque to clients.
     public var cursor: Bytes
     /// Whether something has changed since the cursor of the `hello`; nil if that had none.
     public var isBehind: Bool?

@@ -14,8 +14,8 @@ struct UserExtras: Sendable {
     var revoked: UserState.Revoked?
     var friends = FriendList()
     var settings: SortedMap<ChatID, ChatSettings> = SortedMap()
-    /// The chats that count towards no limit, ascending: direct chats with deleted accounts, and
-    /// chat requests from such accounts.
+    /// The chats that do not count towards the user's limits, ascending: direct chats with deleted
+    /// accounts, and chat requests from such accounts.
     var exemptChats: [ChatID] = []
     /// Values that only the user's own devices can read.
     var data = OwnData()

@@ -5,12 +5,17 @@ internal import Settings
 
 // Chat requests. A chat that a stranger begins with a user, or adds the user to, is a request until
 // the user accepts it. Until then the stranger cannot see the user's presence, and the chat does
-// not count towards the user's limit.
+// not count towards the user's limit of chats.
 //
 // An `index` is a user's position in `users`, and a `place` is a chat's position in `chats`.
 // `asking` says that a new chat may be a request. `send` applies a cross-partition command at once,
 // or queues it for another membership group. `tell` sends an update to the user's devices. A group
-// `isDivided` if other membership groups have some of the partitions.
+// `isDivided` if other membership groups have some of the partitions, and `holds` its own users and
+// chats.
+//
+// This group cannot read the accounts of another one. So the caller reads what a command must know
+// of them, such as a block, and sends it along as `UserFacts`, whose `marks` are yes-or-no flags.
+// `passOnRight` tells a direct chat whether a user may write in it.
 extension MembershipMachine {
     mutating func carryOut(
         _ command: PrivacyCommand, into effects: inout [MembershipEffect]
@@ -97,8 +102,8 @@ extension MembershipMachine {
     /// The refusals that do not expire with time, unlike a decline.
     func lastingRefusal(ofRequestTo index: Int, from sender: UserID) -> MembershipRefusal? {
         guard users[index].privacy.choices.reach == .everybody else { return .notAllowed }
-        // Skips the counting for most users. Each chat request is stored in a chat's settings, and
-        // no limit is lower than that for one sender.
+        // A shortcut for most users. Each chat request has an element in `settings`, and the limit
+        // for one sender is the lowest limit. So with fewer elements, no limit can be reached.
         guard users[index].settings.count >= RequestBound.chatsOfOneSender.maximum else {
             return nil
         }
@@ -119,7 +124,8 @@ extension MembershipMachine {
         let isDeclined = index(of: user).map {
             users[$0].settings[chat]?.request?.isDeclined == true
         }
-        // For a user of another membership group, the command carries the facts.
+        // `isDeclined` is nil for a user of another membership group. `isTold` then looks at the
+        // command's `UserFacts`.
         guard isDeclined ?? isTold(.declinedChat, of: user) else { return known }
         let facts = facts(of: user, about: sender)
         guard !facts.marks.contains(.blocking) else { return .refused(.notAllowed) }
@@ -167,6 +173,7 @@ extension MembershipMachine {
     ) -> MembershipReply {
         guard list.count <= AnsweredChat.countMaximum else { return .refused(.limitReached) }
         for answered in list {
+            // If the user has left and was added again since, the new chat request stays open.
             guard let place = index(of: answered.chat),
                 let member = chats[place].memberIndex(of: answered.user),
                 chats[place].members[member].joinVersion <= answered.membersVersion
@@ -264,6 +271,7 @@ extension MembershipMachine {
         store(request, for: chat, of: index, into: &effects)
         tell(index, .settings(chat, users[index].settings[chat] ?? ChatSettings()), into: &effects)
         guard isDeclined != before.isDeclined else { return .recorded }
+        // The unread count on the app's icon must be calculated anew.
         recount(.chat(chat), for: index, into: &effects)
         return passOnRight(of: before.from, inChatWith: index, into: &effects)
     }
@@ -281,12 +289,14 @@ extension MembershipMachine {
         if peer(of: index, in: chat) != nil {
             effects.append(.audienceChanged(of: user(at: index), [sender]))
         } else {
+            // A group chat whose sender is deleted is exempt from the limit of chats only while it
+            // is a chat request.
             users[index].endExemption(of: chat)
         }
     }
 
-    /// For a retry that finds nothing to change: makes the caller wait until the other user's right
-    /// to write is in force.
+    /// For a retry that finds nothing to change. The first attempt may have changed whether the
+    /// other user of a direct chat may write, so the caller waits until the chat has that change.
     private mutating func awaitDirect(
         _ chat: ChatID, of index: Int, into effects: inout [MembershipEffect]
     ) -> MembershipReply {

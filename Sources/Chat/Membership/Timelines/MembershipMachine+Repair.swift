@@ -13,7 +13,8 @@ extension MembershipMachine {
         /// The chat differs, or has changes in the outbox. `TimelineCommand.repair` handles both
         /// cases.
         case differs
-        /// This group has lost the chat, and will never give its id again.
+        /// The message group has the chat, but this membership group has lost it, and will never
+        /// assign its id to a new chat.
         case orphan
     }
 
@@ -29,7 +30,7 @@ extension MembershipMachine {
     ///   message group has them. A version counts the chat's changes.
     public func compare(_ digest: ChatDigest) -> Finding {
         guard let index = index(of: digest.chat) else {
-            // An id from `nextChat` on is not lost: this replica may only be behind.
+            // A chat with an id from `nextChat` on is not lost: this replica may only be behind.
             let isLost = holds(digest.chat) && digest.chat < nextChat
             return isLost && digest.membersCount > 0 ? .orphan : .agrees
         }
@@ -54,14 +55,17 @@ extension MembershipMachine {
         if digest.isDeleted, !chats[index].isDeleted {
             endChat(at: index, by: UserID(0), into: &effects)
         }
+        // The versions that the message group can have if neither group has lost entries: from the
+        // last change that it has confirmed (`delivered`) to the last one in the outbox.
         let versions = UInt64(chats[index].delivered.count)...chats[index].version
+        // How far the message group is ahead. Each skipped version takes memory, hence the limit.
         let skipped = digest.version - min(digest.version, versions.upperBound)
         guard skipped <= ChatImage.skippedVersionsMaximum else { return }
         if !versions.contains(digest.version) {
-            // The message group would refuse or ignore the pending changes, so they are dropped;
-            // the repair includes their results. Pending notices about devices are lost, but
-            // clients begin a new MLS group when they are told to load their data anew after a
-            // loss (`reset`).
+            // The message group would refuse or ignore the pending changes, so `settle` records
+            // them as applied; the repair includes their results. Pending notices about devices are
+            // lost. But after a loss, clients are told to load their data anew (`reset`), and then
+            // begin a new MLS group.
             let seq = chats[index].delivered.last ?? SequenceNumber(1)
             var told: [MembershipEffect] = []
             for version in versions.dropFirst() {

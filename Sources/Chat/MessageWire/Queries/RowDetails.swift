@@ -1,7 +1,8 @@
 public import Base
 public import ChatTypes
 
-/// What a row of a chat list has besides the fields of `ChatHead`.
+/// A user's chat list has a row for each chat. These are the row's fields besides those of
+/// `ChatHead`.
 public struct RowDetails: Hashable, Sendable, ByteCodable {
     /// The number of unread messages that mention the user; 64 means 64 or more.
     public var mentions: UInt8
@@ -23,8 +24,8 @@ public struct RowDetails: Hashable, Sendable, ByteCodable {
     /// The newest message, if it is not the last entry and the user may read it. It has no
     /// reactions.
     @OnHeap public var lastMessage: ChatEntry?
-    /// Whether the user has written in the chat or read the group chat, which accepts a chat
-    /// request.
+    /// Whether the user has written in the chat or, in a group chat, has read something. If the
+    /// chat was a chat request to the user, either accepts it.
     public var hasAnswered = false
 
     public init(mentions: UInt8, role: ChatRole, membersCount: UInt32, others: [UserID]) {

@@ -5,8 +5,9 @@ internal import MessageWire
 /// What the chat must know of an entry to decide whether a user may edit, delete, pin or react to
 /// it.
 ///
-/// For a flushed entry, the leader reads this from a history file, and puts it into the log with
-/// the command, as a part of the `Findings`.
+/// Applying a command cannot wait for a disk. So for a flushed entry, the leader reads this from a
+/// history file first, and logs it with the command. All that it reads for a command is called the
+/// `Findings`.
 struct TargetState: Hashable, Sendable {
     /// What expiry, threads and end-to-end encrypted chats need to know of a message.
     struct Facts: Hashable, Sendable {

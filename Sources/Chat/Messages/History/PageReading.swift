@@ -2,8 +2,8 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-/// Reads one page of a chat's log. `load` reads from the history files. For an entry that cannot be
-/// read, its `FlushedPlace` is thrown.
+/// Reads one page of a chat's log. `load` reads from the history files. If an entry cannot be read,
+/// the methods throw a `FlushedPlace`, which says where in those files it should be.
 struct PageReading: EntryReading {
     static let pageEntriesMaximum = 200
     static let pageBytesMaximum = 512 << 10
@@ -17,8 +17,9 @@ struct PageReading: EntryReading {
     /// Whether the page leaves out all entries that are not messages.
     var isOnlyMessages = false
     var threads = ThreadFilter.everything
-    /// Adds to each thread how far the user has read it. Nil unless the chat may have threads. On
-    /// the heap, so that other readings stay small.
+    /// Tells how far the user has read each thread, which the page shows with the thread's first
+    /// message. Nil unless the chat may have threads. On the heap, so that other readings stay
+    /// small.
     @OnHeap var follower: ThreadFollower?
 
     /// Whether the event loop should try to answer this itself. Copying entries from memory takes
@@ -43,6 +44,7 @@ struct PageReading: EntryReading {
     func answer(_ load: ChunkLoader) throws(FlushedPlace) -> MessageAnswer {
         var cursor = EntryCursor(history)
         guard let (middle, range) = bounds else { return .page(entries: [], head: history.head) }
+        // Shows each entry as it is now, after edits, deletions and reactions.
         var present = PresentEntries(history, to: user, from: first)
         present.follower = follower
         let limit = entriesMaximum

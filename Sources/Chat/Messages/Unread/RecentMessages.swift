@@ -1,7 +1,8 @@
 internal import Base
 internal import MessageWire
 
-/// What `Concerns` must know of a message to decide whether it is unread for a member.
+/// What must be known of a message to decide whether it is unread for a member. `Concerns` has that
+/// rule.
 struct RecentMessage: Sendable {
     let seq: SequenceNumber
     let author: UserID
@@ -12,18 +13,20 @@ struct RecentMessage: Sendable {
 
 /// The newest messages of a chat that may be unread. The chat's state has this list since format 4.
 ///
-/// The number on an app's icon covers all chats of a user, and `apply` cannot wait for a disk, so
-/// counts never read history. A counter for each member would not do either: whether a message
-/// counts depends on the clock and on blocks, which change without a command of the chat, and each
-/// send would have to visit all members. So a send appends one element here, and a count judges the
-/// list when it is asked for.
+/// The unread count on an app's icon covers all chats of a user, and applying a command cannot wait
+/// for a disk, so counts never read history files. A counter for each member would not do either:
+/// whether a message counts depends on the clock and on blocked users, which change without a
+/// command of the chat, and each send would have to visit all members. So a send appends one
+/// element here, and the list is counted only when a count is needed.
 ///
-/// The list has every message after `completeAfter` that is unread for some member. Whenever a
-/// batch of messages has been added, the batch before it leaves the list and goes into the members'
-/// `OlderMessages`, which keep only sums. So the list has between one and two batches. Flushes also
-/// drop what everybody has read, which changes no count.
+/// The list has every message after `completeAfter` that is unread for some member. It grows in
+/// batches of `recentMessagesCount` messages. Whenever a batch is complete, the batch before it
+/// leaves the list and goes into the members' `OlderMessages`, which keep only sums. So the list
+/// has between one and two batches. Flushes also drop what everybody has read, which changes no
+/// count.
 struct RecentMessages: Sendable {
-    /// A position in the chat, with the number of messages up to it.
+    /// A position in the chat. `ord` is the number of messages up to it, while `seq` also counts
+    /// other entries, such as joins.
     struct Border: Sendable {
         let seq: SequenceNumber
         let ord: UInt64
@@ -86,7 +89,8 @@ struct RecentMessages: Sendable {
         return Array(messages[..<count])
     }
 
-    /// Puts a message back if a flush has dropped it.
+    /// Puts a message back that a flush has dropped as read, when an edit makes it unread for a
+    /// member.
     mutating func restore(_ message: RecentMessage) {
         if self[message.seq] == nil { messages.insert(message, at: place(after: message.seq)) }
     }

@@ -1,7 +1,8 @@
 public import Base
 
-/// Decides whether a history file (run) belongs to a group's present history. A start, a fetch, a
-/// file that an operator supplies and a backup all ask `verdict(on:)`.
+/// Decides whether a history file (run) belongs to a group's present history. `verdict(on:)` judges
+/// the files that a node finds at its start, fetches from a peer or gets from an operator, and
+/// those of a backup.
 ///
 /// The numbers in a file's name prove nothing. Suppose that a backup with 3 flushes is restored on
 /// a cluster that had 8. The group then makes the flushes 4 to 8 again, with other messages, and
@@ -13,7 +14,7 @@ public import Base
 /// flush.
 ///
 /// The state has no stamps of flushes from before format 7. A file of such flushes is accepted
-/// unless one of the group's other files contradicts it.
+/// unless another file of the group ends at the same flush number with a different stamp.
 public struct KnownHistory: Sendable {
     public enum Verdict: Hashable, Sendable {
         case belongs
@@ -55,6 +56,7 @@ public struct KnownHistory: Sendable {
                 reason: "it was purged at a flush \(name.generation) of another history than that"
                     + " of \(scope.group)")
         }
+        // `reach` is the newest flush whose stamp is in the name, which may be that of the purge.
         return name.reach <= flush.number ? .belongs : .ahead
     }
 

@@ -27,9 +27,10 @@ struct RouteLane<Purpose: Sendable>: Sendable {
 
     init(_ kind: LaneKind, timeout: Duration) {
         self.kind = kind
-        // A command is overtaken when a later one is answered first. The log takes commands in
-        // order, so such a command waits for another group or node, and no longer loads the leader.
-        // An overtaken query still waits for the leader's disk, so it keeps its place.
+        // A request is overtaken when a later one is answered first. The log takes commands in
+        // order, so an overtaken command only waits for another group or node. It no longer loads
+        // the leader, and frees its place in the window at once. An overtaken query still waits for
+        // the leader's disk, so it keeps its place until the time-out.
         window =
             switch kind {
             case .own: nil
@@ -45,7 +46,12 @@ struct RouteLane<Purpose: Sendable>: Sendable {
         window?.expect(quorum.roundTrip * 2 + (kind == .commands ? quorum.sync * 2 : .zero))
     }
 
-    /// Marks the first queued request as sent and returns it; nil if there is none, or no room.
+    /// Marks the first queued request as sent and returns it; nil if there is none, or if the
+    /// window is full.
+    ///
+    /// - Parameter stream: numbers the series of requests that the leader must take in order.
+    /// - Parameter routesCount: an estimate of how many routes, from any node to any group, load
+    ///   the leader's node. Each gets a share of a fixed allowance.
     @inline(__always) mutating func sendNext(
         to group: ReplicaGroupID, in stream: UInt64, among routesCount: Int, at now: Instant
     ) -> RoutedRequest? {

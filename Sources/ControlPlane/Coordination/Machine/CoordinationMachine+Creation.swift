@@ -12,6 +12,7 @@ extension CoordinationMachine {
         guard request.path.hasSlash, !request.path.containsNull else { throw .badArguments }
         var access = try ZnodeAccess.validated(
             request.access, requestedBy: context.identities)
+        // The path "/" has no parent, but is a valid beginning of a sequential name in the root.
         let parentPath = request.path.parent ?? .root
         let parent = try self.parent(at: parentPath)
         let isSequential = request.mode?.isSequential ?? false

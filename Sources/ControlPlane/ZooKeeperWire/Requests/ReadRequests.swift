@@ -24,7 +24,7 @@ public struct ReadRequest: Hashable, Sendable, ByteCodable {
 
 /// Authenticates an identity for the rest of the connection.
 public struct AuthenticationRequest: Hashable, Sendable, ByteCodable {
-    /// Always 0; other values are kept and ignored.
+    /// Clients send 0. Any other value is decoded too, but has no meaning.
     public var type: Int32
     public var scheme: Bytes
     /// For example `user:password`. Null is read as empty.

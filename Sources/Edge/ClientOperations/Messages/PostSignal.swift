@@ -8,9 +8,10 @@ import MessageWire
 /// Sends a signal, such as a typing indicator, to the connected members of a chat. A signal is not
 /// stored. This call does the same as the frame `signal`, for callers without a socket.
 ///
-/// A server key with the right to manage all chats may signal wherever it may post without being a
-/// member: in group chats that are not end-to-end encrypted. In that case this operation finds the
-/// recipients. The gateway does all the rest.
+/// A server key with the right to manage all chats need not be a member to signal in a group chat
+/// that is not end-to-end encrypted. For such a key, this operation reads the chat's kind and then
+/// its members, who are the recipients. In all other cases it passes `recipients: nil`, and the
+/// gateway finds them.
 struct PostSignal: Operation {
     static let endpoint = Endpoint(
         "POST /v1/chats/{id}/signals", .user, onBehalf: .needs(.write), audit: .never)

@@ -15,8 +15,8 @@ struct AccountMessage: Sendable {
     enum Content: Sendable {
         case passwordReset(Code)
         case emailConfirmation(Code)
-        /// `version` is the account's version after the event. `ip` is the client's address for a
-        /// log-in, and is empty if there is none.
+        /// `version` rises with each event of the account, and so orders its notices. `ip` is the
+        /// client's address for a log-in, and is empty if there is none.
         case notice(AccountEvent, version: UInt64, ip: String)
     }
 

@@ -11,7 +11,8 @@ struct SessionTable: Sendable {
     private var sessions = SlotTable<ConnectionID, ClientSession>()
     /// The sessions of each user, ascending.
     private var connectionsByUser = HashTable<UserID, [ConnectionID]>()
-    /// Sessions that receive nothing yet, in the order in which other nodes were told of them. Some
+    /// New sessions that receive no entries yet, the oldest first. They wait until the other nodes
+    /// know that their user is connected here, and this node gets the streams of new entries. Some
     /// may have closed.
     var waiting: [ConnectionID] = []
     /// When the sessions without a connection end.
@@ -41,6 +42,8 @@ struct SessionTable: Sendable {
         guard entry.kind == .edit || expires != nil else {
             return .entry(chat: chat, seq: entry.seq, tail: tail)
         }
+        // The text may become outdated before the client has it. The description lets the session
+        // replace the push by a `gap` then.
         let text = PushedEntry(chat: chat, seq: entry.seq, message: entry.message, expires: expires)
         return .described(chat: chat, seq: entry.seq, tail: tail, text)
     }
@@ -56,6 +59,8 @@ struct SessionTable: Sendable {
         return EntryFrame.pushedTail(of: entry, chat: chat)
     }
 
+    /// Copies the bytes out of `scratch`. A sole receiver makes the copy itself, because its pushes
+    /// can share one allocation.
     private mutating func copy(_ bytes: Bytes, for receiver: ConnectionID?) -> Bytes {
         guard let receiver else { return bytes.detached() }
         return sessions.update(receiver) { $0.copy(bytes) } ?? bytes.detached()

@@ -3,17 +3,18 @@ import Base
 
 /// Decides whether this node's disk is persistently slow in reading history files and attachments.
 ///
-/// It learns only of the slow reads. Most others come from the page cache, so a mean would hide a
-/// slow disk. A node that has given its leaderships away gets no reads from users, so `DiskWatch`
-/// asks for probe reads until the disk counts as fast again.
+/// It is told only of the slow reads. Most others come from the page cache, so a mean of all reads
+/// would hide a slow disk. A node with a slow disk hands its leaderships to other nodes, and then
+/// gets no reads from users. So `DiskWatch` asks for probe reads until the disk counts as fast
+/// again.
 package struct SlowReads: Sendable {
-    /// The most slow seconds that one read counts for. A pause of the process looks like one long
-    /// read, so one read alone must not be enough to make the disk count as slow.
+    /// One slow read makes at most this many seconds count as slow. A pause of the process looks
+    /// like one long read, so one read alone must not be enough to make the disk count as slow.
     private static let countedSecondsMaximum: Int = 3
 
     package private(set) var verdict: SlowVerdict = SlowVerdict()
-    /// How many of the next checks count as slow. A long read counts for several, because the next
-    /// read may take as long, and is reported only when it ends.
+    /// How many of the next calls of `check` record a slow second. A long read counts for several,
+    /// because the next read may take as long, and is reported only when it ends.
     private var slowChecksCount: Int = 0
     /// The duration of the last slow read.
     private var lastTime: Duration = .zero

@@ -23,7 +23,7 @@ struct GatheringWork: MachineRestoration {
     }
 
     private let gathering: Gathering
-    /// The node's tables at the end of the gathering.
+    /// What the node knows of the cluster at the end of the gathering, such as its tables.
     private let facts: GrowthFacts
     private let ring: RingStatus
 

@@ -23,8 +23,9 @@ extension NodeInstance {
         let problem: String =
             "the cluster writes format \(format.digits), and this program serves only from"
             + " format \(served) on. The cluster upgrades when all its nodes run this program"
-        // A node whose disk was rolled back takes no part until its groups' leaders say that they
-        // no longer need its log. But no leader is elected before the upgrade.
+        // A node whose disk was put back to an older copy takes no part until its groups' leaders
+        // say that they no longer need its log. But those groups elect no leader before the
+        // upgrade, which in turn waits for this node.
         guard rollback.waiting == nil else {
             return "\(problem). This node holds its log back and cannot register, so run"
                 + " \"clusterctl upgrade finish --without \(plan.node.digits)\""
@@ -36,7 +37,7 @@ extension NodeInstance {
         return upgradeStatus.obstacle().map { "\(problem), but \($0)" } ?? problem
     }
 
-    /// A fenced node may have outdated tables, so its disk counts instead.
+    /// A fenced node may have outdated tables, so it goes by the format of its own disk.
     private var knownFormat: ClusterFormat { isFenced ? diskFormat : tables.format }
 
     var upgradeStatus: UpgradeStatus {

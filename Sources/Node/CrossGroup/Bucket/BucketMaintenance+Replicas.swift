@@ -22,8 +22,8 @@ extension BucketMaintenance {
         }
     }
 
-    /// Carries on after an operator has turned the bucket off. Call it about once a second, also on
-    /// followers.
+    /// Takes the next step in giving up the bucket, after an operator has turned it off. Call it
+    /// about once a second, also on followers.
     ///
     /// Each replica reports through the log that it has fetched all attachment parts back from the
     /// bucket. The leader stops using the bucket only when all current replicas have done so,
@@ -35,7 +35,8 @@ extension BucketMaintenance {
         hasAllParts: DiskCheck
     ) {
         for group in replicas.groups {
-            // `returnFlush` is the flush from which the disks need all parts again.
+            // The ledger is the group's record of what it has in the bucket. Its `returnFlush` is
+            // the flush from which the disks need all parts again.
             guard case let ledger?? = replicas.withMachine(of: group, { $0.bucketLedger }),
                 let flush = ledger.returnFlush, !ledger.isFlushOrdered, !replicas.hasEnded(group),
                 let raft = replicas.raft(of: group)

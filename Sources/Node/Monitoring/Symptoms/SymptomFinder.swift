@@ -36,7 +36,7 @@ struct SymptomFinder {
     let failureCodes: [String]
     let secondsUntilDiskIsFull: Double?
     let hasMixedVersions: Bool
-    /// The groups that should serve.
+    /// The replica groups that the cluster should have.
     let planned: [PlannedGroup]
 
     var node: NodeID { readings.status.node }
@@ -72,7 +72,8 @@ struct SymptomFinder {
             }
             let inStep = raft.membersInStep(at: now)
             for follower in raft.followers where !inStep.contains(follower.member) {
-                // The time in which a node was away does not count against its replicas.
+                // Skip a node that is disconnected or silent. Otherwise the time in which it was
+                // away would count as time in which its replicas lagged.
                 guard readings.heardPeers.contains(follower.member.node) else { continue }
                 let symptom = Symptom(.replicaBehind, node: follower.member.node, group: group)
                 lags[symptom] = follower.match.distance(to: raft.lastIndex)
@@ -82,6 +83,8 @@ struct SymptomFinder {
         return (seen, lags)
     }
 
+    /// A jump of a group's log time by more than a day may mean that the clocks are wrong, so the
+    /// group purges no expired messages until the operator decides.
     private func purgeSymptoms(_ replicas: ReplicaSet) -> [Symptom] {
         replicas.messages.compactMap { replica in
             guard let time = replicas.timeBeforeJump(of: replica.group) else { return nil }
@@ -145,7 +148,8 @@ struct SymptomFinder {
         case .low:
             let effect: String = readings.refusesUploads ? "uploads are refused: " : ""
             var symptom = own(.diskFullSoon, effect + shortage)
-            // A disk that others have filled counts as full only when the log needs its next file.
+            // If other programs have filled the disk, the level becomes `full` only when the log
+            // needs its next segment. So it is critical already if two segments no longer fit.
             symptom.isCritical =
                 readings.space?.usableBytes ?? .max < 2 * readings.settings.log.segmentBytes
             symptom.stopsUploads = readings.refusesUploads
@@ -190,8 +194,8 @@ struct SymptomFinder {
 }
 
 extension Symptom {
-    /// Merges this symptom of slow reads into `first`, that of slow syncs. Only `first` can make
-    /// the result critical.
+    /// Merges this symptom of slow reads into `first`, the symptom of slow syncs, if there is one.
+    /// The result is critical only if `first` is.
     package func following(_ first: Symptom?) -> Symptom {
         guard var both = first else { return self }
         both.detail += ", \(detail)"

@@ -20,7 +20,7 @@ public struct DescriptorBudget: Hashable, Sendable {
     public let pushConnectionsMaximum: Int
 
     /// - Parameter mailboxesCount: the number of threads that write to clients or compute their
-    ///   handshakes. Each needs a descriptor for its mailbox, the queue of its tasks.
+    ///   TLS handshakes. Each needs a descriptor for its mailbox, the queue of its tasks.
     public init(
         limit: Int, otherNodes: Int, hooks: [HookSettings] = [], providersCount: Int = 0,
         issuersCount: Int = 0, mailServersCount: Int = 0, mailboxesCount: Int = 0,

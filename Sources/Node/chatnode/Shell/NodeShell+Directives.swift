@@ -20,6 +20,8 @@ extension NodeShell {
             directiveBuffers.giveBack(batch)
             flushDirty()
         }
+        // A worker frees these large values. It gets them only now, when no directive refers to
+        // them any more, so that the last reference is the worker's.
         if !releases.isEmpty { encoding.tasks.post(taking: &releases) }
         disk.writeLog()
     }
@@ -41,6 +43,7 @@ extension NodeShell {
             if let last = peers.lastDials[peer]?[channel] { peers.failedGreeting(last) }
         case .locatePeers(let addresses): locatePeers(addresses)
         case .storage(let lane, let storage):
+            // The bulk lane writes the attachment parts, whose folders depend on the format.
             if lane == .bulk { disk.keepParts(in: DataFolder.Layout(node.diskFormat)) }
             disk.schedule(storage, on: lane)
         case .work(let work, let request):
@@ -102,8 +105,8 @@ extension NodeShell {
         }
     }
 
-    /// Reads the facts about files for ZooKeeper's four-letter words. If the open descriptors can
-    /// be counted only by listing them, that is done every tenth second.
+    /// Reads the figures about files that ZooKeeper's four-letter commands report. If the open
+    /// descriptors can be counted only by listing them, that is done once in ten seconds.
     func readFileVitals(in second: Int64) {
         vitals.dataDirectory = settings.dataDirectory.path
         vitals.descriptorsMaximum = settings.descriptors.limit

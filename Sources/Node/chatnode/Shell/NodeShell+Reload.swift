@@ -7,6 +7,8 @@ import SystemIO
 
 /// Applies changes of the certificates and of the configuration file while the node runs.
 extension NodeShell {
+    /// Takes the result of a `FileInspection`, which runs on another thread and reloads the
+    /// certificates if they have changed.
     func filesInspected(_ report: FileInspection.Report?) {
         fileWatch.answered(report)
         guard let report else { return }
@@ -43,7 +45,8 @@ extension NodeShell {
 }
 
 extension SettingKey {
-    /// Whether this is a limit of all groups, which `clusterctl set` changes and a reload does not.
-    /// The node reports a file that has another value.
+    /// Whether this is a limit that all replica groups follow. Only `clusterctl set` changes it, so
+    /// it is not reported as waiting for the next start. The node reports separately if the file's
+    /// value differs from the cluster's.
     fileprivate var isLimit: Bool { if case .limit = target { true } else { false } }
 }

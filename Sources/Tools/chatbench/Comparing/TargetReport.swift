@@ -1,7 +1,8 @@
 import Base
 
-/// Compares Rookery's benchmark figures with its performance targets, case by case. Some targets
-/// are relative to the figure of another system, a peer.
+/// Compares Rookery's benchmark figures with its performance targets. A target names one or more
+/// cases, which are loads of the benchmark, and is met if one of them meets it. Some targets are
+/// relative to the figure of another system, a peer.
 struct TargetReport {
     /// The result of one target in one case.
     struct Line {
@@ -20,6 +21,7 @@ struct TargetReport {
             case .timesAtMost(let factor, _): return ratio.map { $0 <= factor }
             case .atLeast(let least): return ours >= least
             case .atMost(let most): return ours <= most
+            // Such a target only asks that the figure is measured.
             case .stated: return true
             }
         }

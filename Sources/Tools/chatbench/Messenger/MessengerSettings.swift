@@ -7,7 +7,8 @@ public struct MessengerSettings: Hashable, Sendable {
         case off
         /// Sessions get each member's receipt.
         case each
-        /// Sessions get summaries of the receipts.
+        /// Sessions get only the receipts that go beyond the highest position that they know of any
+        /// member.
         case summary
     }
 

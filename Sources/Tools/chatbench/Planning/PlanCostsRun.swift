@@ -5,7 +5,8 @@ import LogStorage
 import Placement
 import SystemIO
 
-/// Measures the costs for `clusterctl plan`, one kind of load after the other.
+/// Measures unit costs, such as the memory of a connection or the CPU time of a message, one kind
+/// of load after the other. `clusterctl plan` multiplies them by a workload to size a cluster.
 struct PlanCostsRun {
     private let cluster: BenchCluster
     private let settings: LoadSettings
@@ -97,17 +98,19 @@ struct PlanCostsRun {
     /// chats as fast as they can cause larger batches than real users do, so their times would be
     /// too low.
     private mutating func measureTimes() throws(BenchFailure) {
-        let (group, busy, direct) = (try talk(.group), try talk(.directBusy), try talk(.direct))
+        let group = try runMessenger(.group)
+        let busy = try runMessenger(.directBusy)
+        let direct = try runMessenger(.direct)
         costs[.deliveryTime] = try Self.figure("delivery_cpu_us", of: group)
         costs[.connectTime] = try Self.figure("connect_cpu_us", of: direct)
         costs[.firstThreadPercent] = try Self.figure("first_thread_pct", of: busy)
         let time = { (line) throws(BenchFailure) in try Self.figure("message_cpu_us", of: line) }
-        let plainShare = try time(try talk(.directPlain)) / time(direct)
+        let plainShare = try time(try runMessenger(.directPlain)) / time(direct)
         costs.divideDirectMessage(
             microseconds: try time(busy), plainShare: plainShare, replicas: replicas)
     }
 
-    private func talk(_ load: MessengerSettings) throws(BenchFailure) -> FigureLine {
+    private func runMessenger(_ load: MessengerSettings) throws(BenchFailure) -> FigureLine {
         let line = try MessengerRun.measure(
             try load.with(\.seconds, settings.seconds).checked(), cluster)
         guard line.isComplete else { throw .answer("messages were lost or doubled: \(line.text)") }

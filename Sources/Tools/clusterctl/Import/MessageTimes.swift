@@ -17,10 +17,11 @@ enum MessageTimes {
     /// For each stored message, the times that an export can give it. They include its whole
     /// minute, because Android gives no seconds.
     static func periods(of stored: [StoredChat.Entry]) -> [ClosedRange<Int64>] {
-        // A message's id is a digest of its line, which includes the time. In a burst of equal
-        // lines, such as an album, jitter can therefore give each line the id of its neighbor. The
-        // line that is left over must then match the other end of the burst, so each period covers
-        // its whole burst.
+        // A burst is a series of messages with the same author and text, each within `jitter` of
+        // the one before, such as the photos of an album. A message's id is a digest of its line in
+        // the export, which includes the time. So in a burst, jitter can give each line the id of
+        // its neighbor. The line that is left over must then match the other end of the burst, so
+        // each period covers its whole burst.
         func burstEnds(_ entries: [StoredChat.Entry]) -> [Int64] {
             var bursts: [Likeness: (end: Int64, latest: Int64)] = [:]
             return entries.map { entry in
@@ -44,7 +45,9 @@ enum MessageTimes {
 
     /// Moves the messages into the time zone of the earlier import, which differs if the phone has
     /// traveled or `--zone` was wrong. Daylight saving time changes the difference within a chat,
-    /// so each message follows one of the two anchors around it.
+    /// so each message takes the offset of one of the two anchors around it.
+    ///
+    /// - Parameter users: the account of each of the export's authors.
     static func aligning(
         _ messages: [MessageMatch.Message], with stored: [StoredChat.Entry], users: [String: String]
     ) -> [MessageMatch.Message] {
