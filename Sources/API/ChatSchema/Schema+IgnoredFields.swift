@@ -56,9 +56,10 @@ extension Contract {
 }
 
 extension Schema.Object {
-    /// For an object that was merged from several alternatives, its *forms*: the form as which a
-    /// node reads the request `given`. It is the object itself if that has no forms, or if none
-    /// fits.
+    /// An object can be merged from several alternatives, its `forms`. Returns the one as which a
+    /// node reads the request `given`: the one with `decidingMember` if the request has that
+    /// member, and otherwise the first that fits. Without such an alternative, it returns the
+    /// object itself.
     fileprivate func form(of given: JSONObject) -> Schema.Object {
         let all = forms.lazy.map(\.asObject)
         if let name = decidingMember, given.value(of: name) != nil {

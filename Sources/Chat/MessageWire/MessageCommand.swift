@@ -2,7 +2,8 @@ public import Base
 public import ChatTypes
 
 /// A command for a message group. The tags 5, 6 and 97 are reserved for what the leader itself adds
-/// to the log: flushes, and the `Findings` that it has read in history files for a command.
+/// to the log: flushes, and `Findings`. Those say what the leader has read in history files about a
+/// command, such as whether it is a retry.
 public enum MessageCommand: Hashable, Sendable {
     /// A member sends a message, an edit, a deletion, a reaction or a pin.
     case post(Post)
@@ -47,8 +48,9 @@ extension MessageCommand: ByteCodable {
     /// The tag of a post that names its sender's previous message in `Post.follows`.
     public static let followingPostTag: UInt8 = 3
     private static let attachmentTag: UInt8 = 9
-    /// This tag stands before the tag of a post whose `seen` moves the read position only in the
-    /// post's own thread, or only in the main conversation.
+    /// A post's `seen`, the last entry that its sender has displayed, moves the sender's read
+    /// position. This tag stands before the post's own tag if the position moves only in the post's
+    /// thread, or only in the main conversation.
     private static let seenInReadScopeTag: UInt8 = 128
     /// This tag stands before all other tags of a post whose client id a gateway has derived from
     /// an `Idempotency-Key`.

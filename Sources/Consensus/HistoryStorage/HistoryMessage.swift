@@ -4,7 +4,7 @@ public import Base
 /// parts.
 public struct HistoryMessage: Hashable, Sendable {
     public enum Content: Hashable, Sendable {
-        /// Which history file covers this flush?
+        /// Which history file has the entries of this flush?
         case wantRun(flush: UInt64)
         /// The answer to `wantRun`: the file's name and size.
         case run(Run)
@@ -19,7 +19,8 @@ public struct HistoryMessage: Hashable, Sendable {
         case nothing
         /// The part's attachment was deleted or has expired.
         case gone
-        /// Users search the group, so its history files need indexes. It has no answer.
+        /// Users search the group's messages, so the receivers should write search indexes for
+        /// their history files. This message has no answer.
         case searched
         /// The answering replica lacks these flushes too, and has asked all others for them in
         /// vain. In an answer about an attachment part, the range has only that part's flush.
@@ -31,8 +32,9 @@ public struct HistoryMessage: Hashable, Sendable {
         case offer([HistoryFile])
         /// The leader's answer to `offer`, which says which files may be removed.
         case offerReply(OfferReply)
-        /// As of this flush, the part is in the bucket or removed. Unlike with `gone`, a later
-        /// flush may bring it back to the disks.
+        /// The answering replica, whose newest flush is `atFlush`, needs no file of the attachment
+        /// part: the part is in the S3 bucket, or was removed. Unlike with `gone`, a later flush
+        /// may bring the part back to the disks.
         case unneeded(atFlush: UInt64)
 
         // These two are sent only if the cluster format has the feature `damagedRunsLent`.
@@ -169,6 +171,7 @@ extension AttachmentPart {
 struct ChunkReading: HistoryReading {
     let place: FlushedPlace
 
+    /// The result if the entries cannot be read.
     var refusal: Bytes { Bytes() }
 
     func run(loading load: ChunkLoader) throws(FlushedPlace) -> Bytes {

@@ -49,7 +49,8 @@ struct ControllerPlanner: Sendable {
     private func deltas(_ tables: DecodedTables, _ delta: RingDelta) -> [MultiOperation] {
         let path = RookeryPaths.delta(delta.epoch)
         var operations: [MultiOperation] = []
-        // A delta that is longer than the largest possible ring is not stored.
+        // A delta spares clients from reading the whole ring, so it is useless unless it is shorter
+        // than the largest possible ring.
         if delta.encodedBytes < Ring.encodedBytesMaximum {
             operations.append(tables.writing(delta.encoded(), to: path))
         }

@@ -7,10 +7,10 @@ public enum RosterObservation: Hashable, Sendable, Loggable {
     /// The seed has answered, but has not admitted this node yet.
     case waiting(seed: String)
     case joined
-    /// A node of an existing cluster has called this empty node, which therefore creates no
-    /// cluster.
+    /// A node of an existing cluster has contacted this node, which has no node list yet. So this
+    /// node joins that cluster instead of creating one.
     case called(by: NodeID)
-    /// A node of an older cluster has called just after this node had created a new cluster.
+    /// This node had just created a new cluster when a node of an older cluster contacted it.
     case calledTooLate(by: NodeID, nonce: UInt64)
     case otherCluster(OtherClusters.Sighting)
     case undecodable(DecodeFailure)

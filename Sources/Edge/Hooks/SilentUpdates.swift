@@ -12,8 +12,8 @@ struct SilentUpdates: Sendable {
         let chat: ChatID?
     }
 
-    /// A user who scrolls through a chat causes one event in this time. It also lets a notification
-    /// that is under way arrive first.
+    /// How long an event waits. A user who scrolls through a chat thus causes only one event in
+    /// this time, and a notification that is under way can arrive first.
     private static let delay: Duration = .seconds(1)
     /// The most members who wait. Further members get no event.
     private static let countMaximum = 1 << 15
@@ -32,7 +32,7 @@ struct SilentUpdates: Sendable {
     /// Plans an event for a user who has read the chat up to `read`.
     ///
     /// - Parameter needsTime: whether the event's id must include the time, because an earlier
-    ///   event may have had the same `read`.
+    ///   event may have had the same `read`. The new event would then look like a duplicate.
     mutating func add(
         _ read: SequenceNumber, of user: UserID, in chat: ChatID, needsTime: Bool, at now: Instant
     ) {

@@ -8,21 +8,23 @@ import Replication
 enum RequestPurpose: Sendable {
     /// A request of the gateway, which serves the chat clients.
     case gateway(RequestID)
-    /// A request of the gateway that may wait to share a frame, such as for typing or a read
-    /// receipt.
+    /// A request of the gateway that is not urgent, such as for typing or a read receipt. It may
+    /// wait briefly, to share a frame between nodes or a sync with other work.
     case deferrable(RequestID)
-    /// A message that a client sends. Its answer must not name those who have blocked the sender.
+    /// A message that a client sends. The acknowledgement lists the offline recipients, and must
+    /// leave out those who hide their presence from the sender, for example by a block.
     case post(RequestID, sender: UserID)
     /// A command with which the gateway reserves an attachment that a client's call is about to
-    /// use. A backup delays its response.
+    /// use. Its response is held back while a backup captures the groups' states.
     case attachmentHold(RequestID)
     /// A request of the `HookDispatcher`.
     case hook(RequestID)
-    /// A subrequest of one of the `MergedQueries`.
+    /// One message group's share of a query whose answers `MergedQueries` merges.
     case subrequest(of: RequestID, ReplicaGroupID)
-    /// A step of one of the `AccountRequests`.
+    /// A request to one membership group, for a call about accounts (`AccountRequests`).
     case step(AccountStepID)
-    /// A batch or a removal of the `CrossPartitionDispatcher`.
+    /// Delivers a batch of cross-partition commands, or removes delivered ones from their sender's
+    /// queue (`CrossPartitionDispatcher`).
     case crossPartition(RequestID)
     /// The query of `BlockChecks`, which asks which users of this group hide their presence from a
     /// sender.
@@ -31,34 +33,39 @@ enum RequestPurpose: Sendable {
     case list(RequestID)
     /// The query of a chat list for the user's chats in one message group.
     case heads(RequestID, ReplicaGroupID)
-    /// Collected marks. They go to the successors if the group was split.
+    /// A batch of marks. They go to the successors if the group was split.
     case marks([CollectedMark], ReplicaGroupID)
     /// A membership change that the message group of its chat has to apply.
     case applyChange(ChatID, version: UInt64)
-    /// A membership change that is applied and leaves the outbox.
+    /// Removes a membership change from the outbox, after the message group has applied it.
     case removeRecord(ChatID, version: UInt64)
     /// The list of revoked tokens.
     case revocations(ReplicaGroupID)
-    /// A batch of the `AuditQueue`.
+    /// A batch of records for the audit log (`AuditQueue`).
     case audit
-    /// How far the coordination tree must be applied to say which nodes are registered.
+    /// Asks how far this node must apply the coordination tree to know all registered nodes. A call
+    /// that revokes tokens waits for the acknowledgements of those nodes.
     case registrations(Requester)
     /// The `AdminOperation` of this connection.
     case admin(ConnectionID)
-    /// How far the coordination tree must be applied before an operator reads it.
+    /// Asks how far this node must apply the coordination tree before an operator reads it.
     indirect case treeRead(ConnectionID, TreeSubject)
     /// The read before a group's state is captured for a backup.
     case backup(UInt64, ReplicaGroupID)
-    /// How far the coordination tree must be applied before the reads of ZooKeeper's clients are
-    /// answered.
+    /// Asks how far this node must apply the coordination tree before it answers the reads of
+    /// ZooKeeper's clients.
     case barrier(CoordinationBarrier)
-    /// A read that confirms this node's registration: see `SessionRenewals`.
+    /// A read that confirms this node's registration: see `SessionRenewals`. `epoch` counts the
+    /// changes of the coordination group's leadership that this node had seen when it sent the
+    /// read.
     case renewal(sentAt: Instant, epoch: Int)
     /// A question of the `AttachmentSweep`, which looks for unused attachments.
     case sweep
-    /// The command that ends a batch of the `BucketMaintenance`.
+    /// The command that records the outcome of a batch of work in the S3 bucket
+    /// (`BucketMaintenance`).
     indirect case maintenance(BucketMaintenance.Ticket)
-    /// A step of the `ChatReconciler` for this membership group.
+    /// A request of the `ChatReconciler`, which makes this membership group and the other groups
+    /// agree again after a restore or a recovery.
     case reconciliation(ReplicaGroupID)
     /// Nobody waits. If the command fails, a later one makes up for it.
     case unawaited

@@ -17,7 +17,8 @@ extension WorkRequest {
 }
 
 extension GatewayWorkResult {
-    /// Translates a worker's result back for the gateway.
+    /// Translates a worker's result back for the gateway. A mail has the same result as a post to a
+    /// hook. The results of jobs that the gateway never starts count as failures.
     init(_ result: WorkResult) {
         switch result {
         case .hashed(let bytes): self = .hashed(bytes)

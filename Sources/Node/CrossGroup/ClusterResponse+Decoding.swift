@@ -11,9 +11,9 @@ extension ClusterResponse {
     ///
     /// If the group reports a duplicate, it has found this node's own first attempt, so the client
     /// is told that the message is new. That is not done for a message that is older than the
-    /// client's request. If the retry was refused because the sender has left or the message's id
-    /// has expired, the first attempt may still have stored the message. The client then gets a
-    /// timeout.
+    /// client's request. If the retry was refused because the sender has left or the time in the
+    /// `client_id` is too old by now, the first attempt may still have stored the message. The
+    /// client then gets a timeout, which says that the outcome is unknown.
     ///
     /// - Parameter wait: the time since the client's request.
     public mutating func excuseRepeat(at now: WallTime, after wait: Duration) {

@@ -264,7 +264,8 @@ public enum RepairOutcome: String, CaseIterable, AdminShape {
     case restored
     /// The loss was accepted, and the attachment is deleted.
     case lost
-    /// The object has wrong bytes. That may be temporary, so it does not count as a loss.
+    /// The request was to accept the loss, but the object exists with wrong bytes. That may be
+    /// temporary, so the attachment is not deleted.
     case damaged
 
     public func writeMembers(into json: inout JSONWriter) { json.member("outcome", rawValue) }

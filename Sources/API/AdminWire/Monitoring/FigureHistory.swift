@@ -31,7 +31,8 @@ public struct FigureHistory: AdminShape {
         json.member("time", time.milliseconds)
         json.member("step_seconds", UInt64(stepSeconds))
         json.member("missing", ids: missing)
-        // With the bounds of `send_buckets`, a reader can find the percentiles of several points.
+        // Each point has a histogram of the latency of sends, `send_buckets`. With the bounds of
+        // its buckets, a reader can compute percentiles over several points.
         json.key("send_bounds_seconds")
         json.beginArray()
         for bound in Metric.boundsMicroseconds { json.value(Double(bound) / 1e6) }

@@ -125,8 +125,8 @@ extension MembershipMachine {
         return remove(at: member, from: index, as: .leave(user), by: actor.user, into: &effects)
     }
 
-    /// Whether the user exists. A member of the chat at `index` certainly does, so a command about
-    /// a member need not ask the user's membership group.
+    /// Whether the user exists. Every member of the chat at `index` does, so a command about a
+    /// member need not ask the membership group that has the member's account.
     func exists(_ user: UserID, besides index: Int) -> Bool {
         exists(user) || chats[index].memberIndex(of: user) != nil
     }
@@ -136,6 +136,8 @@ extension MembershipMachine {
         _ chat: ChatID, as user: UserID, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         if index(of: chat).flatMap({ chats[$0].memberIndex(of: user) }) == nil {
+            // `removeMember` sends no `unlist` for somebody who is not a member. But the user's
+            // chat list, if another membership group stores it, may still have the chat.
             enqueue(.unlist(chat, for: user))
         }
         return removeMember(user, from: chat, by: ChatActor(user), into: &effects)
@@ -169,9 +171,10 @@ extension MembershipMachine {
     }
 
     /// Ranks a member as the next owner; higher is better. An owner must be able to act, so
-    /// disabled accounts rank lowest, then bots, then silenced members.
+    /// disabled accounts rank lowest, then bots, then members who may not write (silenced ones).
     private func standing(of member: ChatRecord.Member, in index: Int) -> Int {
         guard format.has(.heirsByStanding) else { return 0 }
+        // These marks are flags of the member's account, and have nothing to do with reading.
         let (user, marks) = (member.user, marks(of: member, in: chats[index]))
         if marks.contains(.disabled) { return -3 }
         if marks.contains(.bot) { return -2 }

@@ -1,8 +1,8 @@
 internal import Base
 internal import MembershipWire
 
-/// One log-in since format 4. Its tokens carry a generation number of their own, so it can be
-/// revoked without the device's other log-ins.
+/// One log-in of a device, as cluster format 4 and later store it. Its tokens carry the log-in's
+/// number, its *generation*, so it can be revoked without the device's other log-ins.
 struct LogIn: Sendable {
     let generation: UInt32
     let began: WallTime
@@ -11,7 +11,7 @@ struct LogIn: Sendable {
     /// When the log-in began or was refreshed last. `ip` is the client's address at that time.
     private(set) var used: WallTime
     private(set) var ip = ""
-    /// When the log-in reaches the age limit; nil if there is no limit.
+    /// When the log-in reaches the age `accounts.logInSecondsMaximum`; nil if there is no limit.
     private(set) var ends: WallTime?
     /// The serial number of the refresh token that is valid now. 0 until the first refresh.
     var serial: UInt32 = 0
@@ -24,8 +24,9 @@ struct LogIn: Sendable {
         authenticated = began
     }
 
-    /// Whether the user has only just authenticated. The difference counts in both directions,
-    /// because log time can step back a little.
+    /// Whether the user has only just authenticated, and the log-in was never refreshed. It may
+    /// then make sensitive changes without the password. The difference of the times counts in both
+    /// directions, because log time can step back a little.
     func isFresh(at now: WallTime) -> Bool {
         serial == 0
             && now.milliseconds(since: authenticated).magnitude < AccessBounds.freshMilliseconds

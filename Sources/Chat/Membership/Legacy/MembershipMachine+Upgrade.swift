@@ -5,23 +5,24 @@ internal import MembershipWire
 extension MembershipMachine {
     /// Applies the rules of format 3 to the earlier state, once.
     mutating func upgradeIfDue(into effects: inout [MembershipEffect]) {
-        // A group has a timeline from format 3 on.
+        // Only format 3 and later record a timeline. Without one, it is too early to upgrade.
         guard restores.timeline != nil, !restores.isUpgraded else { return }
         restores.isUpgraded = true
         closeDeleted(into: &effects)
         choosePushOwners()
     }
 
-    /// Closes the direct chats of the accounts that were deleted before.
+    /// Stops others from writing in their direct chats with accounts that were deleted before the
+    /// upgrade.
     private mutating func closeDeleted(into effects: inout [MembershipEffect]) {
         for index in 0..<users.count where users[index].isDeleted {
             closeDirectChats(of: index, into: &effects)
         }
     }
 
-    /// Gives each push token from format 2 a single owner, and adds it to `pushOwners`. That format
-    /// did not record who registered a token last, so the device with the latest log-in or refresh
-    /// keeps it.
+    /// Leaves each push token on a single device, and records that device's user in `pushOwners`.
+    /// In format 2 several devices could have the same token. That format did not record which of
+    /// them registered it last, so the device with the latest log-in or refresh keeps it.
     private mutating func choosePushOwners() {
         for index in 0..<users.count {
             for (place, device) in users[index].devices.all.enumerated() {

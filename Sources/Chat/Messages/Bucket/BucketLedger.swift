@@ -7,6 +7,8 @@ public import Base
 ///
 ///     any of these ──the attachment is deleted──▶ pending deletion ──▶ deleted ──▶ forgotten
 ///
+/// `cool` is the command with which the leader orders that flush.
+///
 /// Most parts are cold, so those have no list: a part of an existing attachment is cold unless it
 /// is local or copied. Only flushed parts are copied or become pending deletion. An unflushed part
 /// can come back under the same name if its upload is retried, and a late deletion would then
@@ -50,7 +52,7 @@ public struct BucketLedger: Sendable {
     var isReturning: Bool { returnFlush != nil }
     var localBytes: Int { local.bytesCount + copied.bytesCount }
 
-    /// Roughly its size in a snapshot.
+    /// The ledger's approximate size in a snapshot, where a part and its time take about 44 bytes.
     var bytesEstimate: Int {
         44 * (local.count + copied.count + pendingDeletion.count + deleted.count)
     }

@@ -13,7 +13,7 @@ struct MessagePurge: HistoryPurge {
     let extents: PurgeExtents
     /// The erased users, each with the number of the first flush after the erasure.
     let users: SortedMap<UserID, UInt64>
-    /// By flush, the chat and the position of each deleted message, as varints.
+    /// By flush, the chat and the `seq` of each deleted message, as varints.
     let deleted: SortedMap<UInt64, Bytes>
     /// By flush, the edited messages, as `ReplacedTexts` encodes them.
     let edited: SortedMap<UInt64, Bytes>
@@ -22,7 +22,8 @@ struct MessagePurge: HistoryPurge {
     /// only for lookups, so its order does not matter.
     var targets: [ChatID: [SequenceNumber: AmendedState]]?
 
-    /// The number of the flush that began this purge. It covers what was deleted up to that flush.
+    /// The number of the flush that began this purge. The purge removes what was deleted up to that
+    /// flush.
     var generation: UInt64 { extents.generation }
 
     func lowestFlush(ofPurgesAfter flush: UInt64) -> UInt64 {

@@ -15,7 +15,7 @@ struct RunWriter: Sendable {
     private var piece = ByteWriter()
     /// The total size of the pieces returned so far.
     private var takenBytes = 0
-    /// The blocks of the directory page that is being filled. The last block may still grow.
+    /// The blocks of the page that is being filled. The last block may still grow.
     private var blocks: [BlockPlace] = []
     private var table = ByteWriter()
     /// The chat of the last chunk, and the position after that chunk's last entry.
@@ -45,6 +45,8 @@ struct RunWriter: Sendable {
         invariant(accepts(chunk), "\(chunk.chat):\(chunk.first) is out of order")
         let isSameChat = chunk.chat == last?.chat
         if !isSameChat || blocks[blocks.count - 1].range.count + chunk.bytes.count > blockBytes {
+            // Only a chat's first block names the last earlier flush with entries of that chat.
+            // Readers use it to skip the history files in between.
             beginBlock(with: chunk, previousFlush: isSameChat ? 0 : chunk.previousFlush)
         }
         let start = piece.count

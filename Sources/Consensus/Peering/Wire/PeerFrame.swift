@@ -31,12 +31,14 @@ public struct PeerFrame: Hashable, Sendable {
         /// Asks the receiver to relay the sender's next connection to the node that the payload
         /// names.
         case detour = 7
-        /// A `PeerPing`, which asks for a `pong`.
+        /// A `PeerPing`, whose padding tests whether the connection carries packets of full size.
+        /// It asks for a `pong`.
         case ping = 8
-        /// Has the size of a `ping`, and tests the other direction. On an open link it
-        /// may be a `DelayReport` instead.
+        /// Has the size of a `ping`, and tests the other direction. After the handshake, the
+        /// payload may instead be a `DelayReport`, the keep-alive that measures the round trip.
         case pong = 9
-        /// The sender's `ClusterID`, if it has learnt more of it since the handshake.
+        /// The sender's `ClusterID`, if the sender has learnt a half of it since the handshake. A
+        /// node may not know both halves yet when it connects.
         case clusterID = 10
         /// A *call* is one question and its answer on a connection of its own. The payload has the
         /// caller's proof of the cluster's secret and the question, each after its length.

@@ -16,8 +16,8 @@ extension RaftInstance {
     /// The index of the entry with the configuration in force.
     public var configurationIndex: LogIndex { configurations.inForce.index }
 
-    /// True if this replica is in no configuration that may be in force. It then waits until the
-    /// leader adds it, or tells it that it is removed.
+    /// True if neither the last committed configuration nor a later one contains this replica. The
+    /// replica then waits until the leader adds it, or tells it that it is removed.
     public var isOutside: Bool { !configurations.mayContain(identity.member) }
 
     /// On a leader: the replicas that keep up. These are the leader, and each follower that has

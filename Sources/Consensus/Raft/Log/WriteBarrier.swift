@@ -22,7 +22,8 @@ struct WriteBarrier: Sendable {
         var othersTook: Duration?
     }
 
-    /// The token of the newest write.
+    /// The token of the newest write. Tokens number the writes in the order in which they are
+    /// issued.
     private(set) var issued = WriteToken(0)
     /// The token of the newest write that is durable.
     private(set) var persisted = WriteToken(0)

@@ -72,8 +72,9 @@ struct ResetPassword: Operation {
         password = try NewPassword(body.password, in: "password", of: request)
     }
 
-    /// First makes sure that this node has read the revocations of all membership groups. A refusal
-    /// for that reason after the look-up would reveal that the account exists.
+    /// Checking the code needs the list of revocations of the account's membership group. If the
+    /// call were refused after the look-up because this node lacks that list, the refusal would
+    /// reveal that the account exists. So it first requires the lists of all membership groups.
     func start() -> Step { .code(.requireAllLists, then: .ask(.lookUp(.account(name: name)))) }
 
     mutating func next(_ answer: ClusterResponse) -> Step? {
@@ -96,8 +97,8 @@ struct ResetPassword: Operation {
 
     func next(_ result: OperationWorkResult) -> Step? {
         guard let account, case .hashed(let hash) = result else { return nil }
-        // The command names the old password's hash and the account's counter of mailed codes, so
-        // that it is refused if either has changed since the code was checked.
+        // The command is refused if, since the code was checked, the password has changed or the
+        // account's mailed codes were invalidated, which raises `codesEnded`.
         let change = AccessChange.resetPassword(
             hash: hash, replacing: PasswordMark(account.hash), codesEnded: account.access.codesEnded
         )

@@ -6,7 +6,8 @@ import ClusterRequests
 import MembershipWire
 
 /// Finds people by their names. The results are the user with exactly this name, then the caller's
-/// contacts, then everybody else. The accounts are read in several queries.
+/// contacts (friends and partners in direct chats), then everybody else. The accounts are read in
+/// several queries.
 ///
 /// A cursor is only the number of users on the earlier pages, and each page searches from the
 /// start. So a cursor cannot lead beyond `directoryResultsMaximum` users, and does not reveal where

@@ -16,6 +16,8 @@ public struct PollRequest: Hashable, Sendable {
 
     public let action: Action
     public let session: ClientSessionID
+    /// What the checked token names: the user, the device, the number of its log-in (`generation`),
+    /// and the `epoch`, which changes when an operator invalidates all tokens.
     public let identity: Identity
 
     public init(

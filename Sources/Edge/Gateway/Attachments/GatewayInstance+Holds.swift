@@ -3,8 +3,9 @@ import ClientOperations
 import ClusterRequests
 import MessageWire
 
-// A *hold* keeps an attachment from being deleted while the call that names it is undecided. A
-// *claim* is the permanent reference of a chat or a picture that uses the attachment.
+// An API call can put an attachment into a chat's message, or make it the picture of a user or a
+// group chat. A *hold* keeps the attachment from being deleted while the outcome of that call is
+// open. A *claim* is the permanent reference that replaces the hold.
 extension GatewayInstance {
     /// Takes a hold for the claim that the operation wants to make. The random ticket tells the
     /// holds of different calls apart.

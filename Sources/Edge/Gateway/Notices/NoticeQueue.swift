@@ -1,7 +1,8 @@
 import Base
 import Settings
 
-/// Keeps the codes and security notices for users, each until its destination has accepted it. A
+/// Queues security notices for users, and the codes that reset a password or confirm an e-mail
+/// address. Each waits until it expires, or its destination has accepted or finally refused it. A
 /// destination is the mail server, or one of the operator's webhooks (a hook).
 ///
 /// Codes are secrets and expire soon, so they wait in this node's memory and enter no log. Each
@@ -41,7 +42,7 @@ package struct NoticeQueue: Sendable {
 
     package init() {}
 
-    /// Call it before the first notice.
+    /// Sets the destinations. Call it before adding the first notice.
     package mutating func deliver(to hooks: [HookSettings], mail: MailSettings?) {
         destinations = hooks.filter {
             $0.events.contains(where: HookSettings.accountKinds.contains)
@@ -54,7 +55,7 @@ package struct NoticeQueue: Sendable {
         destinations.compactMap(\.hook).filter { $0.events.contains(kind.hookEvent) }
     }
 
-    /// Returns false if too many of its rank wait for its destination.
+    /// Returns false if too many notices of the same priority wait for the same destination.
     ///
     /// - Parameter work: a mail, or a post to one of the hooks.
     package mutating func add(

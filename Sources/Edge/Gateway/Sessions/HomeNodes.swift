@@ -24,6 +24,8 @@ struct HomeNodes: Sendable {
     }
 
     /// The user's home node, for `GET /v1/gateway` and log-ins.
+    ///
+    /// - Parameter afterMilliseconds: how long the client should wait before it connects there.
     func answer(for user: UserID, afterMilliseconds: Int) -> HomeNodeAnswer {
         let home = ring.owner(of: user)
         var answer = HomeNodeAnswer(

@@ -46,10 +46,12 @@ struct SentPushes: Sendable {
         return pushes.suffix(Int(last - number)).compactMap(\.self)
     }
 
-    /// Replaces the pushes with these edited or deleted texts by gaps, which keep their numbers.
+    /// Keeps a resumed session from getting texts that have since been edited or deleted. Each push
+    /// with such a text becomes a `gap` frame with the same number.
     mutating func withdraw(_ texts: OutdatedTexts) {
         for index in (front..<pushes.count).reversed() {
             guard let push = pushes[index], let entry = push.pushedEntry else { continue }
+            // An entry from before the message cannot have its text, and neither can older ones.
             if texts.begins(after: entry) { return }
             guard texts.includes(entry) else { continue }
             bytes += ClientSession.size(of: entry.gap) - ClientSession.size(of: push)

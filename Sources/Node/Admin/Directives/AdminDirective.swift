@@ -5,8 +5,8 @@ import ClusterRequests
 import ZooKeeperWire
 
 /// What an operation wants the node to do, in the order of the array that it returns. An operation
-/// (`AdminSteps`, or just "steps") is the small state machine that serves one request of an
-/// operator.
+/// (`AdminSteps`) is the small state machine that serves one request of an operator. To *resume* an
+/// operation, the node sets its `result` and calls its `start` again.
 public enum AdminDirective: Sendable {
     case respond(AdminAnswer)
     /// Sends a request to a replica group. The operation's `next` gets the response.
@@ -19,15 +19,15 @@ public enum AdminDirective: Sendable {
     case auditResult(AuditedChange.Result)
     /// Responds with the error. The audit log says that the operation's `change` has failed.
     case refuse(Int, AdminError)
-    /// Other steps take the request over.
+    /// Another operation takes the request over.
     case run(any AdminSteps)
     /// Like `run`, but a moment later, when a follower has learned of the latest commits.
     case runSoon(any AdminSteps)
-    /// Asks all nodes for their status reports. The steps then start again with those.
+    /// Asks all nodes for their status reports, and resumes the operation with those.
     case survey(any ResumedSteps)
-    /// The steps start again when the coordination tree has accepted or refused this transaction.
+    /// Sends this transaction to the coordination tree, and resumes the operation with the outcome.
     case write([MultiOperation], any ResumedSteps)
-    /// Sends a request to the S3 bucket at this address. The steps start again with its answer.
+    /// Sends a request to the S3 bucket at this address, and resumes the operation with its answer.
     case request(ObjectRequest.Action, at: String, any ResumedSteps)
     case beginScrub
     /// Remembers the digests (hashes) of these groups' states for later status reports.

@@ -22,14 +22,15 @@ struct GroupFacts: Sendable {
         let isDrained: Bool
         /// The groups as the configuration file plans them.
         let groupsInFile: [GroupPlan]
-        /// Whether the node may vote and acknowledge: see `NodeInstance.isReady`.
+        /// Whether the node may vote and acknowledge: it has recovered its log, and no peer
+        /// remembers a longer one.
         let isReady: Bool
         let isStopping: Bool
         let isFenced: Bool
         /// False while the cluster's format is too old for this program to serve, or not read yet.
         let isFormatServed: Bool
         let space: SpaceLevel
-        /// Whether any work hangs on its disk.
+        /// Whether an operation on the node's disk hangs.
         let isStalled: Bool
         /// Whether its disk is slow to read history. Nil until a read has been slow.
         let readVerdict: SlowVerdict?
@@ -57,8 +58,8 @@ struct GroupFacts: Sendable {
             diskIsSlowAfter = storage.oldestWait.map { $0 + slowWrite }
         }
 
-        /// Whether it may lead groups other than `g0`. A fenced node may not, because it may have
-        /// missed the group's recovery: see `LostMajority`.
+        /// Whether the node may lead groups other than `g0`. A fenced node may not, because it may
+        /// have missed that an operator has recovered the group without it: see `LostMajority`.
         var mayLead: Bool { !isFenced && isFormatServed }
         /// Whether the node has finished starting and is not stopping.
         var isRunning: Bool { isReady && !isStopping }
@@ -70,14 +71,14 @@ struct GroupFacts: Sendable {
     /// Nil if this node has no replica.
     let raft: RaftInstance?
     let isLeader: Bool
-    /// Whether it leads, and has applied an entry of its own term.
+    /// Whether the replica leads, and has applied an entry of its own term.
     let isCaughtUpLeader: Bool
     /// The leader that the replica follows.
     let leader: NodeID?
     let applied: LogIndex
     /// Whether the group's last replica here was removed.
     let wasRemoved: Bool
-    /// The node to which this node sends its requests, also without a replica.
+    /// The node to which this node sends requests for the group, even if it has no replica itself.
     let routedLeader: NodeID?
 
     /// The voters and the leader that the group should have, according to the tables.
@@ -94,7 +95,7 @@ struct GroupFacts: Sendable {
     private let wantedVoters: WantedVoters
     /// The group's kind, planned voters and preferred leader. Nil if the cluster has no such group.
     let plan: GroupPlan?
-    /// Whether the tree has the assignment now.
+    /// Whether the tree has the assignment's znode now. The znode can have been deleted.
     let isAssigned: Bool
     /// The rules in the replica's log.
     let rules: MachineRules?
@@ -105,6 +106,7 @@ struct GroupFacts: Sendable {
     /// Whether the group was split, and its successors no longer need it.
     let isRetired: Bool
     /// Whether this is one of the groups with which a cluster begins, and it has since been split.
+    /// The configuration file may still name it, but it must not be created again.
     let isOutgrown: Bool
 
     init(

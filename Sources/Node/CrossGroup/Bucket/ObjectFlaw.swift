@@ -24,7 +24,8 @@ struct ObjectFlaw: Sendable {
         self.init(.expiring, "a rule of the bucket deletes its objects: \(expiry)")
     }
 
-    /// Whether the bucket itself has said that the object is gone, or will be.
+    /// Whether the bucket's answer has shown the flaw. A failed request says nothing about the
+    /// object.
     var isDefinite: Bool { kind != .unreadable }
 
     /// Combines this flaw with that of the previous read. An object that is certainly lost stays so

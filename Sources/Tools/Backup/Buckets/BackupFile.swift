@@ -2,8 +2,8 @@ public import Base
 public import HistoryStorage
 public import LogStorage
 
-/// A file of a backup, with the size that it must have: a group's state, a history file (run) or an
-/// attachment part.
+/// A file of a backup, with the size that it must have: the snapshot of a replica group's state, a
+/// history file (run) or an attachment part.
 public struct BackupFile: Hashable, Sendable {
     public let name: FileName
     public let bytes: Int
@@ -18,7 +18,7 @@ public struct BackupFile: Hashable, Sendable {
     public init(_ part: AttachmentPart) { self.init(part.file, bytes: part.range.count) }
 
     /// Whether this is the name of a history file or an attachment part. Later backups usually need
-    /// the same file, whereas each captures its own states.
+    /// the same file, whereas each backup takes its own snapshots.
     public static func isHistory(_ name: String) -> Bool {
         FileName(name).map { RunName($0) != nil || AttachmentPart($0) != nil } == true
     }

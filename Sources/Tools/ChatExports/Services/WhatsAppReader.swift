@@ -32,9 +32,10 @@ struct WhatsAppReader {
     private var notices: WhatsAppNotices
     private var zone: LocalZone
     private var chat: OldChat
-    /// An id depends on the lines before it, and must never change between releases. Stored ids
-    /// were computed from exactly the lines with a colon and a plain space, notices included. So
-    /// lines with another kind of space after the colon are numbered separately.
+    /// A message's id depends on the lines that the same `Sources` has seen before, and must never
+    /// change between releases. The ids in existing imports count exactly the lines in which a
+    /// colon and a plain space follow the name, notices included. So `plain` gets those lines, and
+    /// `other` gets the lines with another kind of space after the colon.
     private var sources = (plain: Sources(), other: Sources())
     private var previousSeconds = 0
 
@@ -65,7 +66,8 @@ struct WhatsAppReader {
             item.rest.cut(at: ": ")?.before.has("\n") == false
             ? sources.plain.next(item, in: &zone) : sources.other.next(item, in: &zone)
         if form.isMarkedNotice(item, text: text) {
-            // The first notice has the name of the group, or of the other person.
+            // An iPhone writes a notice like a message. The "author" of the first one is the name
+            // of the group chat, or of the other person.
             if chat.places.isEmpty, chat.title == nil { chat.title = name.withoutMarks }
             return follow(notice: text, under: name)
         }
@@ -117,6 +119,8 @@ struct WhatsAppReader {
         let names = chat.authors.ids.map { history.person($0)?.displayName ?? "" }
         chat.members = zip(chat.authors.ids, names).filter { notices.isCreator($1) }.map(\.0)
         chat.former = zip(chat.authors.ids, names).filter { notices.hasLeft($1) }.map(\.0)
+        // A chat that is named after one of its authors counts as direct, which a chat with more
+        // than two authors cannot be.
         if names.count > 2, names.contains(chat.title ?? "") { chat.title = nil }
         let places = "\(history.files.name)/\(path)".split(separator: "/").suffix(2).reversed()
         chat.title = chat.title ?? places.compactMap { Self.title(inFileName: String($0)) }.first

@@ -1,7 +1,7 @@
 public import Base
 
-/// The measured limits of the machine itself. The figures have the same names as those of a load on
-/// a cluster.
+/// What the machine achieves without a server: how fast it writes to many sockets, or syncs a file.
+/// The figures have the same names as those of a load on a cluster.
 public struct CeilingReport: Sendable {
     public let settings: CeilingSettings
     public let figures: [(name: String, value: Double)]

@@ -45,6 +45,7 @@ struct CrowdRun: ~Copyable {
         }
         let population = try builder.populate()
         var people = population.senders + population.receivers
+        // The remaining users have no chats. Their accounts are created in batches.
         while people.count < settings.connections {
             people += try builder.makePeople(min(48, settings.connections - people.count))
         }
