@@ -5,8 +5,9 @@ internal import MembershipWire
 // What the check of a backup needs, to compare this state with that of the message groups.
 extension MembershipMachine {
     /// Visits each chat, with the range of versions that its message group can have reached at this
-    /// log index. A version counts the chat's changes of members and settings. The message group
-    /// may have applied one more than is recorded here as delivered.
+    /// log index. A version counts the chat's changes of members and settings. The outbox sends one
+    /// change of a chat at a time, so the message group may have applied one more than it has
+    /// confirmed (`delivered`).
     public func forEachChat(_ body: (ChatID, _ versions: ClosedRange<UInt64>) -> Void) {
         for place in 0..<chats.count {
             let delivered = UInt64(chats[place].delivered.count)

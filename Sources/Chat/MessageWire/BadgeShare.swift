@@ -1,11 +1,12 @@
 public import Base
 
-/// One message group's share in a user's badge, the unread total on the app's icon: the chats that
-/// the group's leader has counted. The badge may need a correction when one of these chats changes.
+/// One message group's share in a user's badge, the unread total on the app's icon. The badge may
+/// need a correction when one of the counted chats changes.
 public struct BadgeShare: Hashable, Sendable {
     public let user: UserID
+    /// The chats that the group's leader has counted for the total.
     public let chats: [ChatID]
-    /// The chats that the total has left out, ascending.
+    /// The chats that the total has left out, such as muted ones, ascending.
     public let uncounted: [ChatID]
     /// The blocked senders whose messages the total has left out, ascending.
     public let blocked: [UserID]

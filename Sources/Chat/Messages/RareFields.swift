@@ -6,8 +6,8 @@ struct RareFields: Sendable {
     /// The chat's newest reply in any thread.
     var lastReply: LastReply?
     var commits = Commits()
-    /// When the messages expire that are unread mentions of some member, by their `seq`. Messages
-    /// that were read since stay here until the next flush.
+    /// The lifetime of each expiring message that mentions somebody, by its `seq`. A flush keeps
+    /// only those of messages that are pinned, or are still an unread mention of some member.
     var lifetimes = SortedMap<SequenceNumber, Lifetime>()
 
     init() {}

@@ -7,8 +7,8 @@ public enum SegmentNames {
         sequence(ofSegment: name) != nil || number(ofSpare: name) != nil
     }
 
-    /// Whether the file was set aside, as damaged or as one of `LeftFiles`. Recovery needs only the
-    /// name of such a file, and not its bytes.
+    /// Whether the file was set aside: as damaged, or as one that the node has abandoned or cannot
+    /// replay (`LeftFiles`). Recovery needs only the name of such a file, and not its bytes.
     public static func isSetAside(_ name: FileName) -> Bool {
         number(ofSetAside: name) != nil || LeftFiles.contains(name)
     }

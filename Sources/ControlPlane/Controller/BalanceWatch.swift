@@ -6,8 +6,8 @@ import Settings
 ///
 /// - when the cluster's nodes or groups last changed,
 /// - when an operator's choice of voters (an order) expires,
-/// - since when a group has avoided the target of a failed move,
-/// - since when a node's disk has been low, and
+/// - since when a group has avoided a node, because a move of a replica there was cancelled,
+/// - since when a node's disk has been low on space, and
 /// - since when a group has been ready to split (`GroupSize.isRipe`).
 struct BalanceWatch: Sendable {
     private let settings: ControllerSettings
@@ -61,9 +61,9 @@ struct BalanceWatch: Sendable {
     /// Whether the cluster's nodes and groups have stayed the same for `balanceDelay`.
     func isCalm(at now: Instant) -> Bool { now >= changedAt + settings.balanceDelay }
 
-    /// The groups that should split, the longest waiting first. The delay gives their followers
-    /// time to report that they lack history files, and gives a new leader time to correct the size
-    /// that the previous leader wrote.
+    /// The groups that have been ready to split for `balanceDelay`, the longest waiting first. The
+    /// delay gives their followers time to report that they lack history files, and gives a new
+    /// leader time to correct the size that the previous leader wrote.
     func ripeGroups(at now: Instant) -> [ReplicaGroupID] {
         ripeSince.filter { now >= $0.value + settings.balanceDelay }
             .sorted { ($0.value, $0.key) < ($1.value, $1.key) }.map(\.key)
@@ -78,8 +78,8 @@ struct BalanceWatch: Sendable {
         avoided.filter { now >= $0.value.since + settings.orderedVotersInterval }.map(\.key)
     }
 
-    /// The nodes whose disks have been low for at least `leaderGrace`. A shorter shortage is
-    /// ignored.
+    /// The nodes whose disks have been low on space for at least `leaderGrace`. A shorter shortage
+    /// is ignored.
     func lowDisks(at now: Instant) -> [NodeID] {
         lowSince.filter { now >= $0.value + settings.leaderGrace }.map(\.key)
     }

@@ -28,7 +28,8 @@ public final class Inflater {
         (self.inflate, self.end, self.crc32) = (inflate, end, crc32)
         stream = .allocate(capacity: Word.count)
         stream.initialize(repeating: 0, count: Word.count)
-        // A negative window size means that the stream has no header.
+        // The window has 2^15 bytes, and the minus means that the stream has no header. "1" is the
+        // major version of zlib that this code expects.
         guard begin(stream, -15, "1", Int32(Word.count * MemoryLayout<UInt>.size)) == 0 else {
             throw SystemCallFailure("inflateInit2", code: ENOMEM)
         }

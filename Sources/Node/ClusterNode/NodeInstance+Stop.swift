@@ -27,16 +27,21 @@ extension NodeInstance {
         carryOutSession(coordination?.drainSession(at: now), at: moment)
     }
 
+    /// When the present wait ends. The node first waits for its clients and its leadership
+    /// transfers. Once `leaveDeadline` is set, it waits for its ZooKeeper session to close, and for
+    /// snapshots.
     @inline(never) var nextStopDeadline: Instant? {
         guard let stopping, !stopping.isDone else { return nil }
         if let leaves = stopping.leaveDeadline {
             return replicas.areKeepingSnapshots ? max(leaves, stopping.snapshotDeadline) : leaves
         }
+        // Wait for transfers only while this node leads a group that has another voter.
         return LeaderBalancer.hasSuccessor(in: replicas)
             ? max(stopping.deadline, stopping.transferDeadline) : stopping.deadline
     }
 
-    /// Has the replicas save snapshots, so that the next start has little of the log to replay.
+    /// Has the replicas save snapshots, so that the next start has little of the log to replay. It
+    /// does not if the disk is short of space.
     private mutating func keepSnapshotsBeforeStop(at moment: Moment) {
         guard isReady, storage.level == .ample else { return }
         for group in replicas.groups { drive(group, .stopBegan, at: moment) }

@@ -64,7 +64,8 @@ struct SecretsReading {
         do throws(SecretsFailure) {
             _ = try BucketSecret.variables(in: directory)
         } catch {
-            // Only old attachments depend on the bucket, so the node must start without it.
+            // The secret of the S3 bucket is only checked here. Only old attachments depend on the
+            // bucket, so the node must start without it.
             warnings.append("\(error)")
         }
     }
@@ -127,8 +128,8 @@ struct SecretsReading {
         Bytes(HexDigits.encode(try file.key()))
     }
 
-    /// Reads a push service's secret. A file that the service has issued becomes UTF-8 with line
-    /// feeds, however it was saved.
+    /// Reads a push service's secret. That of Web Push is a plain key. The others are files from
+    /// Apple or Google, and are converted to UTF-8 with line feeds, however they were saved.
     private static func pushSecret(_ file: SecretFile, of provider: PushProvider)
         throws(SecretsFailure) -> Bytes
     {
@@ -170,6 +171,7 @@ struct SecretsReading {
         return line
     }
 
+    /// Reads the superuser of the coordination service, as `user:digest`.
     private static func superuser(_ file: SecretFile) throws(SecretsFailure) -> Bytes {
         let lines = try file.lines().filter { !SecretFile.trimmed($0).isEmpty }
         guard lines.count == 1, lines[0].split(separator: ":").count == 2 else {

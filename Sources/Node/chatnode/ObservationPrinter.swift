@@ -3,8 +3,8 @@ import SystemIO
 
 /// Prints observations on standard error, one line each: for people, or as JSON.
 ///
-/// It never waits for the program that collects them. Lines that find no room are dropped, and a
-/// later line says how many.
+/// It never waits for the program that collects them. If too many lines wait to be written, new
+/// ones are dropped, and a later line says how many.
 struct ObservationPrinter {
     /// What the command line says about the log.
     struct Format: Sendable {

@@ -9,7 +9,8 @@ import WebClient
 /// The files of `WebClient` and `Manual` and the OpenAPI description, compressed and with their
 /// content types.
 enum ServedPages {
-    /// Joins and compresses the files on a thread, while the node reads its log.
+    /// Bundles and compresses the files on a thread, while the starting node reads its write-ahead
+    /// log.
     final class Preparation: ThreadBody {
         func run() { _ = ServedPages.forClients }
     }

@@ -7,6 +7,7 @@ import SystemIO
 extension LoadRun {
     private static let subprotocol = "rookery.v1"
 
+    /// Connects the clients whose pause has ended, but only `dialsMaximum` at a time.
     mutating func dialWaiting(at now: Instant) {
         for connection in connections where dialsCount < Self.dialsMaximum {
             if case .waiting(let until) = connection.phase, until <= now {

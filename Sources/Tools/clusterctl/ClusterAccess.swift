@@ -59,11 +59,12 @@ struct ClusterAccess {
 
     /// Reads the admin token. That happens only on demand, because health probes need no token.
     func token() throws(ControlFailure) -> String {
-        // The value of `--token-file` looks like the token itself. Refuse it here, because the
-        // error about a missing file would print it.
+        // Refuse a value of `--token-file` that looks like the token itself, because the error
+        // about a missing file would print it.
         if let tokenFile, tokenFile.count == 64, tokenFile.allSatisfy(\.isHexDigit) {
             throw .usage("--token-file takes a path; put the token itself into ROOKERY_TOKEN")
         }
+        // A sample cluster of the repository has no secrets until its first start.
         if tokenFile == nil, hasFile, !Checkout.exists(configuration.secretDirectory),
             let sample = Checkout.sampleName(of: file)
         {

@@ -122,8 +122,9 @@ extension GroupSummary {
         return lines.isEmpty ? "" : "\n" + lines.joined()
     }
 
-    /// An election after a restart skips 50,000 to 100,000 terms. If a group's term is at least
-    /// this large, the output says that large terms are normal.
+    /// An election after a restart skips 50,000 to 100,000 terms, in case the disk is an old copy
+    /// that has forgotten some. If a group's term is at least this large, the output says that
+    /// large terms are normal.
     private static let skippedTermsMinimum: UInt64 = 50_000
 
     private var partitionsText: String {

@@ -22,7 +22,8 @@ public struct OwnUserAnswer: Hashable, Sendable {
     /// The address that the user can confirm with a code.
     public var unconfirmedEmail: String?
     public var hasPassword = true
-    /// The unused recovery codes of the second factor (TOTP). Nil while that factor is off.
+    /// How many recovery codes of the second factor (TOTP) are unused. Nil while that factor is
+    /// off.
     public var recoveryCodesCount: Int?
     /// Rises with each event that bears on the account's security (`AccountEvent`).
     public var accountVersion: UInt64 = 0

@@ -1,8 +1,8 @@
 internal import Base
 internal import MembershipWire
 
-// Describes and removes devices, sets passwords, and revokes tokens. An `index` is a user's
-// position in `users`.
+// Records which app runs on a device, removes devices, sets passwords, and revokes tokens. An
+// `index` of type `Int` is a user's position in `users`.
 extension MembershipMachine {
     mutating func describe(
         _ device: DeviceID, _ client: ClientDescription, of index: Int
@@ -15,8 +15,9 @@ extension MembershipMachine {
         return .recorded
     }
 
-    /// Stores the new password's hash, and removes all devices except `kept`. If `replacing` is
-    /// given, it must identify the present hash.
+    /// Stores the new password's hash, and removes all devices except `kept`. `replacing`
+    /// identifies the hash against which the caller has checked the old password. If it is given,
+    /// the command is refused if the password has changed since.
     mutating func setPassword(
         _ index: Int, _ hash: Bytes, _ replacing: PasswordMark?, _ kept: DeviceID?,
         into effects: inout [MembershipEffect]
@@ -59,8 +60,8 @@ extension MembershipMachine {
         return .revoked(at: applied.index)
     }
 
-    /// Drops revocations of tokens that have expired. Both log time and `accountsAge`, a clock that
-    /// leaves out large jumps, must say so.
+    /// Drops revocations of tokens that have expired. Log time may have jumped ahead with a wrong
+    /// clock, so `accountsAge`, which is log time without large jumps, must say so too.
     mutating func forgetRevocations() {
         let (age, now, users, ids) = (accountsAge, applied.time, users, restores.users)
         revocations.removeFirst { logIndex, user in
@@ -89,8 +90,8 @@ extension MembershipMachine {
                 return .revocations(through: entry.index, isDone: false, found)
             }
         }
-        // The last page also carries the token epoch, unless that is `first`. Each token's
-        // signature covers the epoch, so a new one invalidates all tokens.
+        // The last page also carries the token epoch, unless that is `first`. The epoch is a number
+        // that is signed with each token, so a new one invalidates all tokens.
         return restores.tokenEpoch == .first
             ? .revocations(through: applied.index, isDone: true, found)
             : .lastRevocations(through: applied.index, restores.tokenEpoch, found)

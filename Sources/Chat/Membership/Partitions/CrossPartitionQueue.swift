@@ -31,7 +31,7 @@ struct CrossPartitionQueue: Sendable {
     /// numbers are applied too.
     var applied: SortedMap<PartitionID, UInt64> = SortedMap()
     /// For each sending partition, the highest number that was removed from the queues, and the
-    /// receiver of that command. The check of a backup needs it.
+    /// receiver of that command. `CrossPartitionCut` uses it to verify a backup.
     private(set) var removed: SortedMap<PartitionID, (receiver: PartitionID, number: UInt64)> =
         SortedMap()
 
@@ -88,8 +88,9 @@ struct CrossPartitionQueue: Sendable {
         }
     }
 
-    /// Moves the numbers ahead after a recovery or a restore. The lost log entries have used
-    /// further numbers, and receivers would skip new commands with those numbers as duplicates.
+    /// Moves the numbers ahead after a recovery or a restore: by 2^32, and at least to `number`.
+    /// The lost log entries have used further numbers, and receivers would skip new commands with
+    /// those numbers as duplicates. The cap of 2^63 prevents an overflow.
     mutating func skip(to number: UInt64) {
         lastNumber = max(min(lastNumber, 1 << 63) + 1 << 32, number)
     }
@@ -97,12 +98,13 @@ struct CrossPartitionQueue: Sendable {
     /// What a successor with these partitions takes over: the waiting commands that its partitions
     /// have sent, the parent's last number, and all applied numbers.
     ///
-    /// A call may read facts about users, such as their blocks, from the parent, and bring its
-    /// command to a successor. A block between two of the parent's users may have come in between.
-    /// Its cross-partition command was applied at once and got no number, so `mayMissBlock` would
-    /// not notice it. Therefore each successor uses up one number, and records it as applied for
-    /// each partition of its sibling. All facts from the parent have a lower number, so the call
-    /// reads them again.
+    /// A command carries what its caller has read about users of other groups, such as their blocks
+    /// (`UserFacts`), with their group's `lastNumber`. If a higher number from such a user's
+    /// partition has been applied since, `mayMissBlock` makes the caller read again. But suppose
+    /// that the caller reads from the parent, one of the parent's users then blocks another, and
+    /// the command reaches a successor. The block stayed within one group, so it got no number.
+    /// Therefore each successor uses up one number, and records it as applied for each partition of
+    /// its sibling. All that was read from the parent then counts as outdated.
     func kept(by partitions: PartitionRange, of parent: PartitionRange) -> CrossPartitionQueue {
         var kept = CrossPartitionQueue()
         (kept.lastNumber, kept.applied) = (lastNumber &+ 1, applied)
@@ -121,7 +123,8 @@ struct CrossPartitionQueue: Sendable {
     }
 }
 
-/// The numbers of a group's cross-partition commands at one moment, for the check of a backup.
+/// The numbers of a group's cross-partition commands at one moment. The verification of a backup
+/// compares them between groups, to see whether the groups' states fit together.
 public struct CrossPartitionCut: Sendable {
     let partitions: PartitionRange
     let queue: CrossPartitionQueue

@@ -16,8 +16,8 @@ public struct Account: Hashable, Sendable {
     /// Whether the user sends and gets read receipts.
     public var sharesReads = true
     public var app = AppProfile()
-    /// Nil until the account has had an `AccessCommand`. Read `access`, which has a default for
-    /// that case.
+    /// Nil until the account has had an `AccessCommand`, which logs in or changes who can. Read
+    /// `access`, which has a default for that case.
     @OnHeap public var storedAccess: AccessStatus?
 
     public init(

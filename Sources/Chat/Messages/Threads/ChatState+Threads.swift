@@ -7,7 +7,7 @@ internal import MessageWire
 // reads no file, so the leader looks up a flushed first message and its summary, and passes them in
 // `flushed`.
 
-/// A thread that may get a reply.
+/// A thread that was looked up or begun for a new reply. `append(_:to:)` stores the change.
 struct OpenThread {
     let first: SequenceNumber
     /// The summary of the first message. Its `thread` is never nil.
@@ -32,6 +32,7 @@ extension ChatState {
     ) throws(MessageRefusal) -> OpenThread? {
         guard let first else { return nil }
         var found = try thread(of: first, from: lowest, knowing: flushed, under: rules)
+        // Dropping the purged replies may make room. Without `horizons`, nothing counts as purged.
         if !rules.expiry.horizons.isEmpty, found.replies.isFull {
             found.summary.thread?.removePurged(rules.expiry)
         }
@@ -49,13 +50,15 @@ extension ChatState {
         knowing flushed: (target: TargetState?, index: FlushedAmendments?),
         under rules: MessageRules
     ) throws(MessageRefusal) -> OpenThread {
-        // A chat has `recent` once it follows the rules of format 4.
+        // `recent` is set once the chat follows the rules of format 4.
         guard first >= lowest || recent != nil && first > .zero, first <= head else {
             throw .invalidField("thread")
         }
         guard let target = openTarget(at: first) ?? flushed.target,
             var summary = summary(of: first, knowing: flushed.index)
         else { throw .unreadable }
+        // A thread begins at a message that is neither an MLS commit or proposal (`isHandshake`)
+        // nor a reply in a thread.
         guard let author = target.author, let facts = target.facts, !facts.isHandshake,
             facts.thread == nil, first >= lowest || summary.thread?.hasReply(from: lowest) == true
         else { throw .invalidField("thread") }

@@ -24,7 +24,7 @@ public enum SupplyReport: Hashable, Sendable {
     // Each of the following reports ends the supply.
     case damaged(FileName, what: String)
     case outOfSpace(FileName)
-    /// The group's files have changed meanwhile, for example through a replica that was created.
+    /// Something else has changed the group's files meanwhile, such as a new replica on this node.
     case disturbed
 }
 
@@ -32,8 +32,8 @@ public enum SupplyReport: Hashable, Sendable {
 /// one file at a time. Until the group has a replica, the store treats them like files that it has
 /// found at its start: it keeps them, but serves no reads from them.
 ///
-///     is it here? ──no──▶ pieces ──▶ checked ──▶ named ──▶ the next one
-///          └─yes──▶ checked ──intact─────────────────────────────┘
+/// A file that the node has already is checked, and kept if it is intact. Any other history file is
+/// received in pieces under a temporary name, checked, and then renamed. A part comes in one piece.
 extension HistoryStore {
     struct Supplying: Sendable {
         enum Phase: Sendable {
@@ -75,6 +75,7 @@ extension HistoryStore {
             endSupply()
             let job = nextJob()
             supplying = job
+            // Stop asking the group's leader which of the files may be deleted.
             groups[group, default: Group()].offering = nil
             beginFile(job, Supplying(group: group, runs: runs, parts: parts))
         case .take(let bytes): if let (job, state) = supply { take(bytes, job, state) }
@@ -121,14 +122,14 @@ extension HistoryStore {
             guard groups.values.contains(where: { $0.runs.all.contains(run) }) else {
                 return askForFile(job, state)
             }
-            // List the file now, or the other groups that use it may remove it during the check.
-            list(state)
+            // Record the file now, or the other groups that use it may remove it during the check.
+            recordFile(state)
             work(job, .check(RunScanner(RunFile(run, cluster: cluster))), .flushing)
         } else if let part = state.part {
             guard groups.values.contains(where: { $0.parts.has(part) }) else {
                 return askForFile(job, state)
             }
-            list(state)
+            recordFile(state)
             work(job, .readPart(part), .flushing)
         } else {
             state.phase = .whole
@@ -184,13 +185,13 @@ extension HistoryStore {
 
     private mutating func finishFile(_ job: HistoryJob, _ state: Supplying) {
         var state = state
-        list(state)
+        recordFile(state)
         state.place += 1
         beginFile(job, state)
     }
 
     /// Records the present file in the group's lists, which keeps it from being removed.
-    private mutating func list(_ state: Supplying) {
+    private mutating func recordFile(_ state: Supplying) {
         groups.update(state.group) { group in
             if let run = state.run { group.runs.add(run, isConfirmed: false) }
             if let part = state.part { group.parts.add(part) }
@@ -199,10 +200,10 @@ extension HistoryStore {
 
     // MARK: The end
 
-    /// Removes the group's other history files. They may be of the lost history and have the same
-    /// flush numbers, and a replica trusts a file if its state lacks the random id (stamp) of that
-    /// file's flush, as a state from an old backup does. So these files must be gone for good
-    /// before the log records the new replica.
+    /// Removes the group's other history files. They may be of the lost history, and have the same
+    /// flush numbers as files that the new replica expects. Each flush has a random id that tells
+    /// such files apart, but a state from an old backup lacks these ids. So these files must be
+    /// gone for good before the log records the new replica.
     private mutating func clear(_ job: HistoryJob, _ state: Supplying) {
         var state = state
         guard isWhole(state), var group = groups[state.group] else { return failSupply(.disturbed) }
@@ -218,6 +219,7 @@ extension HistoryStore {
         directives.append(.disk([.synchronizeDirectory, .complete(job.token)]))
     }
 
+    /// Whether the group has all the supplied files, and still no replica on this node.
     private func isWhole(_ state: Supplying) -> Bool {
         guard let group = groups[state.group], !group.isOpen else { return false }
         return Set(group.runs.all).isSuperset(of: state.runs)
@@ -232,8 +234,8 @@ extension HistoryStore {
     private mutating func endSupply() {
         guard let (job, state) = supply else { return }
         if let output = state.output {
-            // A file that is getting its name would otherwise stay without anybody listing it.
-            if output.isNamed { list(state) }
+            // A file that is being renamed would otherwise stay on disk, and belong to no group.
+            if output.isNamed { recordFile(state) }
             remove([output.file])
         }
         end(job)

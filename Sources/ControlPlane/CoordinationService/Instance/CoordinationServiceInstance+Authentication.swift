@@ -15,7 +15,7 @@ extension CoordinationServiceInstance {
         SessionPasswords(secret: secret).clusterProof(for: challenge)
     }
 
-    /// Handles an auth packet. As in ZooKeeper, an unknown or unprovable scheme closes the
+    /// Handles an auth packet. As in ZooKeeper, an unknown scheme or refused credentials close the
     /// connection.
     mutating func authenticate(
         _ request: AuthenticationRequest, _ xid: Xid, _ slot: Int,

@@ -3,16 +3,17 @@ import Credentials
 import Base
 import ZooKeeperWire
 
-/// Derives the password of each session from the cluster's secret. All nodes derive the same
-/// passwords, so none are stored.
+/// Derives the password of each ZooKeeper session from the cluster's secret. All nodes derive the
+/// same passwords, so none are stored.
 struct SessionPasswords: Sendable {
     /// Signs with the cluster's secret.
     private let code: HMAC
 
     init(secret: Bytes) { code = HMAC(key: secret) }
 
-    /// Returns the id for a new session: the byte 1 and 56 pseudorandom bits. An id derived from
-    /// the zxid would be issued again after a restore, and its old client would know the password.
+    /// Returns the id for a new session: the byte 1, which makes the id positive, and 56
+    /// pseudorandom bits. An id derived from the zxid would be issued again after a restore, and
+    /// its old client would know the password.
     func newSession(for owner: CoordinationOwner, at time: WallTime) -> CoordinationSessionID {
         var writer: ByteWriter = ByteWriter(reserving: 40)
         writer.writeRaw(Bytes("new id  "))

@@ -12,7 +12,7 @@ public enum CreateMode: Int32, Hashable, Sendable, CaseIterable {
     case timeToLive = 5
     case timeToLiveSequential = 6
 
-    /// Whether it is deleted at the end of the session that created it.
+    /// Whether the znode is deleted at the end of the session that created it.
     public var isEphemeral: Bool {
         switch self {
         case .ephemeral, .ephemeralSequential: true
@@ -21,7 +21,7 @@ public enum CreateMode: Int32, Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// Whether the parent's counter is appended to its name.
+    /// Whether a sequence number, which its parent counts up, is appended to the znode's name.
     public var isSequential: Bool {
         switch self {
         case .persistentSequential, .ephemeralSequential, .timeToLiveSequential: true
@@ -29,7 +29,7 @@ public enum CreateMode: Int32, Hashable, Sendable, CaseIterable {
         }
     }
 
-    /// Whether it needs a time to live.
+    /// Whether the request needs a time to live.
     public var hasTimeToLive: Bool {
         switch self {
         case .timeToLive, .timeToLiveSequential: true

@@ -52,7 +52,8 @@ struct ChatList: Sendable {
             before: cursor.unfinished.map { ListPlace(time: $0.time, chat: $0.chat) }, limit: limit)
     }
 
-    /// Builds the page, and returns the users whose profiles the caller must add to it.
+    /// Builds the page, with a row for each chat of `found.heads` that fits. Also returns the users
+    /// whose profiles the caller must add to it.
     func page(of found: ListedChats) -> (page: Page, people: [UserID]) {
         var people = HashTable<UserID, Bool>()
         var rows = JSONWriter(reserving: 512 * found.heads.count)
@@ -116,15 +117,15 @@ struct ChatList: Sendable {
         4 * (settings?.data?.json.count ?? 0)
     }
 
-    /// The cursor for the next page, or for the next list if there is none.
+    /// The cursor for the next page, or for the next `sync` if there is none.
     ///
     /// - Parameter count: how many of the found chats are in this page.
     func cursor(after count: Int, of found: ListedChats) -> SyncCursor {
         var groups = cursor.unfinished?.groups ?? cursor.raised(by: found)
         if !found.missing.isEmpty {
             // Some message groups did not answer, so their chats are missing. Keep the index from
-            // which each was asked, so that the next list has these chats. That index is below the
-            // cursor's if this list had to return unchanged rows again.
+            // which each was asked, so that the next `sync` has these chats. That index is zero if
+            // all rows were needed again, as after a block, which can change any unread count.
             groups = groups.compactMap { position in
                 guard let part = found.missing.first(where: { $0.group == position.group }) else {
                     return position

@@ -55,7 +55,7 @@ extension Identity {
     /// The id of the server key, if the caller is a key that acts as its own bot. The key's id is
     /// stored in `device`. A key that acts on behalf of a user has no device.
     public var ownKey: DeviceID? {
-        // Only a user's token has an epoch.
+        // `epoch`, a number that is signed with each user's token, is nil for a server key.
         epoch == nil && device != Self.nobody.device ? device : nil
     }
 }

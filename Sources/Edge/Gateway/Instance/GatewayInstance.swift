@@ -16,9 +16,10 @@ public import Settings
 public struct GatewayInstance: Sendable {
     let node: NodeID
     var settings: GatewaySettings
-    /// The limits in force, which clients are told. The replica groups check them.
+    /// The limits that the state machines enforce. The gateway has them to tell its clients.
     public var limits = MachineLimits()
-    /// Whether new messages get `overloaded`. The node sets it.
+    /// Whether new messages get the error `overloaded`. An overloaded node sets it while it passes
+    /// on bytes that it has left unread for too long.
     public var refusesMessages = false
     var random: SeededRandom
 
@@ -33,6 +34,7 @@ public struct GatewayInstance: Sendable {
     var relay = PollRelay()
     /// The clients' IP addresses, and the limits that several connections share.
     var clients: ClientTable
+    /// Whether the node takes new clients.
     var availability = Availability()
 
     // Requests.
@@ -108,10 +110,10 @@ public struct GatewayInstance: Sendable {
         notices = NoticeSender(node: node, seed: secrets.next())
     }
 
-    /// A separate stream of random numbers for secret seeds. Clients see numbers of `random`
-    /// itself.
+    /// The id of a separate sequence of random numbers, for secret seeds. These must not come from
+    /// `random` itself, because clients see its numbers.
     private static let secretsStream: UInt64 = 1
-    /// The stream of random numbers for `checks`.
+    /// The id of the sequence of random numbers for `checks`.
     static let checksStream: UInt64 = 2
 
     // MARK: - Clients
@@ -223,7 +225,8 @@ public struct GatewayInstance: Sendable {
 
     // MARK: - Delivery
 
-    /// A message group's stream has brought a committed entry or position for users of this node.
+    /// A message group's stream has brought something for users of this node, such as a
+    /// committed entry or a read position.
     public mutating func delivered(
         _ delivery: Delivery, at now: Moment, into directives: inout [GatewayDirective]
     ) {
@@ -269,10 +272,11 @@ public struct GatewayInstance: Sendable {
         end(&directives)
     }
 
-    /// Ends an iteration of the event loop. Each connection's output is sent in one write, or
-    /// deferred.
+    /// Ends an iteration of the event loop. Each connection's output is sent in one write. If many
+    /// connections have output, pushed entries may wait to share a later write.
     public mutating func endTurn(into directives: inout [GatewayDirective]) {
         swap(&self.directives, &directives)
+        // Refuse the requests whose password hashing was dropped from the full queue.
         refuseDroppedJobs()
         repeat {
             connections.flushWritten(at: now.monotonic, &polls, into: &self.directives)

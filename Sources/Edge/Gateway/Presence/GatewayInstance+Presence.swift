@@ -53,7 +53,7 @@ extension GatewayInstance {
         }
     }
 
-    /// These users may have won or lost the right to see the presence of `user`.
+    /// `watchers` may have gained or lost the right to see the presence of `user`.
     public mutating func audienceChanged(of user: UserID, _ watchers: [UserID]) {
         for watcher in watchers { presence.checkWatches(of: watcher, for: user, in: sessions) }
     }

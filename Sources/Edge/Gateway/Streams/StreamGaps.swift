@@ -7,6 +7,7 @@ import MessageWire
 import Settings
 
 /// How far each replica group's stream has come, and what this node's users may have missed of it.
+/// A *stream* is the feed of committed changes that a group's leader sends to this node.
 ///
 /// A stream can break, or leave out a user who has only just connected. A client must never miss an
 /// entry without being told. So this type asks the group which of the user's chats have changed,
@@ -23,14 +24,16 @@ struct StreamGaps: Sendable {
     /// What to do with the user's sessions after an answer.
     enum Directive: Sendable {
         case push([ClientSession.Push])
-        /// The group no longer knows what is missing. The next `sync` begins anew.
+        /// The group no longer knows what the user has missed, so the clients must reconnect and
+        /// load everything again.
         case closeSockets
     }
 
-    /// A user who was welcomed before all nodes knew of the session.
+    /// A user who got the frame `welcome` before all nodes knew of the session.
     private struct UncertainUser: Sendable {
         let user: UserID
-        /// The number of the announcement that tells the other nodes of this user.
+        /// This node announces its new sessions to the other nodes, and numbers these changes. This
+        /// is the number of the change that names the user.
         let change: UInt64
         /// For each stream that may leave the user out, how far it had come at `welcome`.
         let positions: [(key: ReplicaGroupID, value: LogIndex)]
@@ -46,7 +49,7 @@ struct StreamGaps: Sendable {
     private var publishers = HashTable<ReplicaGroupID, NodeID>()
     /// Ascending by `change`.
     private var uncertain: [UncertainUser] = []
-    /// For each of these users, the last entry that was pushed of each chat.
+    /// For each user in `uncertain`, the last entry that was pushed of each chat.
     private var uncertainHeads =
         HashTable<UserID, (change: UInt64, heads: [ChatID: SequenceNumber])>()
     private var missed = MissedUpdates()
@@ -98,10 +101,10 @@ struct StreamGaps: Sendable {
 
     mutating func subscribed(to group: ReplicaGroupID, at peer: NodeID) { publishers[group] = peer }
 
-    // MARK: - Groups that end
+    // MARK: - Splits
 
     /// A group was split. The successors continue its log indexes, so they take over its stream's
-    /// position and the open questions of its users.
+    /// position and the unanswered questions about its users.
     mutating func succeeded(_ parent: ReplicaGroupID, by successors: [ReplicaGroupID]) {
         if let index = streams[parent] {
             for group in successors where streams[group] == nil { streams[group] = index }
@@ -136,15 +139,15 @@ struct StreamGaps: Sendable {
         countStreams()
     }
 
-    /// `group` may have been split since a list or an `UncertainUser` named it. Its successors are
-    /// asked then.
+    /// `group` may have been split since a chat list or an `UncertainUser` named it. Its successors
+    /// are asked then.
     private mutating func addMissed(_ user: UserID, of group: ReplicaGroupID, since: LogIndex) {
         for serving in groups.serving(for: group) where groups.concerns(serving, user) {
             missed.add(user, of: serving, since: since)
         }
     }
 
-    // MARK: - Causes
+    // MARK: - Why a user may miss entries
 
     /// The stream of a group could not continue after `index`.
     mutating func interrupted(
@@ -221,14 +224,18 @@ struct StreamGaps: Sendable {
         return .gap(chat: chat, head: SequenceNumber(seq.rawValue - 1))
     }
 
+    /// The stream has brought the user's removal from the chat. This method and the next two record
+    /// such news, so that a group's answer, which may be older, does not overwrite it.
     mutating func recordRemoval(of user: UserID, from chat: ChatID, in group: ReplicaGroupID) {
         _ = missed.isFirstEntry(of: chat, in: group, for: user)
     }
 
+    /// The stream has brought the user's own read position.
     mutating func recordMark(of user: UserID, in chat: ChatID, of group: ReplicaGroupID) {
         if !missed.isEmpty { missed.recordMark(of: user, in: chat, of: group) }
     }
 
+    /// The membership group's stream has brought an update.
     mutating func record(_ update: UserUpdate, of user: UserID) {
         guard !missed.isEmpty, let accounts = groups.accountsGroup(of: user) else { return }
         missed.recordUpdate(update.subject, of: user, in: accounts)

@@ -5,9 +5,9 @@ import LogStorage
 
 /// The damaged files that this node repairs by itself, and what operators are told of repairs.
 ///
-/// A running node has in memory all that its log, its snapshots and the file `marks` contain. (That
-/// file records how far the logs of the node and its peers reach.) So it repairs them by writing
-/// them anew.
+/// A running node has in memory the content of its log, of its snapshots, and of the file `marks`,
+/// which records how far the logs of the node and its peers reach. So it repairs these files by
+/// writing them anew.
 struct FileRepairs: Sendable {
     /// How a damaged file is replaced.
     enum Directive: Sendable {

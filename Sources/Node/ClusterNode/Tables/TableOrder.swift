@@ -24,10 +24,11 @@ enum TableOrder: Sendable {
         tree: CoordinationMachine?, for connection: ConnectionID
     ) -> TableOrder {
         let supported = plan.formats.upperBound
+        // The format that the audit log names as the goal of this order.
         let wanted = status.format < .oldestServed ? status.next : max(status.next, supported)
         let caller = Caller(connection, .upgrade(wanted))
-        // Right after its start, a node knows only the registrations that were made before it was
-        // upgraded, including its own.
+        // A node's registration says which formats it supports. Right after its start, this node
+        // may see only registrations from before its program was upgraded, even its own.
         guard status.newest >= supported else {
             let message = "this node has not registered since its start: ask again"
             return .answer(caller.refusal(503, "not_ready", message))
@@ -62,7 +63,8 @@ enum TableOrder: Sendable {
             + [tables.writing(table.encoded(), to: RookeryPaths.format)]
     }
 
-    /// The reply once the format is written or not. The tables may not have it yet.
+    /// The reply when the write has ended. It names the new format itself, because this node's
+    /// copy of the tables may lag.
     static func reply(
         to format: ClusterFormat, _ error: ZooKeeperError?, _ status: UpgradeStatus,
         for connection: ConnectionID
@@ -76,7 +78,8 @@ enum TableOrder: Sendable {
 
     // MARK: The settings
 
-    /// Writes a limit into `/rookery/settings`. Every leader brings it into the log of its group.
+    /// Writes a limit into `/rookery/settings`. Each group's leader then copies the limit into its
+    /// group's log, so that all replicas switch at the same index.
     static func change(
         _ setting: SettingsStatus.Setting, from status: SettingsStatus, tables: ClusterTables,
         replicas: ReplicaSet, for connection: ConnectionID
@@ -104,6 +107,8 @@ enum TableOrder: Sendable {
             return .answer(caller.reply(status.encoded(), .unchanged))
         }
         table.limits[limit] = setting.value
+        // A group applies each revision only once, so the new one must also exceed those in the
+        // groups' logs.
         table.revision = max(table.revision, replicas.latestRevision) + 1
         return .write(
             [tables.writing(table.encoded(), to: RookeryPaths.settings)],
@@ -129,7 +134,7 @@ enum TableOrder: Sendable {
         )
     }
 
-    /// The reply once that time is written or not.
+    /// The reply when the write of that time has ended.
     static func replyToBackup(
         _ error: ZooKeeperError?, _ plan: NodePlan, for connection: ConnectionID
     ) -> ChangeReply {

@@ -8,12 +8,12 @@ import SystemIO
 /// the signatures of its tokens. It goes on checking while a request for the keys hangs.
 final class IssuerWorker: ThreadBody {
     private static let timeout: Duration = .seconds(4)
-    /// The descriptors of the mailbox, libcurl's wake-up, one connection while it resolves a
-    /// name, and the `CodeWorker`.
+    /// The file descriptors that this worker may need: up to 6 for its mailbox, libcurl's wake-up
+    /// and one connection that is resolving a name, and those of the `CodeWorker`.
     static let descriptorsMaximum = 6 + CodeWorker.descriptorsMaximum
 
-    /// Exchanges authorization codes on a thread of its own, so that no exchange delays a
-    /// signature.
+    /// Exchanges the authorization codes of OpenID Connect log-ins for ID tokens. It has its own
+    /// thread, so that no exchange delays the check of a signature.
     let codes: CodeWorker?
     private let tasks: Mailbox<(WorkID, SignatureCheck)>
     private let source: IssuerKeySource
@@ -65,7 +65,8 @@ final class IssuerWorker: ThreadBody {
         }
     }
 
-    /// Nil after a failure, which it reports.
+    /// Reads the issuer's keys, and checks signatures with `cache` while it waits for them. Returns
+    /// nil after a failure, which it reports.
     private func read(serving cache: inout IssuerKeyCache) -> [PublicKey]? {
         do {
             let set =

@@ -7,11 +7,12 @@ import Replication
 /// folder, and each has its own manifest, which lists its files. A cluster begins a new series if
 /// it does not continue the history of the last backup, as after a restore.
 public struct BackupSeries: Hashable, Sendable {
-    /// The largest state that `restoreTime` reads into memory. It skips larger ones, because its
-    /// result is only shown to the operator.
+    /// The largest state of a replica group that `restoreTime` reads into memory. It skips larger
+    /// ones, because its result is only shown to the operator.
     private static let stateBytesMaximum = 256 << 20
 
-    /// A cluster reserves a new series with an object whose name is this prefix and its cluster id.
+    /// A cluster and its restored copy must not write into the same series. So a cluster reserves a
+    /// new series with an object whose name is this prefix and its cluster id.
     public static let reservationPrefix = "begun-by-"
 
     /// The name of the series' folder: the time at which the series began.
@@ -58,7 +59,8 @@ public struct BackupSeries: Hashable, Sendable {
 
     /// When the cluster that made this backup was restored; nil if it was not, or no state tells.
     ///
-    /// A restore begins a timeline in every group, so the smallest state is usually enough.
+    /// A restore begins a timeline in every replica group, so it is usually enough to read the
+    /// smallest group's state. A state from before format 3 has no timelines (`unnamed`).
     public func restoreTime(
         of manifest: BackupManifest, in store: some ObjectStore
     ) throws -> WallTime? {

@@ -5,7 +5,8 @@ import SystemIO
 /// A small HTTP server on the loopback interface. The nodes use it as their webhook for push
 /// notifications, and it counts the notifications that they post.
 struct NotificationHook {
-    /// A push provider that no node serves itself, so that no real push service gets a request.
+    /// The push provider under which the benchmark's devices register. Nodes do not know this name,
+    /// so they post its notifications to the webhook, and no real push service gets a request.
     static let provider = "chatbench"
 
     private let loop: SocketLoop

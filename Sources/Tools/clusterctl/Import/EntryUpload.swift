@@ -24,11 +24,13 @@ struct EntryUpload {
     /// How often one batch is retried because users have written to the chat meanwhile.
     private static let overtakingsMaximum = 100
 
+    /// The chat as the cluster has it.
     private(set) var chat: StoredChat
     /// The messages that had to take a later time than they have in the export.
     private(set) var moved = ChatReport.MovedTimes()
     /// Whether the export is older than an earlier import: it has nothing new, and ends earlier.
     private(set) var isOutdated = false
+    /// The import of this chat. Its `chat` is the chat as the export has it.
     private let source: ChatUpload
     /// Predicts the refusals of reactions and pins in a dry run. In a real run the cluster decides.
     private var amendments = AmendmentPlan()
@@ -58,6 +60,8 @@ struct EntryUpload {
             } else if chat.seqs[key] != nil || batchKeys.contains(key) {
                 upload.tally.leaveOut(entry, Tally.repeated)
             } else if !storedThreads.place(&entry, in: &chat) {
+                // The entry is only a thread's name, which stands in for a first message that the
+                // export lacks. But the chat has that message.
                 upload.tally.leaveOut(entry, "they name threads whose first message is stored")
             } else {
                 let note = threads.place(&entry) { chat.seqs[$0] != nil || batchKeys.contains($0) }
@@ -78,8 +82,9 @@ struct EntryUpload {
             && missing.contains { $0.kind == .message && $0.time > lastTime }
     }
 
-    /// Gives the stored messages the keys that they have in this export. All old keys are removed
-    /// first, because one message's new key may be another's old key.
+    /// A message can have another id in this export than in the one that was imported earlier. This
+    /// gives the stored messages their new keys. All old keys are removed first, because one
+    /// message's new key may be another's old key.
     private mutating func adoptChangedIDs() {
         let (storedKeys, seqs) = (source.destination.storedKeys, chat.seqs)
         for storedKey in storedKeys.values { chat.seqs[storedKey] = nil }
@@ -224,8 +229,9 @@ struct EntryUpload {
         if let note = upload.limits.retentionNote(at: sent.time) { upload.tally.note(note) }
     }
 
-    /// Encodes the batch. Imported entries get consecutive positions, so an entry can refer to an
-    /// earlier entry of the same call.
+    /// Encodes the batch. Imported entries get consecutive numbers, so an entry can refer to an
+    /// earlier entry of the same call. The call also lists the authors who are not members now
+    /// (`former`), and takes no further entries once that list is full.
     private func request() -> (Bytes, [Sent]) {
         var json = JSONWriter(reserving: batchBytes)
         var (sent, former) = ([Sent](), Set<String>())

@@ -1,4 +1,4 @@
-/// The microseconds that one operation takes on the first threads, which run the nodes' logic,
+/// The microseconds that one operation takes on the nodes' main threads, which run the event loops,
 /// summed over the cluster.
 struct OperationTimes {
     /// Opening and closing a session.
