@@ -32,7 +32,8 @@ public struct SettingsStatus: AdminShape {
     public var node: NodeID
     /// Whether the answering node is fenced, so that its answer may be out of date.
     public var isFenced: Bool
-    /// Grows with each change. 0 while each node follows its configuration file.
+    /// Grows with each change. 0 while the cluster has stored no settings, and each node uses the
+    /// limits in its own configuration file.
     public var revision: UInt64
     public var settings: [Setting]
 

@@ -17,6 +17,7 @@ public struct HistoryWork: Sendable {
     }
 
     enum Step: Sendable {
+        /// `cluster` is the hash of the cluster's name, which the files' headers must have.
         case read(FlushedReading, in: [Run], cluster: UInt64)
         /// Reads bytes of a history file, for another replica or a backup.
         case copy(RunFile, Range<Int>)
@@ -29,7 +30,8 @@ public struct HistoryWork: Sendable {
         /// Builds a history file from this node's own files and the bytes fetched from other
         /// replicas.
         case assemble(RunAssembler, fetched: Bytes)
-        /// Lists the data directory, to find copies that an operator has put there.
+        /// Lists the data directory, to find history files and attachment parts that an operator
+        /// has copied there.
         case list(RunScope)
         /// Verifies the checksums of the next stretch of a history file.
         case check(RunScanner)
@@ -85,8 +87,8 @@ public struct HistoryWorker: Sendable {
     private var indexes: IndexReader
     private let settings: HistorySettings
 
-    /// - Parameter sharers: how many workers share the memory for caching the files' directories of
-    ///   blocks.
+    /// - Parameter sharers: how many workers share the memory for caching the files' directories,
+    ///   which say where each block of entries lies.
     public init(settings: HistorySettings, sharers: Int = 1) {
         let bytes = settings.directoryBytesMaximum / sharers
         reader = RunReader(cacheBytes: bytes - bytes / 4)

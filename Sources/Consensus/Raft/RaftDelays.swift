@@ -34,8 +34,9 @@ public struct RaftDelays: Hashable, Sendable {
     public var quorum = Delay()
     /// The delays of the slowest reachable voter, which is needed if a faster one cannot vote.
     public var slowest = Delay()
-    /// A leader steps down if a quorum takes longer than this to confirm a heartbeat, because the
-    /// other voters then reach each other much faster. Nil for no limit.
+    /// A leader steps down if a quorum takes longer than this to confirm a heartbeat. The limit
+    /// lies well above the delays between the other voters, so one of them would lead better. Nil
+    /// for no limit.
     public var roundMaximum: Duration?
 
     public init() {}

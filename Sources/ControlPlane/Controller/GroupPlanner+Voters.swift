@@ -20,8 +20,8 @@ extension GroupPlanner {
     /// Such a change would hold up splits and other moves for ever. A change that makes progress
     /// has no time limit, since a limit would throw away large copies shortly before their end. If
     /// the cancelled change finishes after all, the return to the old voters is an ordinary move,
-    /// which can be cancelled too. The change may even have finished already, unreported, so its
-    /// targets stay in `formerVoters`.
+    /// which can be cancelled too. The group may even have finished the change without reporting
+    /// it. Its new voters may then vote, so the assignment remembers them in `formerVoters`.
     func wayBack(of group: ReplicaGroupID) -> ControllerChange? {
         let voters = inForce(group)
         guard let assignment = groups[group], voters != assignment.voters,
@@ -36,8 +36,8 @@ extension GroupPlanner {
             return nil
         }
         var next = assignment.goingBack(to: voters, avoiding: failed.map(\.node))
-        // `orderedEpoch` marks an operator's choice of voters. It would freeze their number, but
-        // the operator did not choose the number to which the group returns.
+        // While `orderedEpoch` marks an operator's choice of voters, the controller does not change
+        // their number. But the operator did not choose the number to which the group returns.
         if voters.count != assignment.voters.count { next.orderedEpoch = nil }
         let stall = RookeryPaths.stalled(group)
         return ControllerChange(
@@ -212,8 +212,8 @@ extension GroupPlanner {
             let node = staying.first(where: { watch.isPresent($0) && !canStore($0) }),
             var next = groups[group]?.goingBack(to: voters, avoiding: [])
         else { return nil }
-        // `orderedEpoch` would freeze the number of voters, but the operator did not choose the
-        // number to which the group returns.
+        // As in `wayBack`, the operator did not choose the number of voters to which the group
+        // returns.
         next.orderedEpoch = nil
         return ControllerChange(
             reason: .wayBack(

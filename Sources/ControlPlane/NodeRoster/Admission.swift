@@ -50,10 +50,11 @@ package struct AdmissionFacts: Sendable {
     /// Whether this node's replica of the tree has any entry.
     package var hasTree = false
     package var initialVoters: InitialVoters = .includeThisNode
-    /// When this node's cluster was created; nil unless the node takes part and has read the tree.
+    /// When this node's cluster was created; nil until the node may vote and has read the tree.
     package var founded: WallTime?
     /// The time on which the cluster's clocks agree.
     package var time = WallTime(milliseconds: 0)
+    /// The cluster ids of this node and of the caller.
     package var ids = (own: ClusterID.unknown, caller: ClusterID.unknown)
 
     package init(known: Roster, format: ClusterFormat, files: FileHashes) {
@@ -90,6 +91,7 @@ package struct AdmissionFacts: Sendable {
         }
         guard let current else { return (.later(known), nil) }
         guard caller.formats.contains(linkFormat) else { return (.format(linkFormat), nil) }
+        // In a format without a node list, only the configuration files name the nodes.
         guard format.has(.roster) else { return (.format(format), nil) }
         let record = current[node]
         if let record, !record.isReserved {
@@ -119,8 +121,8 @@ package struct AdmissionFacts: Sendable {
 
 extension NodeRecord {
     /// Keeps an id for a node that has not started yet. The record has no roles, so neither the
-    /// placement of replicas nor a safety check counts on that node. Its first call is checked like
-    /// that of any new node.
+    /// placement of replicas nor a safety check counts on that node. When the node asks for
+    /// admission, it is checked like any new node.
     package static var reserved: NodeRecord {
         var record = NodeRecord()
         record.roles = []

@@ -15,8 +15,9 @@ public struct BucketEnvironment: Sendable {
     private(set) var bucket: String
     private(set) var server: ServerAddress
     let credentials: Credentials
-    /// The two names in `ROOKERY_RENAMED_BUCKET`. An operator sets it if the bucket has another
-    /// name now than in the addresses that are stored.
+    /// The two names in `ROOKERY_RENAMED_BUCKET`. An operator sets it after copying the bucket
+    /// under another name, because the bucket's address that the cluster has stored keeps the old
+    /// name.
     private let renaming: (old: String, new: String)?
     /// The server's URL before and after the bucket's name; nil unless the host names the bucket.
     private let hostPattern: (start: Substring, end: Substring)?

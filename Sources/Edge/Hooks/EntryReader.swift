@@ -29,9 +29,10 @@ struct EntryReader: HookReader {
     private var isReading = false
     /// The chats whose events `HookDispatcher` is sending.
     private var posting: [ChatID: Posting] = [:]
-    /// The chats that wait for a retry.
+    /// The chats that wait for a retry, because the hook or the read of their entries has failed.
     private var held = HeldChats()
-    /// For chats that wait for a retry, the entries that the hook has accepted.
+    /// For chats in `held`, the entries that the hook has accepted. The position moves past them
+    /// when the wait is over.
     private var heldSpans: [ChatID: ChatSpan] = [:]
 
     init(for hook: HookSettings, in group: ReplicaGroupID) {
@@ -97,6 +98,7 @@ struct EntryReader: HookReader {
             }
             rest = rest.dropFirst(entries.count)
             if rest.isEmpty, let last = entries.last { span.through = last.entry.seq }
+            // History that was imported from another messenger causes no events.
             let wanted = entries.filter { kinds.contains($0.kindName) && !$0.entry.isImported }
             guard !wanted.isEmpty else {
                 chats.finish(span)

@@ -15,9 +15,11 @@ struct ChatNodeArguments {
     /// The term of `--recover-coordination`. With it, an operator says that the coordination group
     /// has lost its majority for good, and that its replica on this node has this term.
     var lostCoordinationTerm: Term?
-    /// The number of `--keep-log`. With it, an operator tells the node to use its write-ahead log,
-    /// although the disk seems to have gone back to an older state.
+    /// The argument of `--keep-log`. With it, an operator tells the node to use its write-ahead
+    /// log, although the disk seems to have gone back to an older state. The node has printed this
+    /// number when it refused that log.
     var keptLog: UInt64?
+    /// For tests: `/echo` is a WebSocket that sends every message back.
     var servesEcho = false
     /// The count of `--connection-threads`.
     var threadsCount: Int?

@@ -27,7 +27,8 @@ extension RosterStatus {
         }
     }
 
-    /// Why the cluster would refuse to remove the last of these nodes; nil if enough remain.
+    /// Why the cluster would refuse to remove all of these nodes: a role would be left with too
+    /// few. Nil if enough remain.
     func shortage(without removed: [NodeID]) -> String? {
         let needs: [(NodeRole, Int)] = [
             (.storage, Int(replicas ?? 1)), (.coordination, 1), (.gateway, 1),

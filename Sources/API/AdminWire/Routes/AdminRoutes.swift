@@ -2,6 +2,9 @@ public import Base
 public import ChatTypes
 
 /// All operations of the admin port. `ClusterNode/Admin` runs them.
+///
+/// A route needs the admin token, unless `for:` says otherwise. `.pages` and `.pagesWithReports`
+/// also admit a read-only token of the operator's web page.
 public enum AdminRoutes {
     /// A route that takes no input.
     public typealias Read<Answer> = AdminRoute<NoInput, Answer>
@@ -37,6 +40,7 @@ public enum AdminRoutes {
     public static let rebuildGroup = AdminRoute<
         ChangeOf<ReplicaGroupID, RebuildRequest>, RebuildProgress
     >(.post, "/admin/v1/groups/*/rebuild")
+    /// Brings the node a piece of the backup that it has asked for during a rebuild.
     public static let rebuildPiece = AdminRoute<RebuildPiece, RebuildProgress>(
         .post, "/admin/v1/rebuild/piece")
     /// Whether a backup is from this cluster.
@@ -49,7 +53,7 @@ public enum AdminRoutes {
         .get, "/admin/v1/ring/owner")
     /// The assigned and the actual voters and leaders of all groups, as far as the node knows them.
     public static let placement = Read<PlacementStatus>(.get, "/admin/v1/placement")
-    /// The format in force, and what each node supports.
+    /// The cluster format in use, and the formats that each node supports.
     public static let upgrade = Read<UpgradeStatus>(.get, "/admin/v1/upgrade")
     /// Makes the cluster write the newest format that all nodes support.
     public static let finishUpgrade = AdminRoute<UpgradeOrder, UpgradeStatus>(
@@ -71,7 +75,8 @@ public enum AdminRoutes {
     public static let progress = Read<RosterStatus>(.get, "/admin/v1/roster/progress")
     /// Returns the id of the node at an address. If the node list has no node there, it adds one.
     public static let addNode = AdminRoute<NodeAddition, NodeAdded>(.post, "/admin/v1/nodes/add")
-    /// Drains, undrains or removes a node. Any node accepts this request, and the next three.
+    /// Drains, undrains or removes a node. Any node accepts this request, as well as `moveReplica`,
+    /// `cancelMove` and `splitGroup`.
     public static let changeNode = AdminRoute<ChangeOf<NodeID, NodeChange>, RosterNode>(
         .post, "/admin/v1/nodes/*/change")
     public static let moveReplica = AdminRoute<ChangeOf<ReplicaGroupID, ReplicaMove>, ReplicaMoved>(
@@ -99,8 +104,8 @@ public enum AdminRoutes {
     public static let scrub = AdminRoute<NoInput, StorageStatus>(.post, "/admin/v1/storage/scrub")
     /// Orders all message groups to take deleted and expired texts out of their history files now.
     public static let purge = AdminRoute<NoInput, StorageStatus>(.post, "/admin/v1/storage/purge")
-    /// Tells all message groups that their log time is right, although it has jumped. Until then,
-    /// their purges keep expired messages.
+    /// After a group's log time has jumped ahead by over a day, its purges keep expired messages,
+    /// because the clocks may be wrong. This tells all message groups that the time is right.
     public static let acceptTime = AdminRoute<NoInput, StorageStatus>(
         .post, "/admin/v1/storage/accept-time")
     /// One step of a backup. Steps that read a state or a file answer with its bytes, not with a
@@ -110,13 +115,14 @@ public enum AdminRoutes {
     /// group's leader can answer.
     public static let erasures = AdminRoute<ErasureQuery, ErasurePage>(
         .post, "/admin/v1/erasures/list")
-    /// Repeats one of these deletions, as is needed after a restore.
+    /// Applies a deletion from such a list again, because a restore has brought the data back.
     public static let applyErasure = AdminRoute<ErasureOrder, ErasureResult>(
         .post, "/admin/v1/erasures/apply")
 
     // MARK: The bucket for old attachments
 
-    /// How far each message group has moved its attachments. Each group's read is linearizable.
+    /// How far each message group has got in moving its attachments to the bucket. Each group's
+    /// read is linearizable.
     public static let bucket = AdminRoute<BucketProgressQuery, BucketStatus>(
         .get, "/admin/v1/bucket")
     public static let bucketOn = AdminRoute<BucketOrder, BucketStatus>(.post, "/admin/v1/bucket/on")
@@ -166,14 +172,15 @@ public enum AdminRoutes {
     public static let testMail = AdminRoute<MailTestRequest, MailTestReport>(
         .post, "/admin/v1/mail/test")
 
-    /// What a reading call of the client API gives the user; 204 if the user would get 404.
+    /// Makes a `GET` call of the client API as a user, for an export of that user's data. It
+    /// answers 204 if the user would get 404.
     public static let userView = AdminRoute<ViewQuery, Bytes>(.post, "/admin/v1/exports/view")
     /// What the user has added to all chats, also as a former member. Linearizable.
     public static let userEntries = AdminRoute<EntriesQuery, EntriesPage>(
         .post, "/admin/v1/exports/entries")
 
-    /// Looks up a user. A name goes into the query, where nodes of all releases know that a name
-    /// made of digits is not an id.
+    /// Looks up a user. A name is sent as a query parameter, because a node of an older release
+    /// could take a name of digits in the path for an id.
     public static func user(_ user: UserReference) -> AdminCall<UserStatus> {
         switch user {
         case .id: userInPath(user)

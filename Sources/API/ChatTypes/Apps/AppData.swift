@@ -8,8 +8,8 @@ public struct AppData: Hashable, Sendable {
     public static let bytesMaximum = 1_024
     /// A change may be longer than its result, because it also names the fields that it removes.
     public static let changeBytesMaximum = 4 << 10
-    /// The error message if a change, or the result of merging it, is too long. It follows the
-    /// field's name.
+    /// The error message if a change, or the result of merging it, is too long. Callers put the
+    /// field's name, `data`, in front of it.
     public static let rule =
         "must have \(bytesMaximum) bytes at most, together with the fields that stay"
     public static let empty = AppData(JSONObject())

@@ -17,8 +17,8 @@ extension EntryFrame {
         if let clientID { json.member("client_id", clientID) }
         if !isDeleted { json.member("text", ifAny: text) }
         json.member("target", ifAny: target)
-        // A group chat that a server key has created can begin and end without members. Programs of
-        // older releases still expect the list.
+        // A group chat that a server key has created can have no members, so its first `join` or
+        // last `leave` can name nobody. Programs of older releases expect `users` even then.
         if users.isEmpty, kind == .join || kind == .leave { json.emptyList("users") }
         json.members("users", users)
         json.member("more", ifTrue: hasMore)
@@ -127,6 +127,7 @@ extension EntryFrame {
         time = try fields.time("time")
         from = try fields.identifier("from")
         let known = EntryKind(rawValue: try fields.text("kind"))
+        // A kind from a later release appears as a `settings` entry that changes nothing.
         kind = known ?? .settings
         hasUnknownKind = known == nil
         digest = try fields.require("digest", try fields.optionalHexNumber("digest"))
@@ -201,8 +202,8 @@ extension JSONWriter {
     public mutating func value(_ entry: PlainEntry) {
         raw { writer in
             writer.write(UInt8(ascii: "{"))
-            // The fast writer refuses a text that needs escapes. The general encoder then writes
-            // it.
+            // The "tail" is the JSON object without its opening brace. `writeTail` refuses a text
+            // that is long or needs escapes, and the slower `EntryFrame` then writes it.
             guard !entry.writeTail(into: &writer) else { return }
             var frame = EntryFrame(
                 chat: entry.chat, seq: entry.seq, ord: entry.ord, time: entry.time,

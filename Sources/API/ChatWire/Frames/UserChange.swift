@@ -107,7 +107,8 @@ extension SettingsRequest: JSONBody {
 }
 
 extension UserChange {
-    /// Writes the frame, without `push` in the answer to `sync`.
+    /// Writes the frame. `push` is its number among the frames pushed to the session, and nil in
+    /// the answer to `sync`.
     func write(push: UInt64?, into json: inout JSONWriter) {
         switch self {
         case .chat(let change):

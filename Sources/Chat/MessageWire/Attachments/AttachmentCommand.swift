@@ -85,12 +85,12 @@ public enum AttachmentCommand: Hashable, Sendable {
     /// Begins an upload, unless the owner's attachments would then exceed `quotaBytes`.
     case create(AttachmentID, Upload, quotaBytes: UInt64)
     /// Adds bytes to an upload. It is ignored unless exactly `offset` bytes are stored. One chunk
-    /// from the client can take several commands, and `chunkEnd` is the offset at which that chunk
-    /// ends.
+    /// from the client can take several commands. `chunkEnd` is the offset at which that chunk
+    /// ends, so that a chunk that would exceed the declared size is refused as a whole.
     case append(AttachmentID, by: UserID, offset: UInt64, Bytes, chunkEnd: UInt64)
     case claim(AttachmentClaim)
-    /// Removes these claims, except those that were renewed at or after `madeBefore`. An attachment
-    /// is deleted with its last claim.
+    /// Removes these claims, except those that were made again, or got a hold, at or after
+    /// `madeBefore`. An attachment is deleted with its last claim.
     case release([AttachmentClaim], madeBefore: WallTime)
     case hold(AttachmentHold)
     case withdraw(AttachmentHold)

@@ -116,6 +116,7 @@ public enum EntryDigest {
     private static func hashOfUsers(in entry: borrowing ChatEntry) -> UInt64 {
         var writer = ByteWriter(reserving: entry.users.count * 8 + 1)
         for user in entry.users { writer.writeBigEndian(user.rawValue) }
+        // 0 stands for an entry without a role.
         writer.write(entry.role.map { $0.rawValue + 1 } ?? 0)
         return writer.withUnsafeBytes { XXH64.hash($0) }
     }

@@ -9,8 +9,9 @@ struct AttachmentUses: Sendable {
     struct Message: Sendable {
         let sender: UserID
         let attachments: [AttachmentID]
-        /// When the message was sent, and when it expires. Nil for an "undated" message from before
-        /// format 3, until the leader looks up its time because a retention is set.
+        /// When the message was sent, and when it expires. Nil for an "undated" message, which was
+        /// recorded before format 3. If the operator sets a retention, the leader looks up its
+        /// time.
         var lifetime: Lifetime?
     }
 
@@ -49,6 +50,7 @@ struct AttachmentUses: Sendable {
     init() {}
 
     var isEmpty: Bool { messages.isEmpty }
+    /// The number of pairs of a message and one of its attachments.
     var count: Int { places.count }
     var memoryBytes: Int { messages.memoryBytes + places.memoryBytes + expiring.memoryBytes }
 
@@ -129,7 +131,8 @@ struct AttachmentUses: Sendable {
     /// message needs.
     mutating func removeAll(purgedBy expiry: Expiry) -> [AttachmentClaim] {
         var claims: [AttachmentClaim] = []
-        // A retention can end any message. Without one, only those with a timer need a look.
+        // The operator's retention can end any message. If no purge has applied one, only the
+        // messages in `expiring` can have been destroyed.
         let hadRetention = expiry.horizons.contains { $0.sentThrough != .distantPast }
         for position in (hadRetention ? messages : expiring).keys {
             let (chat, seq) = (position.chat, position.seq)

@@ -7,8 +7,8 @@ internal import MessageWire
 /// Each flush adds about 12 bytes for each message that was edited since the previous flush,
 /// however often it was edited.
 struct ReplacedTexts: Sendable {
-    /// By flush, for each message: its chat, its position and its `AmendedState`, which names the
-    /// newest edit of each field.
+    /// By the number of a flush, a record for each message that was edited since the flush before:
+    /// its chat, its `seq` and its `AmendedState`, which names the newest edit of each field.
     private(set) var flushed = SortedMap<UInt64, Bytes>()
     /// The messages that were edited since the last flush.
     private var open = BucketedMap<ChatID, SortedMap<SequenceNumber, AmendedState>>()
@@ -97,7 +97,8 @@ extension ReplacedTexts: ByteCodable {
 
 extension ChatEntry {
     /// A copy of a message or an edit without the content that later edits have replaced; nil if
-    /// they have replaced nothing. The hash keeps the chat's digests right.
+    /// they have replaced nothing. The copy keeps the hash of the original content, so that the
+    /// chat's digests can still be verified.
     func withoutContent(replacedIn state: AmendedState) -> ChatEntry? {
         func isReplaced(by edit: SequenceNumber?) -> Bool { seq < edit ?? .zero }
         guard isReplaced(by: state.edit) else { return nil }

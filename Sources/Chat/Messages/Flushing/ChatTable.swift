@@ -22,7 +22,8 @@ struct ChatTable: Sendable {
     /// Whether `packedPartitions` already contains the first held table. That table is then kept
     /// only so that queries and deliveries find its entries in memory.
     private var isFirstAdopted = false
-    /// The rest of the last dropped table, which `freeForgottenChat` frees bit by bit.
+    /// The chats of the table that last left `held`. Nothing reads them, and `freeForgottenChat`
+    /// frees them one at a time.
     private var forgotten: [MessagePartition] = []
     private(set) var packedPartitions = Array(
         repeating: PackedPartition(), count: Int(Limits.partitionsCount))
@@ -34,8 +35,8 @@ struct ChatTable: Sendable {
     /// The time by which queries judge expiry. It is not replicated state, and neither is
     /// `retentionSeconds`.
     var queryTime = WallTime.zero
-    /// Whether a chat gets its `RecentMessages`, on which unread counts rest since format 4, when a
-    /// command opens it.
+    /// Whether a chat gets a `RecentMessages` when a command opens it. Since format 4, unread
+    /// counts are calculated from that list.
     var beginsRecentMessages = false
     var retentionSeconds = 0 {
         didSet { if retentionSeconds != oldValue { lists = KeptLists() } }
@@ -129,6 +130,9 @@ struct ChatTable: Sendable {
     }
 
     /// Turns the open chats into a held table. It moves only references.
+    ///
+    /// `appendix` is the group's record of attachments, deleted texts and earlier flushes.
+    /// `changes` is what the flush changes on the disk besides adding its history file.
     mutating func flush(
         _ flush: HistoryFlush, at applied: AppliedPosition, hooks: HookPositions,
         _ appendix: Appendix,

@@ -6,8 +6,11 @@ internal import MessageWire
 //
 // A list has a small "line" for each chat, with its place in the order and its unread count. A
 // "row" is all that a client gets about a chat. `chats.lists` caches both for recent users.
-// `ShownChats` says what the user hides: blocked senders, chats that do not count, and chats that
-// the user has cleared up to some entry.
+// `ShownChats` says what the user hides: blocked senders, chats that the unread totals leave out,
+// and chats that the user has cleared up to some entry.
+//
+// A cached list is valid only for its "basis": the user's blocks, and what has expired. A "reading"
+// is an answer that may still need entries from history files, which a worker then reads.
 
 extension MessageMachine {
     static let listChatsMaximum = 200
@@ -28,12 +31,15 @@ extension MessageMachine {
         reading.timeline = timeline?.cursorID ?? .unnamed
         let rows = kept?.rows ?? HashTable()
         for chat in found.prefix(limit) {
+            // A cached row is valid until the user clears more of the chat, or one of its messages
+            // expires, which happens at `row.end`.
             if let row = rows[chat], row.cleared == chats.cleared.through(in: chat),
                 row.end.map({ basis.time < $0 }) ?? true
             {
                 reading.add(kept: row.head)
                 continue
             }
+            // Lets `keepRows` add the new row to the user's cached list.
             if kept != nil { reading.keeper = (chats, self.chats.expiry) }
             withChat(chat, of: user) { state, member in
                 reading.add(
@@ -130,8 +136,8 @@ extension MessageMachine {
             })
     }
 
-    /// The unread totals, without the chats that the user does not count and the messages that the
-    /// user has cleared.
+    /// The unread totals, without the chats that `shown` leaves out and the messages that the user
+    /// has cleared.
     private func totals(of list: UserList, as shown: ShownChats) -> PendingTotals {
         let (except, archived) = (shown.counted.except, shown.counted.archived)
         guard list.totals.chats > 0, !except.isEmpty || !archived.isEmpty || !shown.cleared.isEmpty
@@ -169,7 +175,8 @@ extension MessageMachine {
     private func isArchived(_ line: UserList.Line, in shown: ShownChats) -> Bool {
         let (chat, active) = (line.place.chat, line.place.time)
         guard let point = shown.counted.archived.point(of: chat) else { return false }
-        // The chat was archived at `point`. If the times are equal, the positions decide.
+        // The chat was archived at `point`. If its last activity has the same time, it stays
+        // archived unless an unread message has a higher `seq` than `point`.
         guard active == point.time else { return active < point.time }
         let concerns = chats.concerns(of: shown.counted.user, in: chat, without: shown[chat])
         return concerns?.newestUnread ?? .zero <= point.seq

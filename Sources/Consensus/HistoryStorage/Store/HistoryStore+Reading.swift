@@ -1,8 +1,8 @@
 public import Base
 
 /// Runs the reads of flushed entries (readings) on workers. If a reading meets a damaged or missing
-/// history file, the store borrows the block from another replica and starts the reading again. So
-/// a client does not wait for the repair.
+/// history file, the store fetches ("borrows") the block with the wanted entry from another
+/// replica, and starts the reading again. So a client does not wait for the file's repair.
 extension HistoryStore {
     struct Reading: Sendable {
         /// Who gets the result: a caller on this node, with its id for the request, or a job of
@@ -29,7 +29,7 @@ extension HistoryStore {
     static var readingTimeout: Duration { .seconds(8) }
     private static var borrowedBlocksMaximum: Int { 1_024 }
 
-    /// Starts a reading. The directive `read` follows, with the same ticket.
+    /// Starts a reading. Its result comes later in the directive `read`, with the same ticket.
     public mutating func read(
         _ reading: any HistoryReading, of group: ReplicaGroupID, ticket: UInt64, at now: Instant
     ) {

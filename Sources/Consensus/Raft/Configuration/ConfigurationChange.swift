@@ -3,8 +3,8 @@ public import Base
 /// A change of a replica group's voters or learners, which an operator or the group itself
 /// requests.
 public enum ConfigurationChange: Hashable, Sendable {
-    /// Adds a learner, which receives the log but is never counted. If the same node already has
-    /// another learner, the new one replaces it.
+    /// Adds a learner, which receives the log but counts towards no majority. If the same node
+    /// already has another learner, the new one replaces it.
     case addLearner(RaftMember)
     /// Makes the node's learner a voter. If the node also has a voter, such as the replica that it
     /// had before it lost its disk, that voter leaves the group.

@@ -26,8 +26,8 @@ struct SubtreeQuota: Sendable {
     /// The limits beyond which writes are refused.
     private(set) var hard = SubtreeSize.unlimited
 
-    /// Reads `count=5,bytes=-1=;byteHardLimit=100;countHardLimit=-1`. A field that is missing,
-    /// negative or malformed sets no limit.
+    /// Reads a text such as `count=5,bytes=-1=;byteHardLimit=100;countHardLimit=-1`, whose extra
+    /// `=` is ignored. A field that is missing, negative or malformed sets no limit.
     init(_ text: Bytes?) {
         guard let text, text.count <= Self.textBytesMaximum else { return }
         for field in text.array.split(whereSeparator: ",;".utf8.contains) {

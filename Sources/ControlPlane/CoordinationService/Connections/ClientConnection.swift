@@ -5,7 +5,7 @@ import ZooKeeperWire
 /// The state of one client's connection: its requests, replies and watches.
 ///
 /// ```
-/// fresh ──handshake──▶ waiting ──leader, state──▶ opening ──applied──▶ open ──▶ closed
+/// fresh ──handshake──▶ waiting ──has caught up──▶ opening ──applied──▶ open ──▶ closed
 ///   └──four-letter word──▶ answeringWord           └──refused──▶ closed
 /// ```
 struct ClientConnection: Sendable {
@@ -48,8 +48,9 @@ struct ClientConnection: Sendable {
     /// last command was proposed. If the count has risen since, unanswered commands went to an
     /// earlier leader and may be lost. A failed command sets this to 0, which has the same effect.
     var leaderEpoch: UInt64 = 0
-    /// The only Raft term in which the proposed commands can reach the log, which makes it safe to
-    /// propose them again in a later term. Nil if they are not bound to a term.
+    /// The unanswered commands were proposed on condition that they reach the log only in this Raft
+    /// term. So those that were lost can be proposed again later, without being applied twice. Nil
+    /// if there was no such condition: the connection is then closed if they may be lost.
     var proposalTerm: Term?
     /// The next request waits for a read barrier: until this node has applied all that was
     /// committed when it asked the leader.
@@ -73,7 +74,8 @@ struct ClientConnection: Sendable {
     /// Reads are answered without a read barrier.
     var readsLocally = false
     var sasl: DigestExchange?
-    /// The challenge that the next auth packet of scheme `rookery` must answer.
+    /// A nonce for the auth scheme `rookery`, by which the cluster's own programs identify
+    /// themselves. The next auth packet of that scheme must answer it.
     var challenge: Bytes?
     var watches: [ZnodePath: WatchKinds] = [:]
     /// The approximate bytes that `watches` takes in memory.

@@ -26,6 +26,7 @@ public final class HTTPTransfers {
     private static let streamsMaximum = 100
 
     private let curl: Curl
+    /// libcurl's multi handle, which runs the transfers and keeps their connections.
     private let pool: Curl.Handle
     private let limit: TimeLimit
     private let proxy: HTTPProxy?
@@ -105,7 +106,8 @@ public final class HTTPTransfers {
                 defer { finished = [] }
                 return finished
             }
-            // If a deadline has moved, bytes were transferred, so the loop is not spinning.
+            // A `silence` deadline moves whenever bytes are transferred. Quick polls are then
+            // useful work, so their count starts again.
             let nextExpiry = running.lazy.map(\.deadline).min()
             if nextExpiry != expiry { (expiry, quickPolls) = (nextExpiry, 0) }
             let end = Instant.earliest(deadline, expiry)

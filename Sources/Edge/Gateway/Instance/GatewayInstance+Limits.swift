@@ -64,7 +64,8 @@ extension GatewayInstance {
         return verdict
     }
 
-    /// Bounds the memory that clients without a token can take with unfinished requests.
+    /// Bounds the memory that clients without a token can take with unfinished requests. Only a
+    /// limited number of them may have a large one at a time, and further ones get 503.
     mutating func limitUnfinishedRequest(of connection: ConnectionID) {
         let bytesMaximum = ClientTable.anonymousBytesMaximum
         guard exchanges.update(connection, { $0.unfinishedBytes }) ?? 0 > bytesMaximum,
@@ -94,7 +95,8 @@ extension GatewayInstance {
         receipts.questionInterval = deferral
     }
 
-    /// The node has refused a message because the leader of its group had no room.
+    /// Counts a message that was refused on its way to its replica group, because too many requests
+    /// were waiting.
     public mutating func countShedMessage() { traffic.messagesShedByRouter += 1 }
 
     /// Like `countShedMessage`, for any other request.

@@ -6,6 +6,7 @@ import Placement
 /// Sends a command to one message group after the other. The command must be idempotent, so that an
 /// operator who gets an error can ask again. If a group was split, its successors get the command.
 public struct TellEveryGroup: AdminSteps {
+    /// What the audit log records of the request.
     public let change: AuditedChange.Request?
     private let command: MessageCommand
     /// The steps that take the operator's request over when all groups have the command.

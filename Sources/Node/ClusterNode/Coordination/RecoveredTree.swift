@@ -14,16 +14,16 @@ import ZooKeeperWire
 ///   znode of a lock that it holds. The nodes keep their own sessions: each checks its own
 ///   registration, and creates it again.
 /// - The ring's epoch and the revision of the settings jump ahead of all values that were lost.
-///   Nodes, gateways and the logs of groups follow only higher numbers, so they all take these
-///   tables.
+///   Nodes, gateways and replica groups ignore a ring or settings with a lower number than they
+///   have seen, so without the jump they would keep the lost ones.
 /// - The tree may have lost a change to a longer retention of messages. A group that has already
 ///   adopted it keeps that retention, and its leader writes it into the table. So the repair
 ///   destroys no message.
 ///
 /// The tree stores the term of the last command that expired sessions (`expiryTerm`). The repair
 /// ends with such a command in the new era. So the repair is due while `expiryTerm` is of an
-/// earlier era than the replica's term, and after a crash the next leader repeats it. The commands
-/// exist in every format.
+/// earlier era than the replica's term, and after a crash the next leader repeats it. The repair
+/// uses only commands that exist in every cluster format.
 enum RecoveredTree {
     /// The requester of the repair's writes. It has no connection, and nobody waits for the
     /// replies.
@@ -99,7 +99,7 @@ enum RecoveredTree {
     /// Raises a counter above every value that the lost entries can have had, by adding more than
     /// 2^32. A later era adds more, so it also passes an earlier jump that was itself lost. The
     /// numbers stay exact in JavaScript for 2,000 recoveries. The lowest 16 bits do not change,
-    /// because `MachineRules.retentionSeconds(after:)` reads them.
+    /// because `MachineRules.retentionSeconds(after:)` uses them to count changes of the settings.
     private static func jump(from number: UInt64, in era: Era) -> UInt64 {
         min(number + UInt64(era.rawValue) << 16, UInt64(Int64.max))
     }

@@ -31,6 +31,7 @@ extension NodeInstance {
 
     mutating func carryOutSplitTrial(into directives: inout [NodeDirective]) {
         guard let trial = reconciler.call({ $0.trials.takeTrial() }) else { return }
+        // Nothing is restored: a trial only uses the same kind of job, see `SplitTrial`.
         startWork(.restore(trial), for: .splitTrial, into: &directives)
     }
 

@@ -41,6 +41,7 @@ struct SplitTrial: MachineRestoration {
             let history = weights.map {
                 Int(entryBytes * Double($0.entriesCount)) + $0.attachmentBytes
             }
+            // The larger successor has the group's history minus that of the smaller one.
             return GroupSize(
                 stateBytes: parent.stateBytes - max(weights[0].stateBytes, weights[1].stateBytes),
                 historyBytes: min(history[0], history[1]))

@@ -103,6 +103,9 @@ extension NodeInstance {
         sendSection(.logReport, report.encoded(), of: GroupNumbers.coordination, to: node)
     }
 
+    /// Takes a peer's report of what it remembers of this node's log. The report also says which
+    /// process of each node is running, and whether the peer's process has voted or stored entries
+    /// (`hasActed`).
     mutating func receive(_ report: LogReport, from node: NodeID, at moment: Moment) {
         guard let process = peers.process(of: node) else { return }
         if !rollback.takesPart { peers.trust(report.running, at: moment) }
@@ -113,6 +116,8 @@ extension NodeInstance {
             at: moment.monotonic)
     }
 
+    /// The `marks` record how far the logs of this node and its peers reach. To "leave" the log is
+    /// to set it aside, and start again with an empty one.
     mutating func carryOutRollback(at moment: Moment, into directives: inout [NodeDirective]) {
         var taken = Drain(rollback.takeDirectives())
         while !taken.isEmpty {
@@ -188,7 +193,8 @@ extension NodeInstance {
 
     /// Whether the group takes no uploads, because no majority of its voters has ample space.
     /// Deleting files or moving them into a bucket takes commands, a flush and a snapshot, so disks
-    /// that are completely full could never free themselves.
+    /// that are completely full could never free themselves. The setting `mayFillDisks` turns this
+    /// off, except for a group that moves its attachments into a bucket.
     private func refusesUploads(in group: ReplicaGroupID) -> Bool {
         let keepsSpace =
             !plan.settings.gateway.attachments.mayFillDisks
@@ -207,8 +213,8 @@ extension NodeInstance {
             }
     }
 
-    /// The nodes of a group whose disks are full or hang. The group's own log shows neither while
-    /// it is idle, and a full disk still takes configurations.
+    /// The nodes of a group whose disks are full or hang. Raft cannot tell: an idle group writes
+    /// nothing, and a node with a full disk still stores Raft's configuration entries.
     func nodesUnableToStore(in group: ReplicaGroupID) -> [NodeID] {
         let nodes = replicas.raft(of: group)?.configuration.members.map(\.node) ?? []
         let full = nodes.filter {
@@ -225,6 +231,7 @@ extension NodeInstance {
     mutating func fitting(
         _ message: RaftMessage, from leader: NodeID, in group: ReplicaGroupID
     ) -> RaftMessage? {
+        // A node whose disk hangs ignores a transfer of the leadership.
         if case .timeoutNow = message, !LeaderBalancer.mayTakeOver(storage.watch) { return nil }
         guard case .append(let request) = message, let refusal = refusalOfCommands(in: group),
             let shortened = storage.withoutCommands(request)

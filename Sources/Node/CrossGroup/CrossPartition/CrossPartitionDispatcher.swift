@@ -14,7 +14,7 @@ public import Placement
 ///   a successor of the sender or the receiver, begins with the oldest command.
 /// - Each pair of groups has one batch and one removal in flight at most, and waits for no other
 ///   pair. New commands do not wait for a removal: their batch repeats the delivered ones.
-/// - While a backup is being taken, it pauses the traffic between groups, and the node does not
+/// - A backup pauses the traffic between groups while it is being taken, and the node does not
 ///   call `takeRequests`. So no command is sent or removed while the groups are captured, and their
 ///   states agree (see `CrossPartitionCut`).
 public struct CrossPartitionDispatcher: Sendable {
@@ -27,8 +27,8 @@ public struct CrossPartitionDispatcher: Sendable {
     private struct Link: Sendable {
         /// The receiver's partitions.
         let partitions: PartitionRange
-        /// The receiver has applied the commands up to `delivered`, and the sender has removed
-        /// those up to `removed`.
+        /// A sender numbers its commands. The receiver has applied those up to `delivered`, and the
+        /// sender has removed those up to `removed`.
         var delivered: UInt64 = 0
         var removed: UInt64 = 0
         /// The request in flight that brings commands to the receiver.

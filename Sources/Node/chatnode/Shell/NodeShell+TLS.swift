@@ -8,7 +8,8 @@ import SystemIO
 /// here begins with the first byte of TLS.
 extension NodeShell {
     /// Begins TLS if the other side does. Returns false if the port requires TLS and the other side
-    /// sends plain text. What the node has sent before this byte was held back, and follows now.
+    /// sends plain text. Output for the connection was held back until this byte told whether to
+    /// encrypt it, and is sent now.
     func acceptFirstByte(_ byte: UInt8, of connection: ShellConnection) throws(TLSFailure) -> Bool {
         connection.awaitsFirstByte = false
         markDirty(connection)

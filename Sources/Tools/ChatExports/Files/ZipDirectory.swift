@@ -79,7 +79,7 @@ struct ZipDirectory {
     /// are. In a Zip64 file, a locator before that record leads to a second end record with wider
     /// numbers.
     private func list(in file: DiskFile) throws(ExportFailure) -> Bytes {
-        // A comment of up to 64 KiB may follow the last record.
+        // The end record has 22 bytes, and a comment of up to 64 KiB may follow it.
         let tail = try file.read(66_000, at: max(0, file.bytesCount - 66_000))
         guard
             let end = (0..<max(0, tail.count - 21)).last(where: {

@@ -21,7 +21,8 @@ struct TelegramReader {
         /// The topic of each message that is in one. A topic becomes a thread, and has the id of
         /// the notice that created it.
         var topics: [Int64: Int64] = [:]
-        /// The last local time that was converted, which decides an hour that occurs twice.
+        /// The UTC time of the last local time that was converted. When summer time ends, a local
+        /// hour occurs twice, and this tells which of the two is meant.
         var previousSeconds = 0
     }
 
@@ -123,8 +124,8 @@ struct TelegramReader {
         return former
     }
 
-    /// Adds a person, and returns the id by which chats and entries refer to that person. Telegram
-    /// gives no name for a deleted account.
+    /// Adds a person, and returns the id by which chats and entries refer to that person. A channel
+    /// that posts becomes a bot. Telegram gives no name for a deleted account.
     private func person(_ id: String?, _ name: String?) -> String? {
         guard let id else { return nil }
         var person = Person(external: "telegram:" + id, origin: json.origin)
@@ -186,6 +187,7 @@ struct TelegramReader {
         if let id = Int64(message.source) { draft.topics[id] = topic }
         message.thread = String(topic)
         guard !draft.messages.contains(target) else { return }
+        // The message that it replies to was left out, so it replies to the topic's title instead.
         message.reference = message.thread
         history.tally.note(Tally.lostReplies)
     }

@@ -17,7 +17,7 @@ final class HistoryTable {
         }
     }
 
-    /// The figures for programs, by name.
+    /// The figures by name, for the output of `--json`.
     var values: [String: Double] = [:]
     /// Whether the table is not printed, because `--json` was given.
     private let isSilent: Bool

@@ -8,6 +8,7 @@ import SystemIO
 /// a message meanwhile, so that there is something to sync.
 struct ReconnectRun: ~Copyable {
     private static let timeout: Duration = .seconds(120)
+    /// At the start, a further client is added only while at most this many are still connecting.
     private static let connectingMaximum = 128
     private static let text: Bytes = "Are you back?"
 
@@ -22,6 +23,7 @@ struct ReconnectRun: ~Copyable {
     private var synced: Set<Int> = []
     /// The clients that have got their partner's message.
     private var readers: Set<Int> = []
+    /// How often a client got the message again after it already had it.
     private var doubledCount = 0
     /// The failed attempts to connect again.
     private var failuresCount = 0
