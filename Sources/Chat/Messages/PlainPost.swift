@@ -53,7 +53,7 @@ struct PlainPost {
         UnsafeRawBufferPointer(rebasing: body[4..<body.count - Self.zerosCount])
     }
 
-    /// The number of bytes that `encodeContent` writes.
+    /// The number of bytes that `encodeContent` writes: 35 before the body, and 5 after it.
     var contentBytes: Int { body.count + 40 }
 
     /// Writes its entry as `ChatEntry.encodeContent` does.

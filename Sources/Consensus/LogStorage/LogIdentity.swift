@@ -6,8 +6,8 @@ public struct LogIdentity: Hashable, Sendable {
     /// A hash of the cluster's name, see `LogIdentity.hash(ofClusterName:)`.
     public let cluster: UInt64
     public let node: NodeID
-    /// Identifies this run of the node's process. The caller proposes a number, and recovery raises
-    /// it if the log has seen that number or a higher one.
+    /// Identifies this run of the node's process. The caller proposes a number, and the log's
+    /// recovery at the start raises it if the log has recorded that number or a higher one.
     public let incarnation: Incarnation
 
     public init(cluster: UInt64, node: NodeID, incarnation: Incarnation) {

@@ -25,6 +25,8 @@ extension PeeringInstance {
     }
 
     /// Updates `ownDelays`, which the next reports carry. Call it about once a second.
+    ///
+    /// - Parameter sync: how long a sync of this node's write-ahead log takes.
     public mutating func updateDelays(sync: Duration) {
         var measured = SortedMap<NodeID, Duration>()
         for peer in responsivePeers { measured[peer.node] = peer.roundTrip }
@@ -81,8 +83,8 @@ extension PeeringInstance {
     /// The time for one step of a handshake on this link.
     ///
     /// A link that cannot open cannot be measured. So that a very slow link can still open, the
-    /// limit also grows with the time for which the direct path has not worked. Both ends know that
-    /// time.
+    /// limit also grows with the *outage*: the time for which no direct connection to the peer has
+    /// worked. Both ends know that time.
     func greetingTimeout(of index: Int, at now: Instant) -> Duration {
         let outage = links[index].condition == .works ? .zero : now - links[index].since
         let measured = meters[links[index].peer]?.roundTrip ?? .zero
@@ -109,8 +111,8 @@ extension PeeringInstance {
         return min(max(configured, min(outage / 2, configured * 2), roundTrip * 3), configured * 4)
     }
 
-    /// The time for the handshake's large ping and its answer. Each of the two gets the configured
-    /// time of a step.
+    /// The time for the handshake's ping and its answer, which are padded to test that the
+    /// connection carries packets of full size. Each of the two gets the configured time of a step.
     func pingTimeout(of index: Int, at now: Instant) -> Duration {
         max(settings.greetingTimeout * 2, greetingTimeout(of: index, at: now))
     }

@@ -3,7 +3,8 @@ public import Base
 /// Work that `RaftInstance` gives to its caller, who carries it out in the order of the array. Each
 /// directive is safe to carry out when it appears.
 public enum RaftDirective: Hashable, Sendable {
-    /// Make this durable, then call `writeDidPersist`. One report covers all earlier tokens.
+    /// Make this write durable, then call `writeDidPersist` with its token. That call also reports
+    /// all earlier writes as durable.
     case persist(RaftWrite)
     /// The message may be lost, delayed, duplicated or reordered.
     case send(RaftMessage, to: RaftMember)

@@ -1,6 +1,6 @@
 public import Base
 
-/// What happened to a replica, for operators and for the node's own records.
+/// What happened to a replica, for operators and for callers that track its role and configuration.
 public enum RaftObservation: Hashable, Sendable {
     /// `leader` is nil until a message of the term's leader arrives.
     case becameFollower(of: NodeID?, term: Term, because: StepDownReason)
@@ -44,7 +44,8 @@ public enum StepDownReason: UInt8, Hashable, Sendable {
     case recovered
     /// Another replica has recovered the group.
     case superseded
-    /// The node lets no replica lead, because it is not registered or waits for an upgrade.
+    /// The node lets no replica lead, because it is fenced, or the cluster's format is too old to
+    /// serve and has to be upgraded first.
     case notAllowed
     /// A leader whose heartbeats take longer than `RaftDelays.roundMaximum` to be confirmed.
     case quorumLate

@@ -113,6 +113,7 @@ extension ReplicaInstance {
         }
         logTime = max(logTime, time)
         // Until the log has rules, commands follow the limits in the node's configuration file.
+        // Record that, because the file may change before a restart replays these commands.
         if case nil = loggedRules { hasFollowedFile = true }
         (position.index, position.time) = (index, logTime)
         if isPlanted(.appliedTwiceAfterRestart), !hasRepeatedCommand {
@@ -166,8 +167,9 @@ extension ReplicaInstance {
     ) {
         switch observation {
         case .becameLeader:
-            // Continue log time from the newest entry. An entry of an earlier leader may be a flush
-            // that is not applied yet, so hold commands back until the present log is applied.
+            // Continue log time from the newest entry. Hold commands back until the present log is
+            // applied, because it may contain an earlier leader's flush. That flush would outdate
+            // what is read from history files for a command (a lookup).
             stamped = lastTimeInLog()
             (flushes.barrier, flushes.proposedEnd, hasWantedRules) = (raft.lastIndex, .zero, false)
         case .becameFollower:

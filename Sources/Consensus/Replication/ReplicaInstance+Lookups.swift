@@ -30,7 +30,8 @@ extension ReplicaInstance {
                 chat: machine.chat(keepingOrderOf: $0.payload))
         }
         queued.removeAll(keepingCapacity: true)
-        // Once a command is rejected, so are the later ones of its chat.
+        // Once a command is rejected, so are the later ones of its chat in this batch, which would
+        // otherwise overtake it.
         var rejected: [ChatID] = []
         for var command in held.takeFreed() + arrived {
             if command.chat.map(rejected.contains) != true,

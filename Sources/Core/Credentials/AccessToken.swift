@@ -4,15 +4,17 @@ public import Base
 public struct AccessToken: Hashable, Sendable {
     public let user: UserID
     public let device: DeviceID
-    /// The device's generation when the token was issued. Revoking the tokens of a device raises
-    /// its generation, which invalidates all tokens with a lower one.
+    /// Each device has a counter, its generation, and this is its value when the token was issued.
+    /// Revoking the tokens of a device raises the counter, which invalidates all tokens with a
+    /// lower value.
     public let generation: UInt32
     public let issued: WallTime
     /// The token is invalid from this time on.
     public let expires: WallTime
     public let nonce: TokenNonce
-    /// The token epoch that the signature covers. A new epoch invalidates all earlier tokens. Nil
-    /// for claims that are never signed, such as those of a server key.
+    /// A cluster-wide number that goes into the signature of each token. An operator can replace it
+    /// with `clusterctl token void`, which invalidates all earlier tokens. Nil for claims that are
+    /// never signed, such as those of a server key.
     public var epoch: TokenEpoch?
 
     public init(

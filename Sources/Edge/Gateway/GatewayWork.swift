@@ -9,7 +9,8 @@ public enum GatewayWork: Hashable, Sendable {
     /// Whether `password` matches the crypt(3) string `hash`. Nil means an unknown user, which must
     /// take the same time.
     case verify(password: Bytes, hash: Bytes?)
-    /// Verify the token of an identity provider, or fetch it from the provider.
+    /// For a log-in at an identity provider: verify the signature of its ID token, or exchange an
+    /// authorization code for such a token.
     indirect case check(IssuerTask)
     /// Send this JSON object to a hook, which is a webhook at the operator's server.
     indirect case post(event: Bytes, to: HookSettings)

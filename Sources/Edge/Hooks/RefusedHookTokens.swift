@@ -2,8 +2,8 @@ import Base
 import MembershipWire
 import Settings
 
-/// Decides whether a push token is dead after a hook (a webhook at the operator's server) has
-/// answered 410 (Gone) for it.
+/// Decides whether a push token is dead after a hook that forwards notifications to devices has
+/// answered 410 (Gone) to a notification for that token.
 ///
 /// A hook that was taken down may answer 410 to everything, and that must not remove all tokens. So
 /// a token is dead only if the hook refuses it, then accepts some request, and then refuses the
@@ -17,7 +17,8 @@ package struct RefusedHookTokens: Sendable {
         var acceptedAt: Instant?
     }
 
-    /// How long a refusal is remembered: longer than the longest wait between two attempts.
+    /// How long a refusal is remembered: longer than the longest wait between two attempts to send
+    /// a notification.
     private static let lifetime: Duration = .seconds(600)
     /// The most refusals that are stored. Further ones are ignored, so their tokens stay for now.
     private static let countMaximum = 4_096

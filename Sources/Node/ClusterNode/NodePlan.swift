@@ -13,8 +13,8 @@ public struct NodePlan: Sendable {
     /// cluster, and the plan's groups, ring and partitions only stand in until it has read the
     /// tree.
     public var seeds: [String] = []
-    /// Whether the node list on the disk has nodes that the configuration file lacks. The file's
-    /// groups are then outdated.
+    /// Whether the node list on the disk has nodes that the configuration file lacks. The voters in
+    /// `groups`, which are calculated from that file, are then outdated.
     var isOutgrown = false
     /// Whether the disk has a cluster id with its nonce. The cluster then exists, so this node must
     /// not found one.
@@ -38,8 +38,8 @@ public struct NodePlan: Sendable {
     /// coordination group has lost its majority for good, and that its replica here has this term.
     public var lostCoordinationTerm: Term?
     /// The number that was given with `--keep-log`. A node that finds its disk rolled back to an
-    /// older copy stops using its write-ahead log. With this option, an operator tells it to use
-    /// that log anyway.
+    /// older copy stops using its write-ahead log. It logs a number, and an operator who passes
+    /// that number tells it to use the log anyway.
     public var keptLog: UInt64?
     /// Whether this start has renamed the files of the `keptLog` back, after an earlier start had
     /// set them aside.

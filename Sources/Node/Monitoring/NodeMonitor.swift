@@ -54,8 +54,8 @@ public struct NodeMonitor: Sendable {
         (isOn, self.pages, self.replicasCount) = (true, pages, replicasCount)
     }
 
-    /// The groups that should serve according to the configuration file. They count until the
-    /// cluster's tables name the groups.
+    /// The replica groups that should exist according to the configuration file. The monitor uses
+    /// this list until the cluster's tables name the groups.
     public func planned(inFile groups: [GroupPlan]) -> [PlannedGroup] {
         groups.map { PlannedGroup($0, replicasCount: replicasCount) }
     }
@@ -187,9 +187,9 @@ public struct NodeMonitor: Sendable {
     /// This node's share of the answer to an operator's request that goes to all nodes
     /// (`Gathering`); nil if the answer is its `StatusReport`, which the caller makes.
     ///
-    /// The questions travel like requests to a replica group. So a question that only a later
-    /// version knows is refused with `notLeader`. The asking node then lists this one as having
-    /// sent no report.
+    /// The questions travel like requests to a replica group, and can only get the results of such
+    /// requests. So `notLeader` serves as the refusal of a question that only a later version
+    /// knows. The asking node then lists this one as having sent no report.
     public func partialAnswer(for question: RoutedRequest, of node: NodeID, at time: WallTime)
         -> RequestResult?
     {

@@ -48,8 +48,9 @@ struct AdminAddresses {
         (self.endpoints, usesTLS) = (endpoints, schemes.first.map { $0 == "https://" })
     }
 
-    /// Asks all addresses for the node list. A node that answers keeps the address at which it did,
-    /// so that tunnels work.
+    /// Asks all addresses for the node list. For a node that answers, the result has the address at
+    /// which it answered in place of the one in the node list. So a node can be reached through a
+    /// tunnel.
     ///
     /// - Parameter model: a node from which to copy the settings that all nodes share.
     /// - Returns: the nodes that were not removed, and the node list, preferably from a node that

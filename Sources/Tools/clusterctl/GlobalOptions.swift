@@ -17,8 +17,8 @@ struct GlobalOptions {
         .init("--watch", help: "repeat a command that only reads, every 2 seconds"),
         .init("--help", help: "print this help"),
     ]
-    /// The default configuration: the sample in a checkout, and elsewhere that of the installed
-    /// cluster, if there is one.
+    /// The default configuration: the sample file if the working directory is a checkout of
+    /// Rookery's repository, and elsewhere the file of the installed cluster, if there is one.
     static let defaultConfig = {
         let example = Checkout.defaultSample
         let isInstalled =

@@ -25,7 +25,8 @@ struct ErrorResponse {
         return codes.map { ErrorResponse(status: $0.key, codes: $0.value) }
     }
 
-    /// Whether every call with this method can return the code, so that no `Contract` lists it.
+    /// Whether every call with this method can return the code, so that a call's own description
+    /// (`Contract`) need not list it.
     private static func isCommon(_ code: ErrorCode, to method: String) -> Bool {
         switch code {
         case .malformed, .unknownOperation, .invalidField, .unauthenticated, .tokenExpired,
@@ -48,6 +49,7 @@ struct ErrorResponse {
             "description": .text(codes.map { "`\($0.rawValue)`" }.joined(separator: ", ")),
             "x-codes": .array(codes.map { .text($0.rawValue) }), "content": content,
         ]
+        // `.same` advises a retry on the same connection, after a delay.
         if codes.contains(where: { $0.retry == .same }) {
             let header: JSONValue = [
                 "description": "Seconds to wait before a retry.", "schema": ["type": "integer"],

@@ -52,7 +52,8 @@ public struct ConversationPage: Hashable, Sendable {
     public var cursor: Bytes
     /// Whether this is the last page.
     public var isDone: Bool
-    /// The user's changes that the rows in `chats` do not show.
+    /// Changes that are relevant only to this user and that `chats` does not show, such as a new
+    /// friend.
     public var changes: [UserChange] = []
     /// Whether the server cannot say what has changed since the cursor. It then lists all chats,
     /// and the client must discard the chats and entries that it has stored.

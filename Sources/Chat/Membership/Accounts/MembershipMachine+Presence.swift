@@ -31,7 +31,8 @@ extension MembershipMachine {
     }
 
     /// Whether the user hides from the sender that they are offline: because of a block, or because
-    /// they limit who sees their presence.
+    /// they show their presence only to friends or to nobody. With the choice `contacts`, only a
+    /// block hides it.
     func hidesAbsence(_ user: UserID, from sender: UserID) -> Bool {
         guard let index = index(of: user) else { return false }
         return audience(of: index) == .contacts
@@ -50,7 +51,8 @@ extension MembershipMachine {
         switch audience(of: index) {
         case .nobody: return false
         case .friends: return isFriend
-        // Contacts are friends, and users with a direct chat that is no unaccepted chat request.
+        // Contacts are friends, and those with whom the user has a direct chat, unless that chat is
+        // a chat request that the user has not accepted.
         case .contacts:
             guard !isFriend else { return true }
             guard let direct = directChat(of: index, with: watcher) else { return false }

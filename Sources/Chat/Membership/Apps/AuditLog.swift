@@ -11,7 +11,8 @@ struct AuditLog: Sendable {
     private var entries = [[AuditEntry]](repeating: [], count: AuditActor.allCases.count)
     /// The number of the newest entry.
     private(set) var count: UInt64 = 0
-    /// The last batch of each node, without its entries. It serves to recognise a retry.
+    /// Each node proposes its entries in numbered batches. This is each node's last batch, without
+    /// its entries, by which a retry is recognised.
     private var batches: SortedMap<NodeID, AuditBatch> = SortedMap()
 
     init() {}
@@ -37,8 +38,9 @@ struct AuditLog: Sendable {
         }
     }
 
-    /// After a restore or a recovery, moves the numbers of new entries above `number`. It also
-    /// forgets the last batches, because restored nodes use the same incarnation numbers again.
+    /// After a restore or a recovery, moves the numbers of new entries above `number`, so that they
+    /// do not reuse those of lost entries. It also forgets the last batches, because restored nodes
+    /// use the same incarnation numbers again.
     mutating func skip(to number: UInt64) {
         count = max(count, number)
         batches = SortedMap()

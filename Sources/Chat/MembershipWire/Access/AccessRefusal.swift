@@ -8,7 +8,9 @@ public enum AccessRefusal: Hashable, Sendable {
         case lastWayToLogIn = 1
         case noPassword = 2
         case factorIsOn = 3
+        /// The second factor (TOTP) cannot be turned on, because no secret was made for it yet.
         case factorNotBegun = 4
+        /// Only a server key may unlink an identity that an app's server or an import has linked.
         case appsIdentity = 5
 
         public var reason: String {
@@ -33,8 +35,8 @@ public enum AccessRefusal: Hashable, Sendable {
     case codesDelayed(milliseconds: UInt32)
     /// After too many wrong codes, only recovery codes work.
     case needsRecoveryCode
-    /// The mailed code is no longer valid, because the account has changed since the node checked
-    /// it.
+    /// The code that was mailed to reset a password or to confirm an address is no longer valid,
+    /// because the account has changed since the node checked the code.
     case codeEnded
     /// The assertion, a signed token for logging in, works only once. It was used before or has
     /// expired.

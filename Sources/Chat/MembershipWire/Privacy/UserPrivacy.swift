@@ -4,11 +4,11 @@ public import ChatTypes
 /// A chat that a stranger began with a user or added the user to, until the user accepts it.
 public struct ChatRequest: Hashable, Sendable, ByteCodable {
     public var from: UserID
-    /// After a decline, the sender cannot write in the chat. Only a direct chat stays in the list
-    /// when it is declined; the user leaves a group chat.
+    /// After a decline, the sender cannot write in the chat. Only a direct chat can be in this
+    /// state, because a user who declines a group chat leaves it.
     public var isDeclined: Bool
-    /// Whether the request causes no notification, because its sender had made another request
-    /// within the previous day.
+    /// Whether the request causes no notification, because another request from its sender had
+    /// notified the user within the previous day.
     public var isSilent: Bool
 
     public init(from sender: UserID, isDeclined: Bool = false, isSilent: Bool = false) {
@@ -73,8 +73,8 @@ public struct UserPrivacy: Hashable, Sendable {
     /// time of the last addition to a group chat.
     private var asked = UserTimes()
     /// When each sender last made a friend request that notified the user. This is a separate
-    /// table, because a hook may not be told of friend requests. They must therefore not suppress
-    /// the notification of a chat request.
+    /// table, because a hook can be configured without friend requests, and the user then gets no
+    /// notification of them. They must therefore not suppress the notification of a chat request.
     private var askedForFriendship = UserTimes()
 
     public init() {}
@@ -151,7 +151,8 @@ extension UserTimes {
 extension UserPrivacy: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         // `write(addition:)` writes an optional value behind a tag. The first byte of `choices`
-        // never equals that tag, so the reader can tell the two apart.
+        // never equals that tag, so the reader can tell the two apart. Both tables have the same
+        // tag, so `asked` is written even when empty if the second one follows.
         writer.write(addition: asked.isEmpty && askedForFriendship.isEmpty ? nil : asked)
         writer.write(addition: askedForFriendship.isEmpty ? nil : askedForFriendship)
         writer.write(choices, declined)

@@ -25,7 +25,8 @@ public struct EncodedEntry: Hashable, Sendable {
     /// The number of bytes that `encode(into:)` writes.
     public var bytesCount: Int { 24 + content.count }
 
-    /// The client id and the text of a message that shows nothing else; nil for all other entries.
+    /// The client id and the text of a message that has only a text, without extras such as
+    /// mentions or attachments; nil for all other entries.
     @inlinable @inline(__always)
     public var plainMessage: (id: ClientMessageID, text: Bytes)? {
         guard let text = plainText else { return nil }
@@ -59,7 +60,8 @@ extension EncodedEntry: ByteCodable {
     public init(from reader: inout ByteReader) throws(DecodeFailure) {
         (seq, ord, digest) = try reader.readFields()
         // The content has no length, so its end must be found. For a message or a reply with only a
-        // text, that needs no decoding.
+        // text, that needs no full decoding. Of a reply, only the last field is decoded, its
+        // `ReplyStreak`.
         if let end = reader.withRest(ChatEntry.plainMessage)?.end {
             content = try reader.readRaw(end)
         } else {

@@ -7,10 +7,11 @@ internal import MessageWire
 struct NoticeReading: EntryReading {
     /// One wanted notification, and what is needed of its chat.
     struct Source: Sendable {
-        /// The query, with `after` raised to what the member has read in the main conversation and
-        /// in all threads. It keeps `wantsJoin`, the wish to be notified of being added to a group
-        /// chat, only if the join lies after the original `after`, and the member has neither read
-        /// nor written there since.
+        /// What was asked for: the newest unread message after the entry `after`. Here `after` is
+        /// raised to what the member has read in the main conversation and in all threads. It keeps
+        /// `wantsJoin`, the wish to be notified of being added to a group chat, only if the join
+        /// lies after the original `after`, and the member has neither read nor written there
+        /// since.
         let wanted: WantedNotice
         /// Decides which messages are relevant to the member.
         let concerns: Concerns
@@ -39,9 +40,9 @@ struct NoticeReading: EntryReading {
                 guard !stored.isImported, let message = concerns.message(in: stored),
                     concerns.isUnread(message)
                 else { continue }
-                // A reply from before format 4 counts as part of the main conversation. But in a
-                // group chat it notifies only the members who are mentioned or have written in its
-                // thread.
+                // Threads have had their own read positions only since cluster format 4, so an
+                // older reply counts as part of the main conversation. But in a group chat it
+                // notifies only the members who are mentioned or have written in its thread.
                 if let first = stored.thread, message.thread == nil, !isDirect,
                     !mentions.contains(seq),
                     try index.thread(of: first, load)?.hasMessage(of: wanted.user) != true
@@ -60,6 +61,8 @@ struct NoticeReading: EntryReading {
         ) throws(FlushedPlace) -> ChatEntry? {
             guard wanted.wantsJoin else { return nil }
             var join = try cursor.entry(at: concerns.member.joined, load)
+            // `hears` is false if the member has blocked that user, or that user's texts are
+            // erased.
             guard join.from != wanted.user, concerns.hears(join.from) else { return nil }
             // A chat's first join lists all its members, and the notification needs only this one.
             join.users = [wanted.user]

@@ -3,15 +3,16 @@ internal import ChatTypes
 internal import MessageWire
 internal import Settings
 
-// Moves how far members have received and read a chat. Since format 4 only a member's own call does
-// that, so a read receipt always means that the member has read. The one exception is an import,
-// and that never moves a position past an unread message.
+// Moves how far members have received and read a chat. Since cluster format 4, only a member's own
+// call does that, so a read receipt always means that the member has read. The one exception is an
+// import, and that never moves a position past an unread message.
 //
 // A `member` of type `Int` is an index into `members`. The chat's `head` is its newest entry. An
-// entry's `ord` is the number of messages up to and including it. A chat without `recent` follows
-// the rules before format 4, in which threads have no read positions of their own. `findings` are
-// what the leader has read in history files for the command, because applying a command reads no
-// file.
+// entry's `ord` is the number of messages up to and including it. `recent` lists the newest
+// messages, from which unread messages are counted, and a member's `main.older` counts the unread
+// ones before those. A chat without `recent` follows the rules before format 4, in which threads
+// have no read positions of their own. `findings` are what the leader has read in history files for
+// the command, because applying a command reads no file.
 extension ChatState {
     /// Returns false and changes nothing if the mark's user is not a member.
     @inline(never) mutating func apply(
@@ -93,8 +94,8 @@ extension ChatState {
             ?? findings.ord(of: chat, at: seq).map { min($0, seq.rawValue) }
     }
 
-    /// Adds the effects of what `raise` has returned. It is `mutating` only so that callers do not
-    /// copy the chat.
+    /// Adds the effects that report the positions that `raise` has moved, and what remains unread.
+    /// It is `mutating` only so that callers do not copy the chat.
     mutating func announce(
         _ moved: Mark, of member: Int, under rules: MessageRules,
         into effects: inout [AppliedChange]

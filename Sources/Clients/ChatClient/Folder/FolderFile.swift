@@ -20,8 +20,8 @@ struct StoredClock: FolderFile {
 }
 
 extension StoredClock {
-    /// The cluster's time goes into the `client_id` of each message, which has 48 bits for it. So a
-    /// larger stored offset is cut to this.
+    /// The `client_id` of each message contains the cluster's time in milliseconds, in 48 bits. So
+    /// a larger stored offset is cut to this.
     private static let offsetMillisecondsMaximum: Int64 = 1 << 48
 
     init(from reader: inout ByteReader) throws {

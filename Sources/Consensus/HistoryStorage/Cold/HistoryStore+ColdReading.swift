@@ -18,8 +18,8 @@ public struct ColdCounts: Hashable, Sendable {
 ///                    └─ failed or late: the replicas are asked, since one may have the file
 extension HistoryStore {
     struct ColdReading: Sendable {
-        /// What the job waits for: the bucket, another replica, the disk, or the end of a pause.
-        /// Only a return has the last two stages.
+        /// What the job waits for: the bucket, another replica, the disk, or the end of a pause
+        /// that limits the rate of returns. Only a return has the last two stages.
         enum Stage: Sendable { case bucket, replicas, writing, resting }
 
         let part: AttachmentPart
@@ -41,7 +41,8 @@ extension HistoryStore {
 
     struct ColdState: Sendable {
         var cache: ColdCache
-        /// The job that reads each part for downloads. Only used for look-ups.
+        /// The job that reads each part for downloads. It is never iterated, because a dictionary's
+        /// order is random.
         var downloads: [AttachmentPart: HistoryJob] = [:]
         /// The jobs that copy parts back to the disk.
         var returns: [HistoryJob] = []
@@ -89,6 +90,7 @@ extension HistoryStore {
         } else {
             return directives.append(.read(ticket: ticket, Bytes(), isRefusal: true))
         }
+        // Read ahead the parts that the download will need next.
         for part in wanted.following
         where cold.requests.count < cold.health.readAheadRequestsMaximum {
             guard cold.cache.reserve(part, at: now) else { continue }
@@ -176,7 +178,8 @@ extension HistoryStore {
     ) {
         switch (reading.stage, event) {
         case (.bucket, _):
-            // If the bucket has begun to answer again since the start, the longer timeout applies.
+            // The timeout is shorter while the bucket is silent. If the bucket has begun to answer
+            // again since the start, the download gets the usual, longer timeout.
             if let start = reading.start, now < start + cold.health.timeout {
                 return pause(job, until: start + cold.health.timeout)
             }

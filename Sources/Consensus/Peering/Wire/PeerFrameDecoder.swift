@@ -59,6 +59,7 @@ public struct PeerFrameDecoder: Sendable {
         guard let kind = PeerFrame.Kind(rawValue: rawKind) else {
             throw PeerFrameFailure.kind(rawKind)
         }
+        // Two reserved bytes. `PeerFrame` shows the layout of the header.
         _ = try reader.read(UInt16.self)
         let count = Int(try reader.read(UInt32.self))
         guard count <= PeerFrame.payloadBytesMaximum else {

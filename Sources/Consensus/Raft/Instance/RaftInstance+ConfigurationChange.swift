@@ -3,7 +3,8 @@ import Settings
 
 // Configuration changes (Raft §6; Ongaro's thesis, §4). A change of learners takes one log entry. A
 // change of voters takes two: the first begins a *joint phase*, in which decisions need majorities
-// of both the outgoing and the incoming voters, and the second ends that phase.
+// of both the outgoing and the incoming voters, and the second ends that phase. A `position` is a
+// replica's index in `electorate`, which lists the replicas of the configuration in force.
 extension RaftInstance {
     /// Starts a configuration change if this node leads and the group can make progress in the new
     /// configuration. Only one change runs at a time, and it finishes without further calls.
@@ -84,7 +85,8 @@ extension RaftInstance {
             }
             return .quorumAtRisk(silent: silent)
         }
-        // The response to a heartbeat needs no disk, so a voter that responds may store nothing.
+        // The response to a heartbeat needs no disk, so a voter can respond and yet be unable to
+        // store entries.
         let unable =
             laggingMembers(at: now) + next.members.filter { unableToStore.contains($0.node) }
         // Positive if a majority of these voters responds and can store entries.
@@ -101,7 +103,8 @@ extension RaftInstance {
 
     // MARK: Automatic steps
 
-    /// Any leader ends the joint phase as soon as both majorities have committed it.
+    /// Ends the joint phase as soon as both majorities have committed it, even if an earlier leader
+    /// began it. `left` is the configuration without the outgoing voters.
     mutating func leaveJointIfCommitted(at now: Instant, into directives: inout [RaftDirective]) {
         guard role == .leader, configuration.isJoint, configurationIndex <= commitIndex,
             hasCommittedInTerm

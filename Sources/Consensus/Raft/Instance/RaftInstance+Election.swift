@@ -108,13 +108,14 @@ extension RaftInstance {
     mutating func electionTimeoutElapsed(
         at now: Instant, into directives: inout [RaftDirective]
     ) {
-        // A vote that is being written counts as given, and its timer starts when it is durable.
-        // Otherwise a candidate with a slow disk would abandon each term before it could request
-        // votes.
+        // Start no new election while this replica is still writing a vote, for itself or for
+        // another candidate. Otherwise a candidate with a slow disk would abandon each term before
+        // it could request votes.
         if role == .follower || role == .candidate, barrier.holdsVote {
             electionDeadline = now + electionTimeout
             return
         }
+        // Campaign only if no running election may still succeed, given the measured delays.
         guard awaitsElection(at: now) else { return startPreVote(at: now, into: &directives) }
         drawElectionTimeout()
         electionDeadline = now + electionTimeout
@@ -172,6 +173,7 @@ extension RaftInstance {
         drawElectionTimeout()
         electionDeadline = now + electionTimeout
         directives.append(.observe(.becameCandidate(term: term)))
+        // The votes are requested in `candidacyDidPersist`, once this node's own vote is durable.
         holdCandidacy()
         if isPlanted(.candidateAsksBeforePersist) { requestVotes(into: &directives) }
     }
@@ -232,6 +234,7 @@ extension RaftInstance {
             term: isGranted ? request.term : term, isGranted: isGranted)
         // A pre-vote changes no state, so the response need not wait for the disk.
         directives.append(.send(.preVoteResponse(response), to: sender))
+        // Postpone this replica's own campaign, so that the sender has time to request votes.
         if isGranted { self.yield(to: sender, request, at: now) }
         notifyIfRemoved(sender, into: &directives)
     }

@@ -8,7 +8,8 @@ extension CoordinationCommand: ByteCodable {
         writer.write(Self.formatVersion)
         switch self {
         case .write(let write):
-            // A write has the tag 8 if quotas apply to it, and otherwise the older tag 0.
+            // Tag 8 is a write that quotas may refuse. Writes from before quotas were enforced have
+            // tag 0, so that they keep their results when an old log is replayed.
             writer.write(UInt8(write.obeysQuotas ? 8 : 0))
             writer.write(write)
         case .openSession(let session, let timeout, let owner):

@@ -24,8 +24,9 @@ extension CoordinationMachine {
         guard full == nil else { throw .quotaExceeded }
     }
 
-    /// The data and the stat that a read returns. The `zookeeper_stats` of a quota shows the
-    /// present size of its subtree, whatever is stored in it.
+    /// The data and the stat that a read returns. Each quota has a znode named `zookeeper_stats`. A
+    /// read of that znode returns the present size of the limited subtree in place of the stored
+    /// data.
     func shown(_ slot: UInt32) -> (data: Bytes?, stat: ZnodeStat) {
         var stat = tree[slot].stat
         guard

@@ -7,7 +7,8 @@ public import ZooKeeperWire
 // the state of a server. The texts imitate ZooKeeper's. `vitals` is what the node reports about
 // itself.
 extension CoordinationServiceInstance {
-    /// Answers a `word` directive and closes the connection.
+    /// Answers a four-letter word that the directive `word` has reported, and closes the
+    /// connection.
     public mutating func answer(
         _ word: FourLetterWord, on id: ConnectionID, vitals: CoordinationVitals,
         machine: CoordinationMachine, into directives: inout [CoordinationServiceDirective]

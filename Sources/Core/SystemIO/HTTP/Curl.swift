@@ -7,7 +7,8 @@ public struct CurlFailure: Error, Hashable, Sendable, CustomStringConvertible {
 }
 
 /// The calls of the system's libcurl. It is loaded at run time, so programs that send no request
-/// with it run without it. Load it before threads use it.
+/// with it run without it. `init` sets up libcurl's global state, so call `init` before starting
+/// the threads that use it.
 ///
 /// Each function is a property here, and `init` shows its name in C. A transfer is libcurl's "easy"
 /// handle. A pool is its "multi" handle, which runs many transfers at once. Authorities are
@@ -153,7 +154,8 @@ public struct Curl: Sendable {
         setOption = try find("curl_easy_setopt")
         setPoolOption = try find("curl_multi_setopt")
         getFact = try find("curl_easy_getinfo")
-        // OpenSSL must start first, or libcurl starts it with a cleanup at the end of the process.
+        // Start OpenSSL first. If libcurl started it, OpenSSL would clean up when the process
+        // exits, while other threads may still be using it.
         do throws(TLSFailure) {
             openSSL = try OpenSSL()
         } catch {

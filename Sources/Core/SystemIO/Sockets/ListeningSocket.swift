@@ -21,8 +21,8 @@ public struct ListeningSocket: ~Copyable, Pollable {
     }
 
     deinit {
-        // A child that another thread is starting has a copy of the descriptor, and would listen
-        // until it runs its program.
+        // A child process that another thread is starting has a copy of the descriptor until it
+        // calls exec. Without the shutdown, that copy would keep the socket listening.
         shutdown(descriptor, Int32(SHUT_RDWR))
         close(descriptor)
     }

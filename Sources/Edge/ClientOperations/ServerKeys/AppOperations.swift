@@ -133,7 +133,7 @@ extension OperationRequest {
             chat = AppChat(.group(group), external: app.external, time: app.time)
             // If the external id belongs to a group chat without members, a new group chat normally
             // takes the id over. An import, which has a `time`, keeps the old chat, and so does a
-            // key that manages chats, since it can add members there.
+            // server key that manages chats, since it can add members to the old chat.
             chat.replacesEmptyGroup = app.external != nil && app.time == nil && !group.isByKey
         case .createDirect(let actor, let other):
             chat = AppChat(

@@ -10,7 +10,7 @@ import ZooKeeperWire
 /// Operators' reads of the coordination tree that wait until this node has applied enough.
 ///
 /// Each waits for the leader's commit index (a read barrier), so that it sees every change that was
-/// confirmed before it.
+/// acknowledged before the read began.
 struct PendingTreeReads: Sendable {
     /// An operator gets an answer within this time. `clusterctl` waits a little longer.
     private static let answerTimeout: Duration = .seconds(10)

@@ -7,7 +7,8 @@ import Base
 /// The node normally confirms its registration with a read. But a session's requests are answered
 /// in order, so that read waits for earlier writes and reads. On slow disks or links this can take
 /// so long that the node fences itself. A renewal instead tells the leader that the session is
-/// active, and then asks it for a read index over the same connection.
+/// active, and then asks it for a read index. Both travel over the same connection between the
+/// nodes, so the answer shows that the leader has got the first message.
 ///
 /// A renewal counts only if it was answered while the registration was still confirmed. The leader
 /// cannot have begun to expire the session by then, and now waits a whole timeout again.
@@ -18,7 +19,8 @@ package struct SessionRenewals: Sendable {
         /// The read index in the answer: the leader had committed the log up to here.
         let index: LogIndex
         /// The term of the leader to which the renewal was sent. A later leader may have answered
-        /// instead.
+        /// instead, without having heard that the session is active. So the answer counts only if
+        /// the applied log is still in this term.
         let term: Term
     }
 

@@ -7,7 +7,8 @@ import Settings
 /// Keeps the measured sync times and round trips (a `DelayTable`) for each of the last seconds.
 /// From them it finds the slow disks and links, which it reports to operators as symptoms.
 package struct DelayWatch: Sendable {
-    /// Elections and sends are sure to succeed while a sync and two round trips take no longer.
+    /// Elections and sends are sure to succeed while a sync and two round trips together take at
+    /// most this long. A symptom with a longer delay is critical.
     private static let toleratedMaximum: Duration = .seconds(2)
 
     /// A delay counts as steady once this many readings in a row have shown it. One long sync, or
@@ -49,9 +50,10 @@ package struct DelayWatch: Sendable {
         }
     }
 
-    /// The delays for a group's Raft. `roundMaximum`, the limit after which a slow leader steps
-    /// down, is the most lenient of the last seconds, so it is short only if the other voters have
-    /// been fast for that long.
+    /// The delays for a group's Raft. A leader steps down if a quorum takes longer than
+    /// `roundMaximum` to confirm a heartbeat. That limit grows with the delays among the other
+    /// voters. This takes its largest value in the last `peakReadingsCount` seconds, so that the
+    /// leader gives way only to voters that have been fast all that time.
     package func raftDelays(of group: ReplicaGroupID, voters: [NodeID], _ settings: RaftSettings)
         -> RaftDelays
     {
@@ -64,7 +66,8 @@ package struct DelayWatch: Sendable {
         return delays
     }
 
-    /// Nil unless this node's disk is slow enough to lose its leaderships.
+    /// Nil unless this node's disk is so slow that the node should hand the groups that it leads to
+    /// other nodes.
     package var diskSymptom: Symptom? {
         let syncs = readings.map(\.sync)
         guard let sync = Self.slowTime(in: syncs, usual: .zero) else { return nil }
@@ -91,8 +94,10 @@ package struct DelayWatch: Sendable {
             guard let time = isCritical ? steady : Self.slowTime(in: times, usual: usual) else {
                 continue
             }
-            // Blame the end that has more slow links. With equal counts, each end blames itself. A
-            // small difference counts as equal, because the peer's measurements arrive later.
+            // Blame the end that has more slow links. With equal counts, each end blames itself.
+            // The counts are sums over all readings. A difference of less than one link in
+            // `steadyReadingsCount` readings counts as equal, because the peer's measurements
+            // arrive later.
             let excess = linksCount(of: peer, near: time) - linksCount(of: table.own, near: time)
             let blamesPeer = excess >= Self.steadyReadingsCount
             let (node, end) = blamesPeer ? (peer, table.own) : (table.own, peer)
@@ -130,7 +135,8 @@ package struct DelayWatch: Sendable {
     }
 
     /// How many links of `node` take more than half of `time`, or are silent, summed over the
-    /// recent tables. A node behind slow links reports late, so the other ends' measurements count.
+    /// recent tables. A node behind slow links reports late, so this uses what the other end of
+    /// each link has measured.
     private func linksCount(of node: NodeID, near time: Duration) -> Int {
         tables.reduce(0) { count, table in
             count + table.measuredNodes.count { table[$0]?.roundTrip(to: node) ?? time > time / 2 }

@@ -6,14 +6,17 @@ import Raft
 /// Decides with which nodes a group's history files are exchanged. A node without a replica has the
 /// replica id `.none`.
 extension HistoryStore {
-    /// The group's other replicas, and the nodes that have offered files which it lacks.
+    /// The group's other replicas, and the nodes without a replica that have offered files which
+    /// the replica here lacks.
     func sources(of group: ReplicaGroupID, replicas: ReplicaSet, at now: Instant) -> [RaftMember] {
         let members = replicas.runSources(of: group)
         let others = lenders(to: group, at: now).filter { !members.map(\.node).contains($0) }
         return members + others.map { RaftMember(node: $0, replica: .none) }
     }
 
-    /// Tells the store the cluster's format, and which of these groups were never recovered.
+    /// Tells the store the cluster's format, and which of these groups were never recovered. Only
+    /// such a group can trust the files that a former replica offers, because after a recovery they
+    /// may contain messages that the recovery gave up.
     mutating func follow(_ groups: [ReplicaGroupID], tables: ClusterTables, replicas: ReplicaSet) {
         format = tables.format
         // Wait for a leader, because a new replica learns only from it whether the group was

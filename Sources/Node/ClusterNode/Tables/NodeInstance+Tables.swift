@@ -16,9 +16,10 @@ import ZooKeeperWire
 /// Follows the cluster's tables on every node, and writes them through this node's own ZooKeeper
 /// session.
 extension NodeInstance {
-    /// The format in force, as this node read it last.
+    /// The cluster format, as this node read it last.
     public var format: ClusterFormat { tables.format }
-    /// The format of new files. After a start, the log knows it before the tables are read.
+    /// The format of new files. The write-ahead log records it too, so after a start it is known
+    /// before the tables are read.
     public var diskFormat: ClusterFormat { max(storage.format, tables.format) }
     public var limits: MachineLimits { tables.limits(or: plan.settings) }
 
@@ -79,6 +80,7 @@ extension NodeInstance {
             tellRules(to: replicas.groups, at: moment)
             // A fenced node may not know the present limits yet.
             if !isFenced { observations += tables.reportIgnoredLimits(in: plan.settings) }
+        // The partition map in the tree has replaced that of the configuration file.
         case .firstMap: delivery.follow(tables.partitions, at: moment.monotonic)
         case .roster: router.nodesChanged(to: tables.nodes.map(\.id))
         case .undecodable(let path, let why): observations.append(.tableUndecodable(path, why))
@@ -100,7 +102,8 @@ extension NodeInstance {
         gateway.call { $0.ringDidChange(ring, at: moment, into: &$1) }
     }
 
-    /// Tells the replicas the rules that the tables ask for, so that their leaders propose them.
+    /// Tells the replicas the rules that the tables ask for, so that each leader proposes a log
+    /// entry with these rules.
     mutating func tellRules(to groups: [ReplicaGroupID], at moment: Moment) {
         for group in groups {
             guard let rules = tables.wantedRules(plan, replicas: replicas) else { return }
@@ -116,7 +119,8 @@ extension NodeInstance {
         guard isUp != isFenced else { return }
         isFenced = isUp
         followClocks(at: moment)
-        // A node that stops ends its registration itself, which is no reason for a warning.
+        // A node that is shutting down ends its registration itself, which is no reason for a
+        // warning.
         if stopping?.leaveDeadline == nil { observations.append(isUp ? .fenced : .unfenced) }
         if isUp { revocations.fenced() } else { readRoster() }
         fenceGateway(at: moment)
@@ -195,8 +199,9 @@ extension NodeInstance {
         if !leads { updateControllerWatch(at: moment) }
     }
 
-    /// Lets the controller watch the tree on a node that may become the leader. Only a voter can. A
-    /// fenced node does not watch, because its replica of the tree may be outdated.
+    /// Lets the controller watch the tree on each voter of the coordination group. A voter that
+    /// becomes the leader then already knows for how long each node has been absent. A fenced node
+    /// does not watch, because its replica of the tree may be outdated.
     @inline(never) private mutating func updateControllerWatch(at moment: Moment) {
         let watches: Bool =
             !isFenced && tables.voters[GroupNumbers.coordination]?.contains(plan.node) == true
@@ -230,7 +235,7 @@ extension NodeInstance {
     mutating func showStalledNodesToController(at moment: Moment) {
         let lagging =
             replicas.readCoordination { $0.raft.laggingMembers(at: moment.monotonic) } ?? []
-        // One check is not enough: just after an election, all followers seem to lag.
+        // A node must lag in two calls in a row: just after an election, all followers seem to lag.
         let lasting: [NodeID] = reconciler.call { state in
             defer { state.laggingNodes = lagging.map(\.node) }
             return lagging.map(\.node).filter(state.laggingNodes.contains)

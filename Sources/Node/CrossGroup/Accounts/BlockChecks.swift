@@ -7,9 +7,10 @@ public import Placement
 /// Holds back the acknowledgements of sends until the recipients' blocks are checked.
 ///
 /// The sender of a message learns which recipients are offline, but the acknowledgement must leave
-/// out those who hide this from the sender, for example by a block. A node that is not a voter of a
-/// recipient's membership group has to ask that group. One query to each group is in flight at a
-/// time, and covers the acknowledgements that have collected meanwhile.
+/// out those who hide this from the sender, for example by a block. A voter of a recipient's
+/// membership group looks that up in its own replica. Any other node has no replica or may be far
+/// behind, so it has to ask that group. One query to each group is in flight at a time, and covers
+/// the acknowledgements that have collected meanwhile.
 ///
 /// Chats must keep working while a membership group is down. So after 100 ms an acknowledgement
 /// goes out without the unchecked recipients.
@@ -38,7 +39,7 @@ public struct BlockChecks: Sendable {
 
     private static let timeout: Duration = .milliseconds(100)
     /// The most acknowledgements that one query covers.
-    private static let queryAnswersMaximum = 256
+    private static let heldPerQueryMaximum = 256
 
     /// The oldest first.
     private var held: [Held] = []
@@ -81,7 +82,7 @@ public struct BlockChecks: Sendable {
         }
         return wanted.map { group, places in
             var pairs: [UserBlock] = []
-            for one in places.prefix(Self.queryAnswersMaximum).map({ held[$0] }) {
+            for one in places.prefix(Self.heldPerQueryMaximum).map({ held[$0] }) {
                 pairs += (one.unchecked[group] ?? []).map { UserBlock(by: $0, user: one.sender) }
                 asked[group] = one.number
             }

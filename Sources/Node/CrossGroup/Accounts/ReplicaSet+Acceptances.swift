@@ -6,8 +6,8 @@ public import NodeReplicas
 extension ReplicaSet {
     /// A user accepts a chat request by writing in the chat, or by reading it if it is a group
     /// chat. Only the message group sees that. So its leader reports it to the membership group,
-    /// with the commands returned here. If a command is lost, the user's next chat list causes it
-    /// to be sent again.
+    /// with the commands returned here. If a command is lost, it is sent again when the user next
+    /// fetches the list of chats.
     public func acceptances(
         in changes: [AppliedEffect<AppliedChange>], of group: ReplicaGroupID
     ) -> [MembershipCommand] {

@@ -33,6 +33,8 @@ public struct FairQueue {
 
     public mutating func remove(_ client: ConnectionID) { waiting.cancel(client) }
 
+    /// Adds the time that a client has just used to its tag. The queue's clock advances by an equal
+    /// share of that time among this client and the waiting ones.
     public mutating func charge(_ cost: Duration, to tag: inout Int64) {
         tag += cost.nanoseconds
         present += cost.nanoseconds / Int64(count + 1)

@@ -30,7 +30,7 @@ struct TextStream {
         while unread.number(at: 0, 3) == byteOrderMark { unread = unread.suffix(from: 3) }
     }
 
-    /// Reads what `nextLine(ifLongerThan:)` has returned.
+    /// Reads one long line from the temporary file that `nextLine(ifLongerThan:)` has returned.
     init(line file: DiskFile, at origin: Origin) throws(ExportFailure) {
         try self.init(FileContent(file, named: origin.file), encoding: nil)
         (self.origin, line) = (origin, origin.line)

@@ -4,10 +4,11 @@ import Configuration
 import Settings
 
 /// The allowlist for a support bundle, which is the file that `clusterctl bundle` writes for a bug
-/// report. It may contain numbers, Booleans, and the strings that are listed here.
+/// report. The bundle may contain numbers, Booleans, and the strings that are listed here.
 ///
-/// A list of what to remove would miss the next field that quotes a name or a URL. Sentences are
-/// never listed, because they quote hooks, mail servers and paths.
+/// A list of what to remove would miss the next field that quotes a name or a URL. Fields with free
+/// text, such as error messages, are never allowed, because they can quote paths and the answers of
+/// hooks and mail servers.
 enum BundleFields {
     /// The JSON paths of strings that may stay, such as `groups.kind`. The elements of an array
     /// have the array's path.

@@ -32,6 +32,7 @@ struct UserExportCommand: Command {
         _ options: GlobalOptions, _ console: inout some Console
     ) throws(ControlFailure) -> ControlStatus {
         let endpoints = try options.endpoints()
+        // Fail if the cluster's format is too old for this program.
         try endpoints.read(AdminRoutes.upgrade()).format.requireServed()
         let account = try UserOperand.ask(AdminRoutes.user(operand.user), options)
         do throws(SystemCallFailure) {

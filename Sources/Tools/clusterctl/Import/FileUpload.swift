@@ -9,7 +9,8 @@ struct FileUpload {
     /// counts for the report.
     let upload: HistoryUpload
 
-    /// Gives the message the ids and descriptions of its files, or the names of those left out.
+    /// Uploads the message's files, and adds their ids and descriptions to it. The name of a file
+    /// that is left out is appended to the message's text.
     func attachFiles(of entry: inout OldEntry, as user: String?) throws(ControlFailure) {
         var descriptions: [JSONValue] = []
         for file in entry.files {
