@@ -1,9 +1,9 @@
 public import Base
 public import ChatTypes
 
-// `Membership` stores the kind of a chat and its history setting as booleans: direct and `all` are
-// true. Commands of `Messages` store raw values, which are the inverse. Both forms are on disk, so
-// neither can change.
+// `Membership` stores the kind of a chat and its history setting as booleans, so `direct` and `all`
+// are the byte 1. Commands of `Messages` store the enums' raw values, where both are 0. Both forms
+// are on disk, so neither can change.
 extension ByteWriter {
     public mutating func writeFlag(_ kind: ChatKind) { write(kind == .direct) }
     public mutating func writeFlag(_ history: HistoryAccess) { write(history == .all) }

@@ -1,8 +1,9 @@
 /// The numbers of members at which a chat's delivery receipts and read receipts become less
 /// detailed.
 public enum ReceiptLimits {
-    /// In a larger chat, clients can get summaries instead of single receipts. The leader also
-    /// sends the receipts of many members in one event, which lists its recipients only once.
+    /// In a larger chat, clients can get summaries instead of each member's receipts. A summary
+    /// tells only the highest position that any member has reached. The leader also sends the
+    /// receipts of many members in one event, which lists its recipients only once.
     public static let smallChatMaximum = 32
     /// Larger chats get only summaries, and these go only to the members who have written in the
     /// chat.

@@ -7,7 +7,8 @@ public struct OutgoingMessage: Hashable, Sendable {
     public var mentionsAll: Bool
     /// The ids of uploaded files.
     public var attachments: [String]
-    /// The app's name for the content, such as `shop/order`. Other apps show `text`.
+    /// The app's name for this kind of content, such as `shop/order`. Apps that do not know the
+    /// type show `text`.
     public var type: String?
     /// Content that only apps interpret, up to 16 KiB.
     public var data: JSONValue?

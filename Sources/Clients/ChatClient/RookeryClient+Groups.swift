@@ -13,6 +13,7 @@ extension RookeryClient {
 
     /// Changes the title and the settings that are not nil. An empty value clears its field.
     public func changeGroup(_ chat: ChatID, _ edit: GroupEdit) async throws(ChatClientFailure) {
+        // End-to-end encryption can be chosen only when a group chat is created.
         guard !edit.settings.isSealed else { throw .invalid("sealed: \(GroupEdit.sealedRule)") }
         let body = GroupEditRequest(edit).encoded()
         let answer = try await perform("PATCH", "/v1/chats/\(chat.digits)", body)

@@ -1,7 +1,8 @@
 public import Base
 
-/// A scrub of a running node's log segments, snapshots and `marks` file. It finds damage while the
-/// node still has the data in memory, before a restart needs these files.
+/// A scrub of a running node's log segments, its snapshots and its file `marks`, which records how
+/// far the logs of its peers have reached. The scrub finds damage while the node still has the data
+/// in memory, before a restart needs these files.
 ///
 /// A file may be replaced while it is read. So a finding counts only if the node still uses the
 /// file afterwards.
@@ -29,8 +30,8 @@ public struct LogCheck: Sendable {
                 let scan = try SegmentScan.read(
                     read(name), of: sequence, failure: nil, identity: identity,
                     formats: ClusterFormat.supported)
-                if let objection = scan.objection {
-                    found.append(objection)
+                if let damage = scan.objection {
+                    found.append(damage)
                 } else if let end, scan.position.next < end {
                     found.append(
                         LogDamage(name, offset: scan.end, "frame \(scan.position.next) is missing"))

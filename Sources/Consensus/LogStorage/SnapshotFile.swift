@@ -62,7 +62,8 @@ public struct SnapshotFile: Hashable, Sendable {
 
     private static let unfinishedSuffix = ".unfinished"
 
-    /// Files that a crash left behind: unfinished ones, and snapshots that the log does not name.
+    /// Files that a crash left behind: unfinished ones, and each snapshot that is not its group's
+    /// current one according to the write-ahead log, from which `groups` was recovered.
     public static func leftovers(
         among names: [FileName], groups: SortedMap<ReplicaGroupID, RecoveredGroup>
     ) -> [FileName] {
@@ -76,7 +77,8 @@ public struct SnapshotFile: Hashable, Sendable {
 
     /// Writes the file under a temporary name, syncs it, and renames it.
     ///
-    /// The log may record the snapshot only after `token` has completed.
+    /// The write-ahead log may refer to the snapshot only after the shell has reported `token`,
+    /// which says that these directives are done.
     public func save(reporting token: StorageToken, into directives: inout [StorageDirective]) {
         let unfinished = FileName(made: name.text + Self.unfinishedSuffix)
         directives.append(.create(unfinished, zeroFilledBytes: 0))

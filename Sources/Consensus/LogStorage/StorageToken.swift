@@ -3,8 +3,8 @@
 /// The write-ahead log's tokens of one purpose complete in ascending order. Tokens of different
 /// purposes can be compared, but that says nothing about when they complete.
 public struct StorageToken: Hashable, Comparable, Sendable, CustomStringConvertible {
-    /// What the directives before the token were for. A *lane* is one of the node's two queues of
-    /// disk operations: the log lane for the write-ahead log, and the bulk lane for slow work.
+    /// What the token's directives are for. A *lane* is one of the node's two queues of disk
+    /// operations: the log lane for the write-ahead log, and the bulk lane for slow work.
     public enum Purpose: UInt8, Comparable, Sendable, CaseIterable {
         /// A batch of the write-ahead log: carried out on the log lane.
         case log = 0

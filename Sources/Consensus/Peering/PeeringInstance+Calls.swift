@@ -4,6 +4,7 @@ import Settings
 /// A call is one question and its answer between two nodes that need not be in each other's node
 /// list. For example, a new node calls a seed, an address from its configuration file, to ask for
 /// admission. Each side sends a *code*: an HMAC which proves that it knows the cluster's secret.
+/// In the types that calls share with the handshake, the caller is the *dialer*.
 ///
 ///     caller                                acceptor
 ///       ── hello for node 0 ──────────────────▶
@@ -20,8 +21,8 @@ extension PeeringInstance {
     /// does not know who listens at a seed's address.
     static var anyNode: NodeID { NodeID(0) }
 
-    /// Begins a call, which ends with `.call(.ended)`. The caller must dial the returned
-    /// connection.
+    /// Begins a call, which ends with `.call(.ended)`. It returns only an id: the code that uses
+    /// this instance must open the connection with that id.
     ///
     /// - Parameter addressee: the node that should answer, if that is known.
     /// - Precondition: no other call is running.
@@ -39,7 +40,8 @@ extension PeeringInstance {
 
     private func callDeadline(at now: Instant) -> Instant { now + settings.greetingTimeout * 2 }
 
-    /// Each of a call's three round trips has a deadline of its own.
+    /// Restarts the timeout, because each of a call's three round trips has its own: connecting,
+    /// the hello with its challenge, and the question with its answer.
     mutating func extendCall(at now: Instant) {
         let deadline = callDeadline(at: now)
         call?.deadline = deadline

@@ -8,10 +8,12 @@ public struct RingNode: Hashable, Sendable {
         case active
         /// Gives up all its arcs, but only a limited number in each ring epoch.
         case draining
-        /// Disconnected, perhaps briefly. It keeps its share but receives no more arcs.
+        /// Disconnected, perhaps briefly. It keeps its arcs up to its share but receives no more.
+        /// While it has less than its share, no arcs move merely for balance, since they would move
+        /// back when it returns.
         case away
-        /// Connects and disconnects repeatedly. It keeps its arcs up to its share but receives no
-        /// more, and no other move waits for it. If there is no active node, it counts as active.
+        /// Connects and disconnects repeatedly. It is treated like `away`, but does not delay the
+        /// moves for balance. If there is no active node, it counts as active.
         case unsteady
     }
 

@@ -3,8 +3,8 @@ public import Base
 /// The content of `/rookery/settings`: the limits that all groups follow, such as
 /// `{"revision":2,"chats.membersMaximum":500}`.
 ///
-/// Each change must raise the revision. A group applies each revision only once, so it would ignore
-/// other values under the same revision.
+/// Each change must raise the revision. A group applies each revision only once, so it would miss a
+/// change that kept the revision.
 public struct SettingsTable: Hashable, Sendable {
     public var revision: UInt64
     public var limits: MachineLimits

@@ -72,7 +72,7 @@ struct DeflateBlock {
 
     // Source: RFC 1951 §3.2.6 — the lengths of the fixed codes.
     private mutating func beginWithFixedCodes() -> (symbols: HuffmanCode, distances: HuffmanCode) {
-        write(bits: 1, count: 2)
+        write(bits: 1, count: 2)  // The block type for fixed codes.
         let runs: [(bits: Int, count: Int)] = [(8, 144), (9, 112), (7, 24), (8, 8)]
         return (
             HuffmanCode(lengths: runs.flatMap { Array(repeating: $0.bits, count: $0.count) }),
@@ -88,7 +88,7 @@ struct DeflateBlock {
         var lengthCounts: [Int] = Array(repeating: 0, count: Self.orderOfLengths.count)
         for length in lengths { lengthCounts[length] += 1 }
         let lengthCode = HuffmanCode(counts: lengthCounts, bitsMaximum: 7)
-        write(bits: 2, count: 2)
+        write(bits: 2, count: 2)  // The block type for dynamic codes.
         write(bits: symbolCounts.count - Self.firstLengthSymbol, count: 5)
         write(bits: distanceCounts.count - 1, count: 5)
         write(bits: lengthCounts.count - 4, count: 4)

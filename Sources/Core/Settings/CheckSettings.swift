@@ -1,5 +1,5 @@
 /// The settings of the app's check: an HTTP request that shows a message to the app's server (a
-/// hook) before it is published. That server accepts, changes or refuses the message.
+/// hook) before it is stored. That server accepts, changes or refuses the message.
 public struct CheckSettings: Hashable, Sendable {
     /// What becomes of a message if the hook gives no valid answer in time.
     public enum OnFailure: String, CaseIterable, Sendable {

@@ -6,9 +6,9 @@ import MembershipWire
 public import MessageWire
 public import Settings
 
-/// Makes the operation for an HTTP call. It adds the wrappers that explain refusals, check a server
-/// key's rights, and write the audit log. It holds the parts of a node's configuration that only
-/// operations need.
+/// Makes the operation for an HTTP call, and wraps it in others that turn the replica groups'
+/// refusals into precise errors, check a server key's rights, and write the audit log. The factory
+/// holds the parts of a node's configuration that only operations need.
 public struct OperationFactory: Sendable {
     private let push: PushOffer
     /// Verifies the assertions that apps sign with a shared secret. An *assertion* is a JSON Web
@@ -55,9 +55,10 @@ public struct OperationFactory: Sendable {
             if let other = try appOperation(type, for: request) { other } else {
                 try type.init(request)
             }
+        // A server key can have an account's e-mail address confirmed by the same call.
         if let confirming = ConfirmingOperation(plain, of: type, request) { plain = confirming }
-        // Messages are the hot path, so they skip these wrappers. The gateway explains their
-        // refusals itself.
+        // Messages are the hot path, so they skip the next two wrappers. The gateway turns their
+        // refusals into errors itself.
         let operation: any RunningOperation =
             type is PostMessage.Type
             ? plain

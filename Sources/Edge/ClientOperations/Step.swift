@@ -24,11 +24,11 @@ public enum Step: Sendable {
     case findAccount(name: String)
     /// Check the signature of a refresh token.
     case readRefreshToken(Bytes)
-    /// Take a hold, which keeps an attachment from being deleted while the operation runs. The
-    /// operation gets the answer to that command.
+    /// Take a *hold*: a temporary reference that keeps an attachment from being deleted while the
+    /// operation runs. The operation gets the message group's answer.
     case hold(AttachmentClaim)
-    /// Turn the holds into permanent references (claims), or withdraw them if the result is a
-    /// refusal. Then take the step.
+    /// *Settle* the holds: turn them into permanent references (claims), or withdraw them if the
+    /// result is a refusal. Then go on with `then`.
     indirect case settle([AttachmentHold], after: OperationResult, then: Step)
     /// Another operation goes on in the place of this one.
     case continueWith(any RunningOperation)
@@ -44,7 +44,8 @@ public enum Step: Sendable {
     case post(Post)
     /// Like `post`, for a server key. Its messages skip the app's check.
     case postByKey(Post)
-    /// Add a message whose look-ups are done, and then settle the holds on its attachments.
+    /// Add a message that an operation has prepared, for example by taking holds on its
+    /// attachments. Then settle these holds.
     indirect case postHeld(Post, [AttachmentHold])
     /// Send a signal, such as a typing indicator. Without `recipients`, the sender must be a member
     /// who may write.
@@ -82,9 +83,9 @@ public enum CodeStep: Sendable {
     case offerReset(to: String)
     /// Sends a code if the user has just entered an address. The operation does not wait for that.
     case offerConfirmation(to: UserID)
-    /// Refuses while this node has not read the revoked tokens of all membership groups. `check`
-    /// needs only those of one account's group, but a refusal at that later step would reveal that
-    /// the account exists.
+    /// Refuses while this node has not read each membership group's list of revocations. `check`
+    /// needs only the list of one account's group, but a refusal at that later step would reveal
+    /// that the account exists.
     case requireAllLists
     /// Refuses a code that is not valid for this account and purpose.
     case check(AccountCode, as: AccountCode.Purpose, Account)

@@ -4,7 +4,7 @@ import Configuration
 import SystemIO
 
 /// Connects the simulated clients of a benchmark run and keeps them sending, with one thread and
-/// one poll.
+/// one epoll instance.
 struct LoadRun: ~Copyable {
     /// A frame that a client has received.
     struct Arrival {
@@ -45,7 +45,7 @@ struct LoadRun: ~Copyable {
     var openCount = 0
     /// The clients that are connecting now.
     var dialsCount = 0
-    /// Connections in `.waiting`.
+    /// The clients that wait for their time to connect.
     var waitingCount = 0
     /// Whether each acknowledgement triggers the next message.
     var isSending = false

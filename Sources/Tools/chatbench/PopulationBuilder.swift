@@ -172,8 +172,8 @@ struct PopulationBuilder: ~Copyable {
         }
     }
 
-    /// Creates a chat for each sender whose index is in `senders`: a group chat in a fan-out run,
-    /// and otherwise a direct chat with a new user.
+    /// Creates a chat for each sender whose index is in `senders`: a group chat if the run measures
+    /// delivery to many members (`isFanOut`), and otherwise a direct chat with a new user.
     private mutating func makeChats(
         _ senders: [Int], _ population: inout Population
     ) throws(BenchFailure) -> [Population.Conversation] {

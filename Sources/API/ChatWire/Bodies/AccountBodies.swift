@@ -49,9 +49,10 @@ public struct SessionAnswer: Hashable, Sendable {
     public var expires: WallTime
     /// The node to which the client should connect.
     public var gateway: HomeNodeAnswer
-    /// Sensitive calls usually need the password again (`Proof`), but not just after a log-in. This
-    /// is false if the log-in does not count for that, because it used an app's or a provider's
-    /// assertion whose `auth_time` is too old.
+    /// Whether this log-in stands in for the password. Sensitive calls usually need the password
+    /// again (`Proof`), but not just after a log-in. False if the user has logged in with an
+    /// assertion (a JSON Web Token of the app or an identity provider) whose `auth_time` is too
+    /// old.
     public var isProof = true
 
     public init(

@@ -27,8 +27,8 @@ public enum ClientFrame: Hashable, Sendable {
 public enum ReceiptMode: String, CaseIterable, Sendable {
     /// The receipts of every member, in chats with up to 1,024 members.
     case each
-    /// Only the receipts that go beyond the highest position of any member that the session has
-    /// been told.
+    /// Only the receipts that report a higher position than any receipt that the session has got
+    /// for the chat. That is enough to show whether anybody has received or read a message.
     case summary
 }
 

@@ -11,8 +11,9 @@ extension AccountGuard {
         guard text.utf8.count <= MembershipBounds.emailBytesMaximum else {
             return .invalidField("email")
         }
-        // Clients send back whole profiles, with `email` unchanged. A thief may have entered that
-        // address, so it becomes the recovery address only if the call has the password.
+        // Clients send back whole profiles, with `email` unchanged. Somebody with a stolen token
+        // may have entered that address, so it becomes the recovery address only if the call has
+        // the password.
         let isNew = !text.utf8.elementsEqual(email.utf8)
         guard isNew || caller.proof != nil else { return nil }
         let refusal = refusalOfProof(from: caller)
@@ -31,8 +32,8 @@ extension AccountGuard {
     /// Confirms the address `text`, after the user has entered the code that was mailed there.
     ///
     /// - Parameters:
-    ///   - codesEnded: the value of the account's counter when the node checked the code. The code
-    ///     is invalid if the counter has risen since.
+    ///   - codesEnded: the value of `access.codesEnded` when the node checked the code. Raising
+    ///     that counter invalidates all mailed codes, so the code is refused if it has risen since.
     ///   - own: the caller's log-in.
     mutating func confirm(_ text: String, _ codesEnded: UInt64, by own: LogInID?)
         -> MembershipRefusal?
@@ -56,10 +57,10 @@ extension AccountGuard {
 }
 
 extension RecoveryAddress {
-    /// Adopts an address that was entered with proof. A confirmed address stays until the new one
-    /// is confirmed, so that a typing error does not lock the user out. An address from a server
-    /// key or the operator (`isVouched`) replaces it at once, because they may act for a user who
-    /// has lost the mailbox.
+    /// Adopts an address that was entered with proof. A confirmed address stays in use while the
+    /// new one waits in `next` for its confirmation, so that a typing error does not lock the user
+    /// out. An address from a server key or the operator (`isVouched`) replaces the old one at
+    /// once, because they may act for a user who has lost the mailbox.
     fileprivate mutating func follow(_ entered: String, isVouched: Bool) {
         if isConfirmed(entered) || entered.utf8.elementsEqual(text.utf8) && !isVouched {
             next = ""

@@ -2,12 +2,14 @@ internal import Base
 internal import ChatTypes
 public import MembershipWire
 
-// Keeps deleted accounts from using up the limits of other users.
+// Keeps deleted accounts from using up the limits of other users. A `LimitedList` is a list with
+// such a limit: a user's chats or blocks, or a group chat's bans or silences (users who may not
+// write for a time).
 //
-// A deletion tells the other member of each of the account's direct chats. But the account does not
-// know who has blocked, banned or silenced it, or who has a request from it to join a group chat.
-// And deletions before format 6 told nobody. So a call that reaches a limit looks for deleted
-// accounts in the full list (`LimitReview`). Direct chats with such accounts, and chat requests
+// When an account is deleted, the other member of each of its direct chats is told. But the account
+// does not know who has blocked, banned or silenced it, or to whom it has sent a chat request for a
+// group chat. And deletions before format 6 told nobody. So a call that finds a list full looks for
+// deleted accounts in that list (`LimitReview`). Direct chats with such accounts, and chat requests
 // from them, become "exempt": they no longer count towards a limit.
 //
 // An `index` is a position in `users` or in `chats`. `living` returns the position of a user or
@@ -39,8 +41,8 @@ extension MembershipMachine {
 
     func firstFullList(among lists: [LimitedList]) -> PartitionAnswer {
         for list in lists {
-            guard let named = accounts(filling: list) else { continue }
-            return .fullList(list, users: Array(named.prefix(LimitedList.usersMaximum)))
+            guard let listed = accounts(filling: list) else { continue }
+            return .fullList(list, users: Array(listed.prefix(LimitedList.usersMaximum)))
         }
         return .fullList(nil, users: [])
     }
@@ -91,7 +93,7 @@ extension MembershipMachine {
         in list: LimitedList, deleted: Set<UserID>, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
         guard format.has(.limitsWithoutDeletedAccounts) else { return .refused(.undecodable) }
-        guard let named = accounts(filling: list) else { return .recorded }
+        guard let listed = accounts(filling: list) else { return .recorded }
         switch list {
         case .chats(let user):
             guard let index = living(user) else { break }
@@ -100,8 +102,9 @@ extension MembershipMachine {
             }
         case .blocks(let user):
             guard let index = living(user) else { break }
-            // A block also hides the account's old messages, so only a few blocks are removed.
-            for other in named.filter(deleted.contains).prefix(Self.removalsMaximum) {
+            // A block still hides the deleted account's old messages, so the user should keep
+            // most of these blocks.
+            for other in listed.filter(deleted.contains).prefix(Self.removalsMaximum) {
                 _ = unblock(index, other, into: &effects)
             }
         case .bans(let chat):
@@ -143,6 +146,7 @@ extension MembershipMachine {
             }
             let before = users[index].settings.removeValue(forKey: chat) ?? ChatSettings()
             tell(index, .settings(chat, ChatSettings()), into: &effects)
+            // Without the settings, history that the user had cleared is visible again.
             if before.hiddenThrough > .zero { keepForSync(.uncleared(chat), of: index) }
             recount(.chat(chat), for: index, into: &effects)
         }

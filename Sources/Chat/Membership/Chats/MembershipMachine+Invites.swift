@@ -26,7 +26,8 @@ extension MembershipMachine {
             key.isEmpty || extras.creations.count < MembershipBounds.idempotencyKeysMaximum
         else { return .refused(.limitReached) }
         // The author is recorded so that the invite ends when the author is banned, removed or
-        // demoted. Format 2 records none.
+        // demoted. Format 2 records no user as the author. A server key's invite gets `keyAuthor`,
+        // an id that no user has, so it does not end in this way.
         chats[index].extras.add(
             invite,
             by: actor.isKey ? GroupExtras.keyAuthor : format.has(.inviteAuthors) ? user : nil)
@@ -72,6 +73,7 @@ extension MembershipMachine {
     /// preview of the group chat instead.
     func invites(_ query: InviteQuery) -> MembershipAnswer {
         guard let index = living(query.chat) else { return .refused(.notFound) }
+        // Log time stands still while no command arrives, so the caller's time counts too.
         let (record, now) = (chats[index], max(applied.time, query.time))
         guard let secret = query.secret else {
             let actor = ChatActor(query.user, isKey: query.isByKey)

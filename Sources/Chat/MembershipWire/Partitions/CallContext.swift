@@ -3,7 +3,8 @@ public import Base
 /// What a call has learned from other membership groups before its command is applied. A state
 /// machine cannot ask another group, so this goes into the log with the command.
 public struct CallContext: Hashable, Sendable {
-    /// What the command must know of users in other groups, ascending by user.
+    /// What the command must know of users in other groups, such as whether they exist or have
+    /// blocked the sender. Ascending by user.
     public var facts: [UserFacts] = []
     /// Set if another partition has redirected the command to this one.
     public var referral: Referral?
@@ -41,6 +42,7 @@ public struct Referral: Hashable, Sendable {
 /// The answer to the creation of a group chat.
 public struct FoundChat: Hashable, Sendable {
     public let chat: ChatID
+    /// The chat's version. The caller waits until the chat's message group has applied it.
     public let version: UInt64
     public let isNew: Bool
 
@@ -54,9 +56,10 @@ public struct FoundChat: Hashable, Sendable {
 /// What a call has found when it searched other membership groups for a group chat with exactly the
 /// wanted members.
 public struct GroupSearch: Hashable, Sendable {
-    /// A hash of the ids of the chats that were searched. If the candidates have changed since, the
-    /// deciding group asks for another search.
+    /// A hash of the ids of the chats that were searched. The membership group that applies the
+    /// command has named these candidates, and asks for another search if they have changed since.
     public let candidatesHash: UInt64
+    /// The matching chat with the lowest id; nil if none matches.
     public let oldest: FoundChat?
 
     public init(candidatesHash: UInt64, oldest: FoundChat?) {

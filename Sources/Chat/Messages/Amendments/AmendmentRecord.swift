@@ -27,9 +27,10 @@ extension AmendmentRecord {
     }
 }
 
-/// The state of a chat's index of amendments at some position. The index finds the amendments of a
-/// message. Since format 3 it is a tree (`AmendmentTree`). Amendments are numbered from 1, in the
-/// order of their entries. Each change of a thread gets a number too.
+/// The counters of a chat's index of amendments, as of some entry in the chat's log. The index
+/// finds the amendments of a message. Since format 3 it is a tree (`AmendmentTree`), which also
+/// holds the state of each message's thread. Amendments are numbered from 1, in the order of their
+/// entries. Each change of a thread's state gets a number too.
 struct AmendmentPosition: Hashable, Sendable {
     var count: UInt64 = 0
     /// The `seq` of the last amendment.
@@ -59,9 +60,10 @@ struct AmendmentPosition: Hashable, Sendable {
     }
 }
 
-/// The bytes within a `ChatPosition`. A chat with a tree adds its head, the `seq` of its newest
-/// entry, to the stored count. No chat has more records than entries, so a count above the head
-/// says that there is a tree. Chats without a tree thus keep the bytes of format 2.
+/// The encoding, which is part of that of a `ChatPosition`. It has no flag for the tree. Instead, a
+/// chat with a tree stores its count plus its `head`, the `seq` of its newest entry. A chat without
+/// a tree has no more amendments than entries, so a stored count above the head means that there is
+/// a tree. Chats without a tree thus keep the bytes of format 2.
 extension AmendmentPosition {
     func encode(upTo head: SequenceNumber, into writer: inout ByteWriter) {
         writer.writeVarint(hasTree ? head.rawValue + count : count)
@@ -75,8 +77,8 @@ extension AmendmentPosition {
 
     init(upTo head: SequenceNumber, from reader: inout ByteReader) throws(DecodeFailure) {
         self.init()
-        // An entry takes at most two numbers, as when it deletes a reply and so changes a thread. A
-        // chat with a tree adds its head once more.
+        // An entry raises the count by at most two, as when it deletes a reply and so also changes
+        // a thread. With the head added for a tree, the stored count is at most `3 * head`.
         count = try reader.readVarint(upTo: 3 * head.rawValue)
         guard count > 0 else { return }
         last = SequenceNumber(head.rawValue - (try reader.readVarint(upTo: head.rawValue)))

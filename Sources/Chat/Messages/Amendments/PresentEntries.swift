@@ -6,14 +6,14 @@ internal import MessageWire
 /// deletions and reactions (amendments) applied. Stored entries are not changed by these, so all
 /// code that shows, counts or passes on a message calls `show`.
 ///
-/// `load` reads from the history files. For an entry that cannot be read, its `FlushedPlace` is
-/// thrown.
+/// `load` reads from the history files. If an entry cannot be read, the methods throw a
+/// `FlushedPlace`, which says where to look for that entry.
 struct PresentEntries {
     /// Finds the amendments of a message.
     var amendments: AmendmentCursor
     /// Reads the entries of the edits, which have the new texts.
     private var edits: EntryCursor
-    /// The position of the chat's newest amendment. No later entry can have been amended.
+    /// The `seq` of the chat's newest amendment. No later entry can have been amended.
     private let lastAmendment: SequenceNumber
     private let reader: UserID?
     /// The first entry that the reader may read.
@@ -79,6 +79,7 @@ struct PresentEntries {
         let message = entry.message
         let state = try amendments.state(of: message, after: entry.seq, load)
         if state.isDeleted { return entry.withoutContent }
+        // An edit must not reveal the text of a message that the reader may not read.
         if message < first { return entry.withheld }
         var shown = try edited(entry, by: state, load)
         guard entry.kind == .message, let reader else { return shown }
@@ -123,6 +124,8 @@ struct PresentEntries {
         if let data { shown.details.append(.data(data)) }
         if entry.kind == .edit, !fields.isEmpty { shown.details.append(.replaces(fields)) }
         if let ciphertext = newest.ciphertext { shown.details.append(.ciphertext(ciphertext)) }
+        // `changed` says that the app's check has replaced the content. `bodyHash` is the hash of
+        // the original content, from which the chat's digest is calculated.
         if newest.isChanged { shown.details.append(.changed) }
         shown.details += [.edited(newest.seq), .bodyHash(EntryDigest.bodyHash(of: entry))]
         return shown

@@ -3,8 +3,12 @@ public import MessageWire
 
 /// The commands and queries about the bucket for old attachments. The group's `BucketLedger`
 /// records the state of each attachment part. A part is first local, then copied to the bucket, and
-/// then cold, so that the nodes may evict their files. Only a flush makes parts cold, or makes the
-/// disks need them again. The reply `marked` means plain success.
+/// then cold, so that the nodes may evict their files.
+///
+/// While the bucket is being turned off (`isLeaving`), the replicas fetch the cold parts back
+/// (`isReturning`). Parts become cold, and that fetching begins, only at a flush.
+///
+/// `BucketCommand` explains each command and step. The reply `marked` means plain success.
 extension MessageMachine {
     /// Do not hold on to this value, or the next change must copy the whole ledger.
     public var bucketLedger: BucketLedger? { attachments.bucket }
@@ -32,7 +36,8 @@ extension MessageMachine {
         attachments.bucket.map { attachments.parts(where: $0.isCold) } ?? []
     }
 
-    /// The objects that wait for their first or second deletion.
+    /// The objects that wait for their first or second deletion. Each object is deleted twice,
+    /// because an earlier leader's upload may arrive late and recreate it.
     public var partsPendingDeletion: [AttachmentPart] {
         attachments.bucket.map { ($0.pendingDeletion.all + $0.deleted.all).sorted() } ?? []
     }
@@ -53,8 +58,8 @@ extension MessageMachine {
         return part.flush <= lastFlush.number ? .stray : .unknown
     }
 
-    /// The cold parts among the next page of parts, and where the following page begins; nil after
-    /// the last.
+    /// Looks at up to `BucketCommand.partsMaximum` parts from `start` on. Returns the cold ones
+    /// among them, and where the next page begins; `next` is nil after the last page.
     public func coldPage(from start: PartCursor) -> (parts: [AttachmentPart], next: PartCursor?) {
         guard let ledger = attachments.bucket else { return ([], nil) }
         var (parts, left, offset) = ([AttachmentPart](), BucketCommand.partsMaximum, UInt32(0))
@@ -159,8 +164,8 @@ extension MessageMachine {
     /// Detaches the state of a backup from its cluster's bucket, and returns whether that changed
     /// it.
     ///
-    /// - Parameter address: a prefix that no cluster owns yet, which gets the cold parts. With nil,
-    ///   all parts belong on the nodes' disks.
+    /// - Parameter address: a bucket and key prefix that no cluster owns yet, which gets the cold
+    ///   parts. With nil, all parts belong on the nodes' disks.
     @discardableResult
     public mutating func replaceBucket(with address: String?) -> Bool {
         guard address != nil || attachments.bucket != nil else { return false }
@@ -192,7 +197,7 @@ extension MessageMachine {
         changes.bucket = ledger.address
     }
 
-    /// Fills in the parts that the disks need.
+    /// Sets `contents.parts` to the flushed parts that each replica must have on its disk.
     func listParts(in contents: inout FlushedContents) {
         contents.bucket = attachments.bucket?.address
         guard let ledger = attachments.bucket, !ledger.isReturning else {

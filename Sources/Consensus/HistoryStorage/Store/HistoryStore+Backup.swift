@@ -56,7 +56,8 @@ extension HistoryStore {
         return HistoryWork(step: .copy(RunFile(run, cluster: cluster), range), urgency: .reading)
     }
 
-    /// Work that reads and checks a part, also one that was removed during the backup.
+    /// Work that reads and checks an attachment part, even if its attachment was deleted during the
+    /// backup.
     public func copying(_ part: AttachmentPart) -> HistoryWork {
         HistoryWork(step: .readPart(part), urgency: .reading)
     }
@@ -68,8 +69,9 @@ extension HistoryResult {
 }
 
 extension [Run] {
-    /// Whether these history files follow each other from the first flush to `flush`, and are of
-    /// its history.
+    /// Whether these history files hold all flushes from the first one to `flush`, in order. They
+    /// must also have its `lineage`, which tells a group's files from those of an unrelated
+    /// history.
     public func cover(through flush: HistoryFlush) -> Bool {
         var reached = HistoryFlush.none
         for run in self {

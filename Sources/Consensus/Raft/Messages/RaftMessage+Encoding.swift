@@ -224,6 +224,8 @@ extension RaftMessage: ByteCodable {
             term: term, previous: previous, commit: commit, round: round, entries: entries)
     }
 
+    /// - Parameter last: the index and term of the preceding entry. `SnapshotPosition` serves here
+    ///   as a plain pair of those, and no snapshot is involved.
     private static func entry(
         after last: SnapshotPosition, in leaderTerm: Term, from reader: inout ByteReader
     ) throws(DecodeFailure) -> LogEntry {

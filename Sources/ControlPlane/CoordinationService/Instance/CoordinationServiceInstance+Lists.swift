@@ -3,7 +3,8 @@ import Base
 import ZooKeeperWire
 
 // The longer replies to four-letter words: connections, sessions, watches. They use ZooKeeper's own
-// layout and abbreviations. A `slot` is a connection's index in `table`.
+// layout and abbreviations. A `slot` is a connection's index in `table`. A connection `isLive`
+// until it is closed, but `isOpen` only once it has a ZooKeeper session.
 extension CoordinationServiceInstance {
     /// The slots of all connections, sorted by connection id.
     private var connectedSlots: [Int] {

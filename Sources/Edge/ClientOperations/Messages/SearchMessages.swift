@@ -7,8 +7,8 @@ import MembershipWire
 import MessageWire
 import Settings
 
-/// Searches the texts of the user's chats, or of one chat. It leaves out the hits in history that
-/// the user has cleared.
+/// Searches the texts of the user's chats, or of one chat. A user can *clear* a chat, which hides
+/// its entries up to some `seq` from that user. Hits among these entries are left out.
 struct SearchMessages: Operation {
     static let endpoint = Endpoint("GET /v1/search", .user, onBehalf: .needs(.read), audit: .never)
     static let contract = Contract(

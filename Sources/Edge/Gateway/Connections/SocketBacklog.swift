@@ -7,7 +7,8 @@ import Base
 struct SocketBacklog: Sendable {
     /// The number in the shell's last report.
     private(set) var reported = 0
-    /// The time of the iteration in which the gateway has produced `sentNow` bytes.
+    /// `sentNow` counts the bytes that the gateway has produced in the iteration at the time
+    /// `sentAt`, since the shell's last report.
     private var sentAt: Instant?
     private var sentNow = 0
     /// The total of bytes given to the shell. `taken` is how many of them it has written.

@@ -1,8 +1,9 @@
 import Base
 
 /// Connected users whose home node is gone. They have missed nothing, but clients written for the
-/// first release expect a `gap` for their recently active chats then. A large cluster first looks
-/// up which message groups each user has chats in, and this queue limits those look-ups.
+/// first release expect a `gap` for each recently active chat when that happens. To find these
+/// chats, a node of a large cluster first looks up which message groups the user has chats in. This
+/// queue limits how many of those look-ups run at once.
 struct LostHomes: Sendable {
     /// The most look-ups at a time.
     private static let askedMaximum = 16

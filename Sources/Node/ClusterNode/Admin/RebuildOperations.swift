@@ -15,9 +15,12 @@ extension AdminOperations {
     ]
 }
 
-/// Decides whether the group may be rebuilt, and orders its recovery. `GroupRebuilder` does the
-/// rest. The upload of a backup takes time, in which a node with a replica may return. So all nodes
-/// are asked for their reports (`survey`) both before and after the upload.
+/// Decides whether a group that has lost all its replicas may be rebuilt on this node, from a
+/// backup or empty, and orders its recovery. `GroupRebuilder` does the rest. The operator's tool
+/// sends one request for each step, and `request.rebuild` is the id that these requests share.
+///
+/// The upload of a backup takes time, in which a node with a replica may return. So all nodes are
+/// asked for their reports (`survey`) both before and after the upload.
 struct RebuildGroup: AdminOperation, ResumedSteps {
     static let route = AdminRoutes.rebuildGroup
     private let group: ReplicaGroupID
@@ -85,7 +88,8 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
             let message = "the recovery was not written into the coordination tree (\(error))"
             return [refuse(503, "timeout", message)]
         }
-        guard let saved = node.rebuilder.read({ $0.eraIfReady(request.rebuild, of: group) }) else {
+        guard let savedEra = node.rebuilder.read({ $0.eraIfReady(request.rebuild, of: group) })
+        else {
             return [.rebuild(.poll(request.rebuild))]
         }
         let own = node.plan.node
@@ -93,7 +97,7 @@ struct RebuildGroup: AdminOperation, ResumedSteps {
             of: group, on: own, isFromBackup: node.rebuilder.read { $0.isFromBackup })
         guard case .reports(let reports) = result else { return [.survey(self)] }
         if let refusal = refusal(on: node, reports) { return [refusal] }
-        era = max(saved, node.tables.recoveries[group]?.era ?? .first).next(on: own)
+        era = max(savedEra, node.tables.recoveries[group]?.era ?? .first).next(on: own)
         let recovery = GroupRecovery(era: era, node: own).encoded()
         return [.write([node.tables.writing(recovery, to: RookeryPaths.recovery(of: group))], self)]
     }
@@ -147,6 +151,7 @@ struct JudgeBackupOrigin: AdminOperation {
         var origin = BackupOrigin.unknown
         for group in replicas.groups where group != GroupNumbers.coordination {
             guard let timelines = replicas.loggedRules(of: group)?.timelines else { continue }
+            // With index zero, this asks only whether the group has ever been in the timeline.
             if named.contains(where: { timelines.contain(.zero, of: $0, at: .zero) }) {
                 return .thisCluster
             }

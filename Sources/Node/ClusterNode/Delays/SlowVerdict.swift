@@ -24,8 +24,8 @@ package struct SlowVerdict: Sendable {
 
     package init() {}
 
-    /// Whether more than one recent second was slow. The node then keeps its leaderships, but asks
-    /// for no others.
+    /// Whether more than one recent second was slow. That is not enough for the node to give up
+    /// leading a group, but it does not take over further groups.
     var mayBeSlow: Bool { isSlow || points > Self.slowPoints }
     /// No recent second was slow.
     var isClear: Bool { !isSlow && points == 0 }

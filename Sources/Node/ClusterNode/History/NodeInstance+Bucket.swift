@@ -8,11 +8,12 @@ import Settings
 /// Connects `BucketMaintenance`, which moves old attachments to the S3 bucket and deletes them
 /// there, to the rest of the node.
 ///
-/// A running backup may still need the objects of attachments that were deleted after it took the
-/// groups' states, so no object is deleted meanwhile.
+/// No object is deleted while a backup runs. The backup's snapshots of the groups may still have
+/// attachments that were deleted since, and it needs their objects.
 extension NodeInstance {
-    /// Starts the work that is due. After `clusterctl bucket off`, it also takes the groups through
-    /// the steps of leaving the bucket. Call it about once a second.
+    /// Starts the work that is due. After `clusterctl bucket off`, it also has each replica report
+    /// when it has all attachment parts on its disk again, so that its group can stop using the
+    /// bucket. Call it about once a second.
     mutating func maintainBucket(at moment: Moment) {
         guard isReady, tables.isServed else { return }
         advanceBucket(at: moment)
@@ -36,7 +37,8 @@ extension NodeInstance {
         if bucketMaintenance.read({ $0.isIdle }) { advanceBucket(at: moment) }
     }
 
-    /// Starts the next work for the groups that this node leads.
+    /// Starts the next work for the groups that this node leads. `owner` is the cluster id in the
+    /// form in which the bucket stores it, to show which cluster the objects belong to.
     private mutating func advanceBucket(at moment: Moment) {
         let led = isFenced || stopping != nil ? [] : BucketMaintenance.led(among: replicas)
         guard !led.isEmpty || bucketMaintenance.read({ $0.hasGroups }),

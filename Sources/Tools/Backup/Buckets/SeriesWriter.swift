@@ -13,11 +13,13 @@ public enum BackupStanding: Hashable, Sendable {
 }
 
 /// Adds one backup to an S3 bucket. The successive backups of a cluster form a *series*: they share
-/// their files in one folder, and each has a manifest that lists the files it needs.
+/// their files in one folder, and each has a manifest that lists the files it needs. These files
+/// are the replica groups' snapshots (*states*), history files (*runs*) and attachment parts.
 ///
-/// - The manifest is written last, and only if a listing shows all its files.
-/// - Files are reused only within a series. A cluster that does not continue the history of a
-///   series' last backup, as after a restore, begins a new series.
+/// - The manifest is written last, and only if a listing of the folder shows all its files.
+/// - Files are reused only within a series. A cluster *continues* a backup if it once had the state
+///   in that backup. A cluster that does not continue a series' last backup, as after a restore
+///   from an older one, begins a new series.
 public struct SeriesWriter<Store: ObjectStore> {
     /// The limit of S3 for one PUT.
     public static var fileBytesMaximum: Int { 5 << 30 }
@@ -147,8 +149,8 @@ public struct SeriesWriter<Store: ObjectStore> {
         try reserveNewSeries()
         // An interrupted backup may have uploaded a history file of this name. But the cluster may
         // have been restored since then, and its file may now have other messages purged. So the
-        // ends of the two files are compared. A file that an older manifest names is from this
-        // history, and differs only if the object is damaged.
+        // ends of the two files are compared. If an older manifest of this series names the file,
+        // the ends differ only if the object is damaged.
         let key = series.key(of: file.name.text)
         let end = max(0, file.bytes - Self.comparedBytes)..<file.bytes
         let isNeeded = try !listing.has(file) || !store.matches(key, fileAt: path, in: end)
@@ -161,9 +163,9 @@ public struct SeriesWriter<Store: ObjectStore> {
     }
 
     /// The keys of two objects that this backup reuses from earlier backups: the oldest state or
-    /// history file, and the oldest attachment part. The caller can try to read them. If a
-    /// lifecycle rule of the bucket archives objects, it takes these first, and a listing does not
-    /// always show that.
+    /// history file, and the oldest attachment part. The caller can try to read them, to detect a
+    /// lifecycle rule that archives the bucket's objects. Such a rule affects the oldest objects
+    /// first, and a listing does not always show that an object is archived.
     public func oldestReusedKeys(of manifest: BackupManifest) -> [String] {
         let written = { (file: BackupFile) in listing.objects[file.name.text]?.modified }
         let run = manifest.statesAndRuns.compactMap { file in written(file).map { ($0, file) } }

@@ -91,6 +91,7 @@ struct JSONStream {
     mutating func skip() throws(ExportFailure) {
         var extent = Extent()
         while !text.unread.withUnsafeBytes({ extent.isComplete(in: $0) }) {
+            // Drop the scanned bytes. `end` is then 0, or 1 if they ended inside an escape.
             extent.end -= text.take(text.unread.count).count
             guard try text.readMore() else { throw origin.failure(JSONValue.cutOff) }
         }

@@ -26,7 +26,8 @@ struct LocalZone {
     }
 
     /// Converts a local time to UTC. When summer time ends, an hour occurs twice. The earlier time
-    /// is chosen, unless it lies before `previous`.
+    /// is chosen, unless it lies before `previous`, the UTC time of the preceding message. A time
+    /// in the hour that is skipped when summer time begins gets the offset from before the change.
     mutating func seconds(of local: Int, after previous: Int) -> Int {
         guard name != "UTC" else { return local }
         let day = local / 86_400

@@ -4,7 +4,8 @@ import SystemIO
 /// Clients want to send three times what a cluster can take, and retry each refused message as the
 /// protocol says. Measures what is acknowledged meanwhile, and how soon the cluster recovers.
 struct RetryStormRun: ~Copyable {
-    private static let factor = 3.0
+    /// The offered rate during the overload, as a multiple of the best measured rate.
+    private static let overloadFactor = 3.0
     /// The messages in flight of each connection while the best rate is measured. Several at once
     /// let the nodes form larger batches.
     private static let batchedWindow = 4
@@ -32,7 +33,8 @@ struct RetryStormRun: ~Copyable {
         try run.load.connect()
 
         // Clients under normal load send one message at a time, which costs a node more than
-        // batches. So that rate is the capacity.
+        // batches. So the normal load is half of the rate that such clients reach (`capacity`),
+        // while the overload is based on the rate with batches, if that is higher (`best`).
         let capacity = try run.closedLoopRate(window: 1)
         let best = max(capacity, try run.closedLoopRate(window: batchedWindow))
         try run.load.drain()
@@ -40,7 +42,7 @@ struct RetryStormRun: ~Copyable {
         try run.offer(capacity / 2, for: settlingTime)
         let calmMicroseconds = try run.p99Microseconds(at: capacity / 2, for: measuringTime)
         (run.figures["best_s"], run.figures["calm_p99_us"]) = (best, calmMicroseconds)
-        try run.overload(at: best * factor)
+        try run.overload(at: best * overloadFactor)
         try run.recover(at: capacity / 2, calmMicroseconds: calmMicroseconds)
         try run.check(cluster)
         return FigureLine(peer: Comparison.ourName, caseName: "retry_storm", values: run.figures)
@@ -86,6 +88,7 @@ struct RetryStormRun: ~Copyable {
         }
         let emptyAt = SystemClock.instant()
         figures["backlog_us"] = Double(LoadRun.microseconds(emptyAt - start))
+        // Latency counts as normal up to twice its calm value, or 50 ms above it if that is more.
         let normalMicroseconds = max(2 * calmMicroseconds, calmMicroseconds + 50_000)
         while SystemClock.instant() - emptyAt < Self.recoveryTimeout {
             let p99 = try p99Microseconds(at: rate, for: .seconds(1))

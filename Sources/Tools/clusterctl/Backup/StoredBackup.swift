@@ -10,6 +10,7 @@ import SystemIO
 /// this value is released.
 ///
 /// A series is a folder in a bucket whose backups continue each other and share their files. A
+/// backup *continues* an earlier one if its cluster once had the state in that earlier backup. A
 /// restored cluster, for example, may begin a new series.
 struct StoredBackup {
     private struct Remote {
@@ -25,7 +26,9 @@ struct StoredBackup {
 
     /// Warns on `console` if it chooses among several series.
     ///
-    /// - Parameter place: a folder; or in a bucket a prefix, a series or a manifest.
+    /// - Parameter place: a local folder, or an address in a bucket. The address names a prefix
+    ///   that has series, one series, or one backup's manifest. The first two mean their newest
+    ///   backup.
     init(at place: String, _ options: BucketOptions, _ console: inout some Console)
         throws(ControlFailure)
     {
@@ -127,7 +130,7 @@ struct StoredBackup {
         return Set(flaws.keys)
     }
 
-    /// Brings the files into `files`, unchecked. A folder has them already.
+    /// Brings the files into `files`, unchecked. It does nothing for a backup in a local folder.
     func fetch(_ wanted: [BackupFile]) throws(ControlFailure) {
         guard let missing = try download(wanted).first else { return }
         throw .bad("\(files.name): the backup lacks the file \(missing.name)")

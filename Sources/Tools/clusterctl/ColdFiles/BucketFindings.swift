@@ -1,16 +1,16 @@
 import Base
 
 /// The result of a `BucketCheck`, which compares the objects in the bucket with the attachment
-/// parts that the cluster keeps there. It counts all objects, and keeps the first names of each
-/// kind.
+/// parts that the cluster keeps there. It counts all objects, but keeps the keys of at most
+/// `namesMaximum` objects of each kind.
 struct BucketFindings {
     /// What was found or done for one object. These kinds need explaining:
     ///
     /// - `archived`: the object is in a storage class that cannot be read directly.
     /// - `stray`: its group does not have the part, and can never get it.
     /// - `unknown`: its name is not that of a part, or its group has not reached the part's flush.
-    /// - `restored`: the check has put it back.
-    /// - `lost`: the check has given the part up, because of `--accept-loss`.
+    /// - `restored`: the check has uploaded it again, from a backup or a node's copy.
+    /// - `lost`: the check has deleted the part's attachment, because of `--accept-loss`.
     /// - `deleted`: it was a stray, and the check has deleted it.
     enum Kind: String, CaseIterable {
         case missing, damaged, archived, unreadable, stray, unknown, restored, lost, deleted

@@ -16,7 +16,8 @@ struct ErasureFile {
     let cluster: String
     /// The list has the erasures up to this time.
     let time: WallTime
-    /// The time of the backup whose erasures are left out; nil if none are.
+    /// With `--since`, the time of that backup. The list leaves out the erasures that are already
+    /// complete in the backup. Nil if the list has all erasures.
     let since: WallTime?
     let erasures: [Erasure]
 

@@ -5,10 +5,14 @@ import HTTPWire
 /// The last step of importing a group chat: gives it the title, the settings, the members and the
 /// roles that the other messenger's export shows. What people have changed in Rookery stays, and
 /// the report counts it in a remark (`tally.note`).
+///
+/// `chat` is the chat in the export, whose first member is its owner. `stored` is the chat in
+/// Rookery.
 struct GroupUpdate {
     private(set) var stored: StoredChat
     private let source: ChatUpload
-    /// The changes in the stored chat that the import must not undo.
+    /// The changes in the stored chat that the import must not undo: those that people have made in
+    /// Rookery, and for an outdated export also those of earlier imports.
     private let kept: StoredChat.Changes
     /// Whether the export is older than one that was imported before.
     private let isOutdated: Bool
@@ -110,8 +114,8 @@ struct GroupUpdate {
                 try give("member", to: user)
             }
         }
-        // Keep the owner. An export that begins later has another first writer, who must not take
-        // the chat over.
+        // Keep the owner. An export's owner may be merely the first person who wrote in it. An
+        // export that begins later then suggests somebody else, who must not take the chat over.
         if !chat.isDirect, stored.owner != members.first {
             upload.tally.note("chats keep their owner, although the export suggests another")
         }
@@ -129,8 +133,8 @@ struct GroupUpdate {
     }
 
     /// Makes a call that adds an entry to the chat. With `time=0`, the entry gets the time of the
-    /// entry before it. Times only rise, so the present time would keep the messages of a later
-    /// export from having their own times.
+    /// entry before it, and not the present time. No entry can be older than the one before it, so
+    /// the present time would keep the messages of a later import from having their original times.
     private func change(
         _ method: HTTPMethod, _ path: String, _ body: JSONValue?, as user: String?
     ) throws(ControlFailure) -> Bool {
