@@ -11,8 +11,8 @@ public struct BackupRequest: AdminShape {
         case begin
         /// Captures the message groups that this node leads.
         case captureMessages
-        /// Captures the membership groups that this node leads. If `g1` is among them, that ends
-        /// the hold.
+        /// Captures the membership groups that this node leads. An unsplit `g1` is the only
+        /// membership group, so its capture is the last one and ends the hold.
         case captureAccounts
         /// Reads a piece of a captured state. The node forgets the state once it has returned the
         /// last piece, which is shorter than `pieceBytes`.
@@ -24,7 +24,8 @@ public struct BackupRequest: AdminShape {
         case allRuns(ReplicaGroupID)
         /// Reads a piece of a history file or of an attachment part, by the name of its file.
         case run(String, offset: Int)
-        /// Says that all groups are captured and the backup is still running. It ends the hold.
+        /// Says that the groups of all nodes are captured. The node ends the hold, but keeps its
+        /// captured states for the steps that read them.
         case keep
         /// Ends the backup on this node, whether it is complete or not.
         case end
@@ -33,8 +34,8 @@ public struct BackupRequest: AdminShape {
         case completed
     }
 
-    /// A node ends the hold by itself after this time. That is less than the 10 s after which calls
-    /// that wait for the hold give up.
+    /// A node ends the hold by itself after this time. A client's call that the hold delays thus
+    /// goes on before its request times out, which by default takes 10 s.
     public static let holdMaximum: Duration = .seconds(5)
     /// The size of a full piece.
     public static let pieceBytes = 1 << 20

@@ -51,6 +51,7 @@ extension MessageMachine {
         case .deleted(let chat, _, let members):
             let here = members.filter(isHere)
             if !here.isEmpty { events.append(.deleted(chat: chat, members: here)) }
+        // These changes are not sent to devices.
         case .answered, .retracted: break
         }
     }
@@ -105,6 +106,7 @@ extension MessageMachine {
         case .marked(_, _, hasReceipt: false), .receipts, .threadChanged, .deleted: break
         case .answered, .retracted: return 0
         }
+        // Each `break` above leads here, to the slower way that first makes the events as values.
         var events: [DeliveryEvent] = []
         addEvents(of: change, where: isHere, to: &events)
         for event in events { writer.write(event) }

@@ -12,9 +12,9 @@ extension PeeringInstance {
     /// long, another process may replace it.
     static var silenceMaximum: Duration { .milliseconds(1_500) }
 
-    /// Records that the process at the other end of the consensus channel, the connection for
-    /// Raft's messages, takes part in groups. If another process of that node has opened the second
-    /// channel meanwhile, that channel is closed.
+    /// Records that the process at the other end of the consensus channel takes part in replica
+    /// groups. That channel is the connection for Raft's messages. If another process of that node
+    /// has meanwhile opened the other connection, the bulk channel, that connection is closed.
     public mutating func confirm(
         _ node: NodeID, at moment: Moment, into directives: inout [PeeringDirective]
     ) {
@@ -84,8 +84,8 @@ extension PeeringInstance {
         }
     }
 
-    /// Bytes have arrived on this link, so its process lives. Refuses the other processes of that
-    /// node that wait to replace it.
+    /// Bytes have arrived on the link at `index`, so its process lives. Refuses the other processes
+    /// of that node, whose handshakes are paused to see whether it has ended.
     mutating func refuseOthers(
         than index: Int, at moment: Moment, into directives: inout [PeeringDirective]
     ) {
@@ -98,7 +98,8 @@ extension PeeringInstance {
         }
     }
 
-    /// The process of `node` has gone: the next call of `timeDidAdvance` lets another one in.
+    /// The process of `node` has gone. Ends the wait of other processes with its id, so that the
+    /// next call of `timeDidAdvance` lets one in.
     mutating func admitNext(of node: NodeID, at now: Instant) {
         for (connection, newcomer) in unauthenticated where newcomer.waiting?.hello.dialer == node {
             unauthenticated[connection]?.deadline = now

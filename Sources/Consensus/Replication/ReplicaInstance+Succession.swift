@@ -26,6 +26,7 @@ extension ReplicaInstance {
             next.end == nil, next.has(.splits), !raft.configuration.isJoint,
             raft.configurationIndex <= raft.commitIndex
         else { return }
+        // A leader that has yet to log the beginning of a new timeline does that first.
         guard !awaitsTimeline else {
             return proposeTimeline(clock: clock, at: now, into: &directives)
         }
@@ -35,7 +36,7 @@ extension ReplicaInstance {
             voters: raft.configuration.voters.map { .init(node: $0.node, replica: $0.replica) },
             index: index, term: term)
         guard propose(RulesEntry(next), at: now) else { return }
-        // Commands wait until the end is applied, as they do for a flush.
+        // The leader proposes no command until it has applied the end, as after proposing a flush.
         (flushes.barrier, flushes.proposedEnd) = (index, index)
         translate(at: now, into: &directives)
     }

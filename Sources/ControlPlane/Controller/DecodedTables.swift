@@ -2,8 +2,8 @@ import Placement
 import Base
 import ZooKeeperWire
 
-/// The znodes of `ControllerFacts`, decoded into tables. Znodes that cannot be decoded are listed
-/// in `undecodable`.
+/// The znodes below `/rookery`, which the controller gets in `ControllerFacts`, decoded into
+/// tables. Znodes that cannot be decoded are listed in `undecodable`.
 struct DecodedTables: Sendable {
     /// A running node, as its ephemeral znode below `/rookery/nodes` shows it.
     struct Member: Hashable, Sendable {
@@ -28,7 +28,9 @@ struct DecodedTables: Sendable {
     private(set) var members = SortedMap<NodeID, Member>()
     /// The assignments: which nodes should vote in each group, and which should lead.
     private(set) var groups = SortedMap<ReplicaGroupID, GroupAssignment>()
+    /// How large each group's state and history are, as its leader reports.
     private(set) var sizes = SortedMap<ReplicaGroupID, GroupSize>()
+    /// The free disk space that each node reports.
     private(set) var spaces = SortedMap<NodeID, NodeSpace>()
     /// The moves of replicas whose targets have reported that they receive nothing.
     private(set) var stalls = SortedMap<ReplicaGroupID, StalledMove>()
@@ -109,7 +111,7 @@ struct DecodedTables: Sendable {
         return (groups[group]?.partitions ?? whole).map { GroupShare(group, partitions: $0) }
     }
 
-    /// A node without a record is active.
+    /// A node that is missing from the node list counts as active.
     func state(of node: NodeID) -> NodeRecord.State { roster[node]?.state ?? .active }
 
     /// Whether the node must give up its replicas.
@@ -122,7 +124,8 @@ struct DecodedTables: Sendable {
     }
 
     /// An operation that replaces a group's assignment. Every change of voters must be written with
-    /// it, because it records the dropped voters in `formerVoters`.
+    /// this method, because it records the dropped voters in `formerVoters`. They may still vote
+    /// until the group has carried out the change.
     func assigning(_ next: GroupAssignment, to group: ReplicaGroupID) -> MultiOperation {
         let stored = next.superseding(groups[group], in: format ?? .first)
         return writing(stored.encoded(), to: RookeryPaths.group(group))

@@ -25,6 +25,7 @@ public struct IssuerSettings: Hashable, Sendable {
 
     /// How a browser gets an ID token.
     public struct Web: Hashable, Sendable {
+        /// The title of the issuer's button on the log-in screen.
         public let title: String
         public let scope: String
         public let authorizationEndpoint: String
@@ -32,7 +33,8 @@ public struct IssuerSettings: Hashable, Sendable {
         /// Whether nodes exchange authorization codes for ID tokens. Configuring a client secret
         /// turns this on as well.
         public var exchangesCodes = false
-        /// Whether the client secret goes into the form, and not into `Authorization`.
+        /// Whether a node sends the client secret to the token endpoint in the request's body, and
+        /// not in the header `Authorization`.
         public var hasSecretInBody = false
 
         public init(
@@ -60,8 +62,8 @@ public struct IssuerSettings: Hashable, Sendable {
     public var subjectClaim: String?
     /// The claim to try first for the display name.
     public var nameClaim: String?
-    /// Whether users may log in with the issuer's access tokens, and not only with its ID tokens,
-    /// even if `accounts.strict` is set.
+    /// With the setting `accounts.strict`, users may log in only with ID tokens. This allows the
+    /// issuer's access tokens as well.
     public var allowsAccessTokens = false
     public var web: Web?
 

@@ -18,6 +18,7 @@ public enum HookObservation: Hashable, Sendable {
     /// A notification was refused, and will not be retried. The string is the reason.
     case pushRejected(String)
     case pushRecovered
+    /// The push service has said that the device's push token is no longer valid.
     case tokenRemoved(UserID, DeviceID)
     /// A notification of this chat was dropped: it has failed for too long, or too many others have
     /// failed too.

@@ -38,8 +38,8 @@ package struct PeerLinks: Sendable {
 
     /// How long a deferrable message, such as a typing indicator, may wait to share the next frame:
     /// 0.75 ms times the number of nodes. So such messages cause at most 1,333 frames a second with
-    /// up to 200 nodes. The upper limit is half of the time for which a subscriber waits for a
-    /// leader's answer.
+    /// up to 200 nodes. The wait stops growing there, at 150 ms, because a node that subscribes to
+    /// a group's entries waits only 300 ms for the leader's answer.
     private static func linkDeferral(among nodes: [NodeID]) -> Duration {
         .microseconds(750 * min(max(nodes.count, 1), 200))
     }
@@ -84,8 +84,8 @@ package struct PeerLinks: Sendable {
 
     var clusterID: ClusterID { instance.clusterID }
 
-    /// Takes the parts of the cluster id that this node lacks. The directive `identified` follows
-    /// if there were any.
+    /// Takes those halves of the cluster id (the nonce, and the hash of a restored backup) that
+    /// this node does not know yet. The directive `identified` follows if it has learned one.
     mutating func adopt(_ id: ClusterID, at moment: Moment) {
         instance.adopt(id, at: moment, into: &directives.waiting)
     }
@@ -104,7 +104,9 @@ package struct PeerLinks: Sendable {
 
     // MARK: Calls, with which a node asks to join or finds a peer
 
-    /// Returns the dial with which the call begins.
+    /// Begins a call: a connection of its own for one question and its answer. Returns the
+    /// directive that opens the connection. A seed is an address at which this node looks for the
+    /// cluster.
     mutating func call(
         _ target: RosterKeeper.Target, asking question: Bytes, at now: Instant
     ) -> NodeDirective {
@@ -208,8 +210,8 @@ package struct PeerLinks: Sendable {
 
     mutating func send(_ result: RequestResult, to requester: Requester, of group: ReplicaGroupID) {
         let body = arena.make { result.encode(for: requester.request, into: &$0) }
-        // A refusal is never deferred: after one, the peer sends nothing to the group until it has
-        // all its answers.
+        // A refusal is never deferred. After it, the peer's router sends the group nothing until
+        // all its requests are answered, so that its retries keep their order.
         let isDeferrable = if case .done = result { requester.isDeferrable } else { false }
         sendBulk(.reply, body, of: group, to: requester.node, isDeferrable: isDeferrable)
     }
@@ -242,7 +244,11 @@ package struct PeerLinks: Sendable {
 
     var delays: DelayWatch { watch.value }
 
-    /// Brings `delays` up to date, with the time that this node's syncs take.
+    /// Brings `delays` up to date.
+    ///
+    /// - Parameters:
+    ///   - sync: how long a sync of this node's write-ahead log takes.
+    ///   - isCorrection: this is an extra update, which replaces the last regular one.
     mutating func updateDelays(sync: Duration, isCorrection: Bool) {
         instance.updateDelays(sync: sync)
         var measured = SortedMap<NodeID, NodeDelays?>()
@@ -251,14 +257,16 @@ package struct PeerLinks: Sendable {
         watch.value.update(DelayTable(own: own, nodes: measured), isCorrection: isCorrection)
     }
 
-    /// The round trip to each peer that has been measured, however short.
+    /// The round trip to each peer that has been measured. Unlike `delays`, it includes very short
+    /// ones.
     var roundTrips: [(node: NodeID, time: Duration)] {
         instance.responsivePeers.compactMap { peer in peer.roundTrip.map { (peer.node, $0) } }
     }
 
     // MARK: Clocks
 
-    /// Records the wall time in a peer's frame. Returns whether the agreed time may have jumped.
+    /// Records the wall time in a peer's frame. Returns whether the agreed time, which is the
+    /// median of the nodes' clocks, may have jumped.
     mutating func reported(_ wall: WallTime, by node: NodeID, at moment: Moment) -> Bool {
         clocks.value.received(wall, from: node, at: moment)
     }
@@ -303,7 +311,8 @@ package struct PeerLinks: Sendable {
         clocks.read { $0.isOff(from: nodes, own: own, at: moment) }
     }
 
-    /// How many milliseconds this node's clock is ahead, if operators should know it now.
+    /// How many milliseconds this node's clock is ahead of the median of all clocks. Nil unless it
+    /// is far off, and that was not reported within the last minute.
     mutating func clockDeviation(at moment: Moment) -> Int64? {
         clocks.value.deviation(from: nodes, own: own, at: moment)
     }

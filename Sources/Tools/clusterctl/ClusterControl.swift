@@ -50,6 +50,8 @@ public enum ClusterControl {
             let status = run(arguments, &console)
             let command =
                 arguments.path.joined(separator: " ") + (arguments.path == words ? "" : " ...")
+            // In a checkout of the repository, another sample cluster than the default one may be
+            // running. The hint then gives the command for that cluster.
             if status != .good, asksDefaultCluster(arguments),
                 let hint = Checkout.hint(for: command)
             {

@@ -40,6 +40,7 @@ struct ClusterReport {
         // If no node answers, show no groups. They would come from the configuration file, which
         // may name groups that the cluster has never had.
         if responses.status == .unreachable { survey.planned = [] }
+        // Silent nodes have not answered. Unreported ones have, but without a readable report.
         survey.silent = responses.failed.filter(\.failure.isUnreachable).map(\.node.id)
         survey.unreported = down.map(\.node).filter { !survey.silent.contains($0) }
         var times = SortedMap<NodeID, WallTime>()
@@ -82,8 +83,8 @@ struct ClusterReport {
         return redundancy.isComplete ? .good : .bad
     }
 
-    /// Nil in a cluster format without cluster ids. A node may know only one half of the id, so an
-    /// id with its nonce is preferred.
+    /// Nil in a cluster format without cluster ids. A node may not have learned the id's random
+    /// nonce yet, so an id with the nonce is preferred.
     private var clusterID: ClusterID? {
         let ids = nodes.compactMap(\.clusterID)
         return ids.first { $0.nonce != nil } ?? ids.first

@@ -23,6 +23,7 @@ struct ChatRecord: Sendable {
     /// A change in the outbox. Its version is not stored, but follows from its index in `pending`.
     struct PendingChange: Sendable {
         let actor: UserID
+        /// The time that an import wants for the chat's entry, in place of log time.
         let importTime: WallTime?
         let action: MembershipChange.Action
     }
@@ -49,9 +50,10 @@ struct ChatRecord: Sendable {
         self.title = title
     }
 
-    /// Settings, bans, silences and invites, which many chats never use. Writing this property
-    /// creates the extras. Commands of format 1 must not do that, because nodes of that format
-    /// cannot read them.
+    /// Settings, bans, silences (times for which members may not write) and invites, which many
+    /// chats never use. Any assignment to this property creates `storedExtras`, which snapshots
+    /// then contain. Commands of format 1 must not cause that, because nodes of that format cannot
+    /// read them.
     var extras: GroupExtras {
         get { storedExtras?.read { $0 } ?? GroupExtras() }
         _modify {

@@ -8,7 +8,8 @@ internal import MembershipWire
 // `enqueue` queues a cross-partition command if its receiver is in another membership group. `send`
 // does so too, and otherwise applies the command at once. `tell` sends an update to the user's
 // devices. `directsElsewhere` has a user's direct chats that other groups store. A group
-// `isDivided` if other membership groups have some of the partitions.
+// `isDivided` if other membership groups have some of the partitions. `boundedChats` are a user's
+// chats. If there are too many, it omits direct chats and chat requests of deleted accounts.
 extension MembershipMachine {
     /// Adds a chat to a user's chat list.
     /// - Parameters:
@@ -22,7 +23,7 @@ extension MembershipMachine {
         let isElsewhere = !holds(chat)
         guard let index = index(of: user), !isElsewhere || peer != nil || !users[index].isDeleted
         else {
-            // The account was deleted after the call had checked it, so it leaves the group chat
+            // The account was deleted while it was being added. Take it out of the group chat
             // again.
             if peer == nil { enqueue(.leave(chat, by: user)) }
             return
@@ -32,8 +33,9 @@ extension MembershipMachine {
         effects.append(.listChanged(user: user, chat: chat, isAdded: true))
         if let sender, needsConsent(index, from: sender), !users[index].isDeleted {
             var request = newRequest(to: index, from: sender)
-            // A new direct chat always notifies: the sender's earlier chat request may never have
-            // done so. Two users have only one direct chat, so this allows no flood.
+            // A chat request causes no notification if its sender has made another within a day. A
+            // new direct chat notifies anyway, because the user may never have been notified of
+            // that other request. Two users have only one direct chat, so this allows no flood.
             if peer != nil { request.isSilent = false }
             users[index].settings.reserveOneMore()
             users[index].settings[chat, default: ChatSettings()].request = request
@@ -49,18 +51,21 @@ extension MembershipMachine {
         } else if let sender, peer == nil, format.has(.requestNotifications),
             users[index].friends.relations[sender] == .friend
         {
+            // A friend needs no chat request, but is still recorded among the recent senders.
             users[index].privacy.recordAddition(by: sender, at: applied.time)
         }
         guard isElsewhere else { return }
         if let peer {
-            // The command that lists a deleted direct chat can arrive after the one for the pair's
-            // next direct chat.
+            // Two users can delete their direct chat and begin another. The command that adds the
+            // old chat to this list can arrive after the command for the new one, whose id is
+            // higher.
             let isLate =
                 format.has(.deletedChats) && users[index].directsElsewhere[peer] ?? chat > chat
             if !isLate { users[index].directsElsewhere[peer] = chat }
             // The peer may have heard of the chat earlier, and may have been refused this user's
             // presence. Its node must check again.
             effects.append(.audienceChanged(of: user, [peer]))
+            // If this user takes no messages from the peer, as after a block, tell the chat.
             let right = right(of: peer, inChatWith: index, isNew: false)
             if !right.mayWrite { send(.right(right), into: &effects) }
         } else if !marks(of: index).isEmpty {

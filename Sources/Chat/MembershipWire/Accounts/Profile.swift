@@ -9,6 +9,7 @@ public struct Profile: Hashable, Sendable {
     public var status: UserStatus?
     /// A deleted account shows nothing but its id.
     public var isDeleted = false
+    /// The fields that come from the app, such as the avatar and the app's own id for the user.
     public var app = AppProfile()
 
     public init(user: UserID, name: String) {

@@ -34,7 +34,7 @@ public enum PrivacyCommand: Hashable, Sendable {
 /// A member has written in a chat, or has read a group chat. If the chat was a chat request to that
 /// member, this accepts it.
 public struct AnsweredChat: Hashable, Sendable {
-    /// The most items in one command.
+    /// The most of these in one `MembershipCommand.answered`.
     public static let countMaximum = 4_096
 
     public var chat: ChatID

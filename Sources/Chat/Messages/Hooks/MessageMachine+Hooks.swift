@@ -2,9 +2,9 @@ internal import Base
 internal import ChatTypes
 internal import MessageWire
 
-// The queries with which hooks and push notifications read the entries of chats. Each of them is a
-// named "reader", and `hooks` records how far it has processed each chat. A span is a range of one
-// chat's entries.
+// The queries with which webhooks and push services read the entries of chats. Each webhook or push
+// service is a "reader" with a name, and `hooks` records how far it has processed each chat. A span
+// is a range of one chat's entries.
 extension MessageMachine {
     /// A backlog ends once its chats have this many members in total, since each member may be
     /// notified.
@@ -41,6 +41,8 @@ extension MessageMachine {
                     var unread = notice
                     unread.after = max(notice.after, state.members[member].unreadAfter)
                     let hidden = HiddenMessages(from: notice.blocked)
+                    // Notify of being added to a group chat only if the reader has not passed the
+                    // join, and the member has neither written nor read there.
                     unread.wantsJoin =
                         notice.wantsJoin && state.kind == .group && !state.hasAnswered(member)
                         && notice.after < state.members[member].joined
@@ -54,8 +56,9 @@ extension MessageMachine {
             })
     }
 
-    /// Finds the members who have not read the spans. It leaves out those whose notifications the
-    /// reader has dealt with already.
+    /// Finds the members who have not read the spans. If the reader has postponed the notifications
+    /// of some members, it has already dealt with the others up to some entry. Those others are
+    /// checked only after that entry.
     func unreadMessages(in spans: [ChatSpan], for reader: Bytes?) -> UnreadReading {
         UnreadReading(
             sources: spans.flatMap { span -> [UnreadReading.Source] in

@@ -17,6 +17,7 @@ struct RunOutput: Sendable {
     /// final name have been issued.
     private(set) var isNamed = false
 
+    /// - Parameter other: the final name of a search index; nil for the history file itself.
     init(_ name: RunName, as other: FileName? = nil, by job: HistoryJob) {
         self.name = name
         finalFile = other ?? name.file

@@ -8,6 +8,8 @@ struct WriteContext {
     let identities: [AccessIdentity]
     let zxid: Zxid
     let time: WallTime
+    /// False for writes that were logged before quotas were enforced, so that replaying them gives
+    /// the same results.
     let obeysQuotas: Bool
 }
 

@@ -137,6 +137,8 @@ public final class TLSSession {
         }
     }
 
+    /// Lends this session the two OpenSSL buffers for encrypted bytes, which all sessions of a
+    /// thread share. `detach` takes them back.
     private func attachBuffers(of buffer: borrowing ReadBuffer) throws(TLSFailure)
         -> TLSBuffers.Pair
     {

@@ -32,7 +32,8 @@ struct HoldingOperation: RunningOperation {
     mutating func next(_ secret: InviteSecret) -> Step? { operation.next(secret).map(recording) }
     mutating func next(_ token: RefreshToken) -> Step? { operation.next(token).map(recording) }
 
-    /// Adds the holds to a step that ends the operation. Other steps stay as they are.
+    /// Adds the holds to a step that ends the operation: one that posts a message, answers the
+    /// call, or audits and answers it. Other steps stay as they are.
     private func recording(_ step: Step) -> Step {
         if case .postHeld(let post, _) = step { return .postHeld(post, holds) }
         if case .end(let result) = step { return .settle(holds, after: result, then: step) }
@@ -49,6 +50,9 @@ extension RunningOperation {
 }
 
 extension ClusterRequest {
+    /// Requests are routed by chat id, so the attachment supplies an id that serves only to find
+    /// its message group.
+    ///
     /// - Precondition: the command names one attachment.
     public init(_ command: AttachmentCommand) {
         let wrapped = MessageCommand.attachment(command)

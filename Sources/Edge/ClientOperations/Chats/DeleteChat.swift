@@ -6,8 +6,8 @@ import ClusterRequests
 import MembershipWire
 import MessageWire
 
-/// Deletes a chat. It answers when the chat's message group has applied the deletion, and no member
-/// lists the chat any more.
+/// Deletes a chat. It answers when the chat's message group has applied the deletion, and the chat
+/// has left the chat lists of all members.
 ///
 /// A membership group that was recovered may have lost a chat that its message group still has. A
 /// server key then deletes the chat in the message group directly. To be sure of the loss, the
@@ -50,7 +50,7 @@ struct DeleteChat: Operation {
 /// chat that has an external id (the app's own id of the chat), and cannot see that id. So the
 /// answer says whether it is deletable.
 struct ShowOwnGroup: RunningOperation {
-    /// The chat's row, which is the answer.
+    /// The chat's row in the caller's chat list, which becomes the answer.
     var head: ConversationHead
     /// Whether the caller is a server key that may see the external id.
     let showsExternal: Bool

@@ -31,7 +31,8 @@ struct AssertedLogIn: RunningOperation {
         }
     }
 
-    /// The payloads are the user's earlier external id.
+    /// `findingPresent` looks for an account with the new external id, and `findingEarlier` for one
+    /// with the earlier id. The associated values are the earlier id.
     private enum Stage: Sendable {
         case findingPresent(earlier: Bytes)
         case findingEarlier(Bytes)

@@ -39,6 +39,8 @@ struct PostMessage: Operation {
         isKey = request.isFromKey
         let body = try request.body(KeyDraft.self)
         post = Post(body.draft, to: try request.id(), by: request.user)
+        // A server key with the necessary rights need not be a member. Its name in `extras` tells
+        // the chat so.
         let moderates = post.isRemoval && request.moderatesAsKey
         if moderates || request.managesChats(with: .write) {
             post.extras = post.extras ?? MessageExtras()
@@ -96,7 +98,8 @@ extension Post {
 
     @usableFromInline func lookUps() -> (any RunningOperation)? {
         // Without mentions and attachments, only a reaction that is blank or has several words
-        // needs a look-up.
+        // needs a look-up. It could serve as a message, so it is refused where only admins may
+        // post.
         guard body.hasMentions || !body.attachments.isEmpty else { return PostWordedReaction(self) }
         if body.hasMentions { return PostWithMentions(self) }
         let prepared = PostWithAttachments(self)

@@ -9,6 +9,7 @@ import MessageWire
 struct PostWithoutID: RunningOperation {
     private var post: Post
     private let now: WallTime
+    /// Whether a server key sends the post.
     private let isByKey: Bool
 
     init(_ post: Post, _ request: OperationRequest) {
@@ -26,7 +27,8 @@ struct PostWithoutID: RunningOperation {
 
     func start() -> Step { post.hasDerivedID ? send(as: post.clientID) : .makeSecret }
 
-    /// Takes the 128 random bits that `.makeSecret` has asked for.
+    /// Takes the 128 random bits that `.makeSecret` has asked for. They come in the type that
+    /// invites use, but have nothing to do with an invite.
     func next(_ secret: InviteSecret) -> Step? {
         send(as: ClientMessageID(time: now, random: (secret.high, secret.low)))
     }

@@ -31,10 +31,12 @@ struct ArchiveReview: Sendable {
         if case .found(.chatList(let found)) = answer {
             let archived = found.archived(at: now)
             account = found
+            // Keep only the chats that are archived until their next message.
             chats.removeAll { archived.point(of: $0) == nil }
         } else if let row = answer.row, var own = account?.settings(of: row.chat),
             let command = own.recordReturn(in: row, of: user, at: now)
         {
+            // The chat has returned. Store that; the answer to this command finishes the chat.
             return command
         } else {
             // The present chat is done. If the account could not be read, all chats are.

@@ -30,7 +30,8 @@ struct MessageChecks: Sendable {
         case ask(ClusterRequest, Ticket)
         /// Answer with one call of `checked`.
         case work(GatewayWork, Ticket)
-        /// Add the post to its chat, and settle the holds when the chat has answered.
+        /// Add the post to its chat. When the chat has answered, make the holds permanent, or
+        /// withdraw them if it has refused the post.
         case propose(Post, [AttachmentHold], RequestContext)
         /// Answer the client as if this were the response to its post.
         case answer(ClusterResponse, RequestContext)
@@ -79,7 +80,7 @@ struct MessageChecks: Sendable {
 
     /// Selects the hook that checks messages. Call it before the first post.
     ///
-    /// - Parameter random: makes the tickets of holds on attachments.
+    /// - Parameter random: makes the `HoldTicket`s, which tell holds on attachments apart.
     mutating func use(_ hooks: [HookSettings], random: SeededRandom) {
         hook = hooks.first { $0.check != nil }
         (isOn, self.random) = (hook != nil, random)

@@ -69,8 +69,9 @@ struct LogInDelays: Sendable {
     private static let networkCurve = Curve(
         freeCount: 30, forgiveness: .seconds(10), doublingsMaximum: 3)
 
-    /// The limit that the error names. It always names both counts, so that it does not reveal what
-    /// others have guessed at an account.
+    /// What the error `rate_limited` tells a client that has to wait. It names the free guesses of
+    /// both curves, whichever has caused the delay, so that it does not reveal what others have
+    /// guessed at an account.
     static let limit = ReachedLimit(
         of: .address, accountCurve.freeCount,
         "wrong passwords for an account, or \(networkCurve.freeCount) for all accounts")

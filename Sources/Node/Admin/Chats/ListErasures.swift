@@ -12,9 +12,9 @@ import Replication
 /// Returns a page of everything that a replica group has ever deleted or erased. With this list, an
 /// operator can delete it all again after a restore from an older backup.
 ///
-/// Only the group's leader answers. It reads its own state after a linearizable read, so no query
-/// for this is needed between nodes. A group that was split refuses, and `clusterctl` then begins
-/// the list anew with its successors.
+/// Only the group's leader answers. It makes a linearizable read, and then takes the page directly
+/// from its own replica. A group that was split refuses, and `clusterctl` then begins the list anew
+/// with its successors.
 struct ListErasures: AdminOperation {
     static let route = AdminRoutes.erasures
     private static let erasuresMaximum = 1_000
@@ -30,8 +30,8 @@ struct ListErasures: AdminOperation {
             guard group == GroupNumbers.membership, input.subject == .messages else {
                 return [.respond(.refusal(404, "not_found", "\(group) has no accounts or chats"))]
             }
-            // Every listing begins at the first membership group, so this page must name the
-            // current groups even after that group was split.
+            // `clusterctl` learns which groups to ask from the page of `g1`'s messages, which is
+            // otherwise empty. So that query must be answered even after `g1` was split.
             var page = ErasurePage([], next: nil)
             page.groups = groups
             return [respond(page)]

@@ -32,7 +32,8 @@ extension NodeInstance {
         let next = admin.call { $0.takeOperation(pages: pages, at: now, into: &output) }
         directives += output.map(NodeDirective.init)
         guard let (connection, steps) = next else { return }
-        // An operation must not begin after its operator has left, perhaps to ask another node.
+        // `AwaitFormat` wraps an operation that has not begun, and may have kept it waiting. The
+        // operation must not begin after its operator has left, perhaps to ask another node.
         if steps is AwaitFormat, !admin.read({ $0.has(connection) }) { return }
         start(steps, for: connection, at: moment)
     }
@@ -53,7 +54,8 @@ extension NodeInstance {
     mutating func continueOperation(
         of connection: ConnectionID, with response: ClusterResponse, at moment: Moment
     ) {
-        // Send the user's security notice about the change, even if the operator has disconnected.
+        // The response to a change of an account can carry a security notice for its user. Send
+        // that notice even if the operator has disconnected.
         var response = response
         gateway.call { response = $0.takeNotice(from: response, at: moment, into: &$1) }
         guard let steps = admin.call({ $0.takeWaiting(of: connection) }) else { return }
@@ -104,6 +106,8 @@ extension NodeInstance {
             case .respond(let answer): respond(answer, toOperator: connection)
             case .ask(let request):
                 admin.call { $0.keepWaiting(steps, of: connection) }
+                // A user's chat list is gathered by the code that serves the gateway's lists. The
+                // number `list` leads its result back to this operation.
                 if case .list = request {
                     let list = admin.call { $0.beginList(for: connection) }
                     submit(request, for: .gateway(list), at: moment)
@@ -203,8 +207,9 @@ extension NodeInstance {
         history.isMergingPaused = backup.isOpen
     }
 
-    /// Gives the response to its caller. While a backup captures the groups' states, the response
-    /// is held back until the capture is over: see `BackupSource`.
+    /// Gives a response about an attachment to the client's call or the clean-up (sweep) that waits
+    /// for it. While a backup captures the groups' states, the response is held back until the
+    /// capture is over: see `BackupSource`.
     mutating func passOn(_ response: BackupSource.HeldResponse, at moment: Moment) {
         if !backup.holds(response) { resume(response, at: moment) }
     }

@@ -8,7 +8,8 @@ import Settings
 ///
 /// The commands of one client's connection form a *stream*. A command goes to the leader directly,
 /// and at most once in a term. The client's node learns the result when its own replica applies the
-/// command, so the leader sends back only failures.
+/// command, so the leader sends back only failures. The stream `housekeeping` has the commands that
+/// the leader makes itself, for example to expire a session.
 struct ProposalRouter: Sendable {
     /// Whether this node's log takes a command now.
     struct Intake: Sendable {
@@ -71,12 +72,15 @@ struct ProposalRouter: Sendable {
     /// Decides whether the command goes into the log or is refused. Nil drops it.
     func admit(_ proposal: Proposal, to intake: Intake) -> CoordinationDirective? {
         let proposer = proposal.proposer
+        // A command that names a term may enter the log only in that term.
         let term = proposal.term ?? intake.term
         // The client's node will learn of the later term, and propose the command again.
         if term < intake.term { return nil }
         guard intake.isLeading, term == intake.term, !isRefused(proposer) else {
             return .refuse(proposer, .noLeader)
         }
+        // After `noLeader` the client's node can try the next leader. After `overloaded` it closes
+        // the client's connection.
         return switch intake.stop {
         case .withTransfer: .refuse(proposer, .noLeader)
         case .withoutTransfer: .refuse(proposer, .overloaded)

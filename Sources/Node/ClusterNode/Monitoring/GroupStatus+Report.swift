@@ -30,8 +30,9 @@ extension GroupStatus {
             }
             let preferred = tables.assignments[group.id]?.preferredLeader ?? group.preferredLeader
             status.describe(raft, preferred: preferred, at: now)
-            // All nodes are members of the coordination group. A large cluster's reports would
-            // grow with the square of its nodes if each listed all of them.
+            // Every node has a replica of the coordination group. If each node listed all of them,
+            // a large cluster's reports would grow with the square of its nodes. So a learner
+            // leaves out the other learners. A leader lists all, even if it is no longer a voter.
             if group.kind == .coordination, status.role == .learner, raft.role != .leader,
                 tables.nodes.count > plan.settings.peering.smallClusterNodesMaximum
             {

@@ -1,10 +1,12 @@
 import Base
 import Settings
 
-/// Makes a node reject clients while it cannot confirm its registration. The fence is then "up".
+/// Makes a node reject clients while it cannot confirm its registration, which is its ephemeral
+/// znode in the coordination group. The fence is then "up".
 ///
-/// The node fences itself by its own clock. That happens before its session expires at the leader
-/// of the coordination group, and so before the controller gives its users to other nodes.
+/// The node fences itself by its own clock. That happens before its ZooKeeper session expires at
+/// the leader of the coordination group, and so before the controller gives its users to other
+/// nodes.
 enum Fence {
     /// Whether the node has to be fenced now.
     static func isUp(wasUp: Bool, confirmedUntil: Instant?, at now: Instant) -> Bool {

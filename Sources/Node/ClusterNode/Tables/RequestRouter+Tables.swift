@@ -5,8 +5,8 @@ import Replication
 import Settings
 
 extension RequestRouter {
-    /// Tells the router the groups of the tables, and the splits that it has not learned from a
-    /// replica.
+    /// Tells the router what the tables say about voters and splits. If this node has a replica of
+    /// a group, the router learns both from that replica. For other groups it needs the tables.
     mutating func follow(_ tables: ClusterTables, replicas: ReplicaSet, at now: Instant) {
         for group in tables.groups
         where !replicas.hasReplica(of: group.id) || voters(of: group.id).isEmpty {
@@ -18,8 +18,11 @@ extension RequestRouter {
         forgetEnded(except: tables.groups.map(\.id) + routed)
     }
 
-    /// Tells the router of each group in `routed`, the map that it uses, that has been split
-    /// according to `published`, the controller's map.
+    /// Tells the router which of its groups have been split.
+    ///
+    /// - Parameters:
+    ///   - published: the controller's map from partitions to groups.
+    ///   - routed: the map by which this node still sends requests.
     private mutating func follow(
         _ published: PartitionMap?, from routed: PartitionMap, at now: Instant
     ) {

@@ -17,7 +17,8 @@ struct FailoverRun {
         clients = servers.map { FailoverClient(of: $0, in: loop) }
     }
 
-    /// - Returns: the time from the signal to the reply.
+    /// - Returns: the time from the kill until a write sent after it is accepted; `timeout` if none
+    ///   is.
     static func measure(_ settings: FailoverSettings) throws(BenchFailure) -> Duration {
         let servers = try settings.ports.map(server)
         return try BenchFailure.catching {

@@ -11,7 +11,8 @@ public enum QuickFrame: Hashable, Sendable {
     /// A chat's entry. `push` is the frame's number among those pushed to the session.
     case entry(push: UInt64)
 
-    /// The latest offset at which `client_id` can begin, since only numbers and a kind precede it.
+    /// How many bytes of an entry's frame are searched for `seq` or `client_id`. Only numbers and
+    /// the entry's kind come before these fields.
     private static let clientIDPlaceMaximum = 240
 
     public init?(scanning frame: Bytes) {
@@ -32,13 +33,13 @@ public enum QuickFrame: Hashable, Sendable {
         }
     }
 
-    /// The position of an entry; nil if there is none before the text.
+    /// The entry's `seq`; nil if it is not near the frame's beginning.
     static func seq(inEntry frame: UnsafeRawBufferPointer) -> UInt64? {
         var scan = ByteScan(frame)
         return scan.skip(through: #""seq":"#, within: clientIDPlaceMaximum) ? scan.member() : nil
     }
 
-    /// The client id of an entry; nil if there is none before the text. It is a UUID: 36
+    /// The entry's `client_id`; nil if it is not near the frame's beginning. It is a UUID: 36
     /// characters, of which those at the offsets 8, 13, 18 and 23 are dashes.
     public static func clientID(inEntry frame: UnsafeRawBufferPointer) -> ClientMessageID? {
         var scan = ByteScan(frame)

@@ -35,11 +35,13 @@ struct BackupListCommand: Command {
         let time: WallTime
         let bytes: Int
         let missingCount: Int
+        /// How many files are in an archive storage class of S3, from which a restore cannot read.
         let archivedCount: Int
-        /// How many losses were accepted when the backup was made.
+        /// How many attachment parts and ranges of history the backup lacks, because the cluster
+        /// had lost them and the operator gave `--accept-loss`.
         let lossesCount: Int
-        /// When the cluster that writes this series was restored; nil if it never was, or if the
-        /// series' newest backup cannot tell.
+        /// When the cluster that writes this series was restored from a backup; nil if it never
+        /// was, or if that time cannot be read from the series' newest backup.
         var restoreTime: WallTime?
 
         var flaws: String {

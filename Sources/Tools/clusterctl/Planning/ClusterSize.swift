@@ -9,11 +9,13 @@ struct ClusterSize {
     /// The chats in which one user is a member.
     let memberships: Double
 
-    /// The microseconds of the nodes' event loops (their first threads) that `PlanCosts.measured`
-    /// leaves out, in a cluster of this size. They are derived from `PlanCosts.counted`.
+    /// The microseconds that each operation takes of the nodes' event loops (their first threads)
+    /// in a cluster of this size, beyond what `PlanCosts.measured` says. That table comes from a
+    /// benchmark on three nodes. The additions are interpolated from `PlanCosts.counted`, which has
+    /// the times for clusters of three sizes.
     ///
-    /// The measurements on three nodes include no sync of a chat list and no push notification, so
-    /// the result has the whole time of those two. For a message and for a connect, which opens a
+    /// The benchmark includes no fetch of a chat list (`sync`) and no push notification, so the
+    /// result has the whole time of those two. For a message and for a connect, which opens a
     /// session, it has only the time beyond the measured one. The measured times are too low
     /// because that cluster had few groups and its connects came in a burst, so more work shared a
     /// batch.
@@ -23,7 +25,8 @@ struct ClusterSize {
         // A direct message has three replicas, two deliveries and one reader.
         let direct =
             3 * measured[.messageTime] + 2 * measured[.deliveryTime] + measured[.receiptTime]
-        // Subtract the time in which each node records a session, because `NodeOverhead` counts it.
+        // Every node records each session of the cluster. Subtract that time, because the plan adds
+        // it separately, in `NodeOverhead`.
         let connect = interpolated { $1.connect - $0.nodes * PlanCosts.Overhead.session }
         return OperationTimes(
             connect: max(0, connect - measured[.connectTime] * share),
