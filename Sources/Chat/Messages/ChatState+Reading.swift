@@ -4,7 +4,8 @@ internal import MessageWire
 internal import Settings
 
 // What queries read of one chat's state: its row in a user's chat list, its members, and how far
-// they have read. A `member` of type `Int` is an index into `members`.
+// they have read. A `member` of type `Int` is an index into `members`, and `readers` has the
+// members' ids.
 
 extension ChatState {
     /// The users who get each member's receipts, typing notices and other transient signals, unless
@@ -39,6 +40,7 @@ extension ChatState {
             others: title.isEmpty ? Array(readers.lazy.filter { $0 != user }.prefix(4)) : [])
         row.details?.hasAnswered = hasAnswered(member)
         if var listed = groupRules?.read({ $0.settings }) {
+            // The chat list omits these settings. Only `wholeRow` has them.
             (listed.about, listed.posting, listed.slowSeconds) = (nil, nil, nil)
             if listed != GroupSettings() { row.details?.settings = listed }
         }

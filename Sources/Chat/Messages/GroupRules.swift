@@ -15,8 +15,8 @@ struct GroupRules: Sendable {
 
     var isSlow: Bool { settings.slowSeconds != nil }
 
-    /// Whether a message may be stored as a text alone. That is not so if it needs a time of
-    /// expiry, or must be encrypted.
+    /// Whether a message may take the fast path for bare texts (`PlainPost`). It may not if it
+    /// needs a time of expiry, or must be encrypted.
     var takesPlainMessages: Bool { settings.expireSeconds == nil && !settings.isSealed }
 
     private var slowMilliseconds: Int64 { Int64(settings.slowSeconds ?? 0) * 1_000 }
@@ -64,7 +64,7 @@ extension ChatState {
     /// can.
     ///
     /// - Parameter isMessage: false for edits, reactions, pins and transient signals such as
-    ///   typing. Only a block or a silence stops these.
+    ///   typing. Slow mode and "only admins may post" do not stop these.
     @inline(__always)
     func refusalToWrite(by member: Int, at time: WallTime, isMessage: Bool) -> MessageRefusal? {
         guard members[member].mayWrite else { return .notAllowed }

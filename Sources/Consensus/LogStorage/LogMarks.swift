@@ -85,7 +85,7 @@ public struct RollbackVerdict: Hashable, Sendable, ByteCodable {
 /// The file `marks`: the number of this node's log, and how far the logs of its peers reached when
 /// this node last heard of them.
 ///
-///    20  log  24  is left  25  peers
+///    20  `log`  24  `isLeft`  25  `peers`
 ///
 /// The numbers are byte offsets. The first 20 bytes are a `FileHeader`, with the oldest cluster
 /// format that can express the file. The peers are a count of four bytes, then for each one its
@@ -110,8 +110,10 @@ public struct LogMarks: Equatable, Sendable {
     /// has abandoned its log.
     public var clusterID = ClusterID.unknown
     /// The finding that this node's disk was rolled back. While there is one, the log must not be
-    /// used, even if the witness is unreachable. If `isLeft` is set as well, the witness belongs to
-    /// an older cluster of which this node was a member.
+    /// used, even if the witness is unreachable.
+    ///
+    /// With `isLeft`, it records another finding: this node has founded a new cluster although it
+    /// belongs to an existing one, of which the witness is a node.
     public var verdict: RollbackVerdict?
 
     public init(
@@ -122,7 +124,8 @@ public struct LogMarks: Equatable, Sendable {
         self.peers = peers
     }
 
-    /// - Throws: if the bytes are damaged. The format was checked before.
+    /// - Throws: if the bytes are damaged. The caller must have checked that this release can read
+    ///   the file's format.
     public init(decoding bytes: Bytes) throws(DecodeFailure) {
         let header = try FileHeader(of: bytes, magic: Self.magic)
         var reader = ByteReader(bytes)
@@ -143,7 +146,8 @@ public struct LogMarks: Equatable, Sendable {
         try reader.expectEnd()
     }
 
-    /// Reports a `marks` file that cannot be decoded. No group is affected by that.
+    /// Reports a `marks` file that cannot be decoded. The file holds no replica's data, so the
+    /// report names no replica group.
     public static func damage(_ failure: DecodeFailure) -> LogDamage {
         LogDamage(file, offset: 0, "\(failure)")
     }

@@ -19,9 +19,10 @@ public import Base
 /// one log-in.
 ///
 /// Numbers are big-endian, and the HMAC covers everything before it. It also covers the
-/// `TokenEpoch`, unless that is `TokenEpoch.first`. So a new token epoch invalidates all earlier
-/// tokens at once. `verify` checks the HMAC before it uses any other field except the key id, which
-/// selects the key.
+/// `TokenEpoch`, a number that the cluster stores and the token does not contain. When an operator
+/// replaces that number, all earlier tokens become invalid at once. Tokens from before cluster
+/// format 3 have `TokenEpoch.first`, which the HMAC leaves out. `verify` checks the HMAC before it
+/// uses any other field except the key id, which selects the key.
 ///
 /// Several keys may be valid. One signs new tokens; tokens of the others are accepted as well, so
 /// that a change of keys logs nobody out.
@@ -133,7 +134,8 @@ public struct TokenSigner: Sendable {
         return claims(in: bytes.slice(0..<claimsBytes))?.user
     }
 
-    /// 128 bits that nobody without the key can calculate, even from the nonce.
+    /// Derives a secret, such as that of an invitation, from a nonce that others may be able to
+    /// guess. Nobody without the key can calculate these 128 bits.
     public func secret(from nonce: TokenNonce) -> TokenNonce {
         // This message is shorter than the claims of a token, so its HMAC can never pass as the
         // signature of a token.

@@ -7,8 +7,8 @@ public struct GroupPlan: Hashable, Sendable {
 
     public var id: ReplicaGroupID
     public var kind: Kind
-    /// The number of a message group in the map from partitions to groups; nil if that map does not
-    /// have the group.
+    /// A message group's number in the map from partitions to message groups, such as 4 for `g104`.
+    /// Nil for other kinds of group, and for a message group that is not in that map.
     public var shard: ShardID?
     /// The initial voters. Later the group's own log determines them.
     public var voters: [NodeID]

@@ -10,8 +10,8 @@ import MembershipWire
 struct PresenceProbe: Sendable {
     /// A user is not pinged again within this time.
     private static let interval: Duration = .seconds(1)
-    /// How long the answer to a ping counts: `interval`, the time for which a notification waits,
-    /// and a second to spare.
+    /// How long the answer to a ping counts: `interval`, plus the time that a member gets to read a
+    /// message before being notified (`readingTime`), plus a second to spare.
     private static let validity = interval + NotifyingChats.readingTime + .seconds(1)
     private static let lookupsMaximum = 8
     /// The most users in `waiting`. Further users are not pinged. They count as absent, and are

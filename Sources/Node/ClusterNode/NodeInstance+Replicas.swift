@@ -18,6 +18,9 @@ import Settings
 /// Passes events to this node's replicas, and carries out their directives.
 extension NodeInstance {
     /// Hands an event to a replica. `dispatch` carries out what the replica wants.
+    ///
+    /// A starting node must not vote or answer until it is ready: its log is synced, and it has
+    /// checked that its disk was not rolled back. So most events are dropped until then.
     mutating func drive(_ group: ReplicaGroupID, _ event: ReplicaEvent, at moment: Moment) {
         var isAllowed = isReady || event.isAllowedBeforeReady
         if isPlanted(.takesPartBeforeReady) { isAllowed = true }
@@ -185,6 +188,8 @@ extension NodeInstance {
     ) {
         switch observation {
         case .becameLeader:
+            // The election priority may have been lowered, so that the preferred leader wins the
+            // first election. Here and below, it is reset when the group has a leader.
             replicas.setPriority(.max, in: group)
             followLeader(plan.node, of: group, at: moment.monotonic)
             announceLeadership(of: group, to: peers.nodes)
@@ -233,6 +238,7 @@ extension NodeInstance {
         replicas.takeMessageEffects(of: group, into: &buffers.changes)
         if !buffers.changes.isEmpty {
             hooks.record(buffers.changes, in: group, at: moment.monotonic)
+            // Tell the membership groups of chat requests that users accepted by using the chat.
             let acceptances = replicas.acceptances(in: buffers.changes, of: group)
             delivery.applied(taking: &buffers.changes, in: group)
             for command in acceptances {

@@ -12,7 +12,8 @@ public struct SettingKey: Sendable {
         case bytes(CountPath)
         /// A number of the named things.
         case count(CountPath, of: String)
-        /// A limit that all replica groups follow. The file's value counts only for a new cluster.
+        /// A limit that the state machines check, and so must be the same on all replicas. The
+        /// file's value counts only for a new cluster.
         case limit(MachineLimit)
     }
 
@@ -39,8 +40,8 @@ public struct SettingKey: Sendable {
         self.effect = effect
     }
 
-    /// The key of a limit that all replica groups follow. The limit's name is the section and the
-    /// key, joined by a dot.
+    /// The key of a state machine's limit. The limit's name is the section and the key, joined by a
+    /// dot.
     init(_ limit: MachineLimit) {
         let parts = limit.name.split(separator: ".").map(String.init)
         self.init(

@@ -15,6 +15,7 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
         var cursor: LogIndex
         /// Where the last batch ended; nil if the next one does not continue a stream.
         var sentThrough: LogIndex?
+        /// The number that the node gave this subscription, to ignore batches of earlier ones.
         let stream: UInt32
         /// When the node gets a batch even if that is empty, as a report of progress.
         var nextProgress: Instant
@@ -35,8 +36,9 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     /// The number of effects since the last `reportToAll`.
     private var unreportedCount = 0
     private var subscribers: SortedMap<NodeID, Subscriber> = SortedMap()
-    /// Set in a large cluster while all subscribers have the same cursor, so that `stream` need not
-    /// visit each of them. Their own `cursor` is out of date until `unshareCursor`.
+    /// Set while all subscribers have the same cursor, so that `stream` need not visit each of
+    /// them. Their own `cursor` is out of date until `unshareCursor`. Only a large cluster, of more
+    /// than `smallClusterNodesMaximum` nodes, uses this.
     private var shared: (cursor: LogIndex, nextProgress: Instant)?
 
     /// - Parameter applied: the replica's applied index. Effects up to it cannot be streamed.
@@ -160,16 +162,16 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
     /// Makes a progress report, which is a batch that may be empty, due for every subscriber.
     ///
     /// A node without readers in this group advances its cursor only with such reports. If the
-    /// replicas drop the effects after that cursor, the next leader has to report a gap. So a
-    /// report follows each quarter of `recentEffectsMaximum`, and each drop of flushed entries from
-    /// memory.
+    /// replicas drop the effects after that cursor, the next leader cannot continue the stream, and
+    /// has to report a gap. So a report is due whenever a quarter of `recentEffectsMaximum` new
+    /// effects has been recorded, and whenever flushed entries leave memory.
     private mutating func reportToAll(at now: Instant) {
         unreportedCount = 0
         unshareCursor()
         subscribers.updateEach { $1.nextProgress = min($1.nextProgress, now) }
     }
 
-    /// Shares the cursor if all subscribers have reached it, and stops sharing otherwise.
+    /// Sets `shared` if all subscribers have reached `cursor`, and clears it otherwise.
     private mutating func shareCursor(_ cursor: LogIndex, visited: [NodeID]) {
         if shared != nil {
             let isBehind = visited.contains { subscribers[$0]?.cursor ?? cursor < cursor }
@@ -283,7 +285,8 @@ struct DeliveryPublisher<Machine: StreamedMachine>: Sendable {
             gather(positions, for: users, applied, machine, into: &events)
             isEmpty = events.count == 0
             subscriber.cursor = events.through
-            // In a large cluster, reports of progress would be most of a node's frames.
+            // In a large cluster, reports of progress would be most of a node's frames. So they may
+            // wait to share a frame with other traffic, unless they begin a stream.
             let mayWait = !cut.isDue || turn.connected.isLarge && subscriber.sentThrough != nil
             batch = .elsewhere(events.take(), isDeferrable: events.isDeferrable && mayWait)
         }

@@ -10,13 +10,15 @@ public enum ExportService: String, CaseIterable, Sendable {
     private static let startBytes = 256 << 10
 
     /// Detects the service, and returns it with the files that have its chats.
+    ///
+    /// - Parameter expected: the service that the operator has named with `--from`, if any.
     static func recognize(
         _ files: ExportFiles, expecting expected: ExportService?
     ) throws(ExportFailure) -> (ExportService, [String]) {
         var found: [(service: ExportService, path: String)] = []
         var (folders, unknownPaths) = (Set<String>(), [String]())
-        // Skip the folders below a chat. They hold files that people have sent, which could be
-        // mistaken for exports.
+        // Skip the folders below a recognized file, unless it is WhatsApp's. They hold files that
+        // people have sent, which could be mistaken for exports.
         for path in files.paths.sorted(by: { $0.folderPart.count < $1.folderPart.count })
         where !liesBelow(folders, path) {
             if let service = try service(of: path, in: files) {

@@ -14,6 +14,8 @@ extension Schema {
 
     private static let standardHeader: Schema = text.noting("As in Standard Webhooks.")
 
+    /// A hook's status 410 (Gone) can mean that a push token is gone, or that the hook itself is.
+    /// A request without events finds out which.
     static let hookRequest: Schema = object(
         "HookRequest",
         ["events": list(hookEvent).noting("Empty in the request that follows a status 410.")])

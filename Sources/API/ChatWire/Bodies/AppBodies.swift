@@ -7,6 +7,7 @@ public struct AssertionRequest: Hashable, Sendable {
     /// neither this nor `code` is given, the log-in uses a password, and the other fields here are
     /// not read.
     public var assertion: String?
+    /// A code from an OpenID Connect provider, which the node exchanges for such a token.
     public var code: AuthorizationCode?
     public var device: DeviceID?
     /// Whether the refresh token goes into a cookie.
@@ -189,8 +190,9 @@ extension Fields {
         return text
     }
 
-    /// A user's picture: an `https` address, which the gateway must check, or an id. An id cannot
-    /// be mistaken for an address or a path.
+    /// A user's picture: an `https` address or the id of a picture. The gateway must check the
+    /// address, because only server keys may give one. An id has only letters, digits, `_` and `-`,
+    /// so it cannot be mistaken for an address or a path.
     func optionalPicture(_ name: StaticString) throws(ErrorReport) -> String? {
         if try optionalText(name)?.utf8.starts(with: "https://".utf8) == true {
             return try optionalText(name, bytes: 0...1_024)

@@ -8,7 +8,7 @@ extension UserChatList {
         settings.firstIndex(of: chat).map { values[$0] } ?? ChatSettings()
     }
 
-    /// The archived chats that a new message would bring back, ascending.
+    /// The archived chats that a new message would unarchive, ascending.
     public func archived(at now: WallTime) -> [ArchivedChat] {
         zip(settings, values).compactMap { chat, own in
             own.returnsAfter(at: now).map { ArchivedChat(chat: chat, point: $0) }
@@ -25,7 +25,8 @@ extension UserChatList {
 }
 
 extension MembershipQuery {
-    /// Asks for the chat list without any `UserUpdate`s.
+    /// Asks for the chat list without the user's recent changes (`UserUpdates`), by asking for
+    /// those after the highest possible log index.
     public static func chatList(of user: UserID) -> MembershipQuery {
         .chatList(user: user, since: LogIndex(.max))
     }

@@ -6,8 +6,8 @@ public import ChatTypes
 public struct PushTarget: Hashable, Sendable {
     public var provider: String
     public var token: String
-    /// Nil if the options are empty. They are on the heap, because every device reserves memory for
-    /// a `PushTarget`.
+    /// Nil if the options are empty. They are on the heap to keep this struct small, because each
+    /// device's record has room for one, even without a push token.
     @OnHeap private var givenOptions: PushOptions?
 
     public init(provider: String, token: String, options: PushOptions = PushOptions()) {

@@ -9,8 +9,8 @@ public struct EntryImport: Hashable, Sendable {
     public var isDryRun: Bool
     /// The oldest first.
     public var entries: [ImportedEntry]
-    /// Authors who need not be members. This field is encoded by `MessageCommand`, not by this
-    /// type.
+    /// Authors who need not be members. `MessageCommand` encodes this field, because it gives an
+    /// import with such authors another command tag.
     public var formerMembers: [UserID] = []
 
     public init(chat: ChatID, isDryRun: Bool, entries: [ImportedEntry]) {

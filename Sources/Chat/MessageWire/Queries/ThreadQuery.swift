@@ -76,8 +76,8 @@ public struct FoundThreads: Hashable, Sendable, ByteCodable {
 
     public func encode(into writer: inout ByteWriter) { writer.write(threads, reached) }
 
-    /// Merges the pages of two message groups. It keeps only the threads down to the point that
-    /// both groups have read, so that the next page misses none.
+    /// Merges the pages of two message groups. It drops the threads that are older than either
+    /// page's `reached`. The next page continues from the newer `reached`, and so misses none.
     public func merged(with other: FoundThreads) -> FoundThreads {
         let end = [reached, other.reached].compactMap(\.self).max()
         let both = (threads + other.threads).filter { $0.place >= end ?? $0.place }

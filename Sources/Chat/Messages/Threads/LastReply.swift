@@ -7,7 +7,9 @@ struct LastReply: Sendable {
     /// The number of messages in the chat up to and including the reply.
     let ord: UInt64
     /// Consecutive replies form a streak, and this is where this reply's streak begins. A page of
-    /// the main conversation skips a streak in one step.
+    /// the main conversation skips a streak in one step. Any entry that is no reply breaks the
+    /// streak `ofEntries`, but only a message of the main conversation breaks the streak
+    /// `ofMessages`.
     let streak: ReplyStreak
 
     /// Describes a reply that is about to be added at the end of a chat.

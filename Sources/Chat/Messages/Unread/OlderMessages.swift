@@ -4,10 +4,12 @@ internal import MessageWire
 /// A member's unread messages that have left the chat's list of its newest messages
 /// (`RecentMessages`), as a few sums. The main conversation and each thread have their own.
 ///
-/// While there is room, each author has separate sums for messages with and without a timer, after
-/// which they expire. When sums must be merged, the largest keep their authors, so a flood stops
-/// counting when its sender is blocked. The count can be too high, because a sum cannot tell which
-/// of its messages have expired or were read. It is never too low.
+/// While there is room, each author has two sums: of messages with a timer, which is a time of
+/// expiry set by their chat, and of those without. When there are too many sums, the smallest are
+/// merged. So a large sum keeps its author, and a flood stops counting when its sender is blocked.
+///
+/// The count can be too high, because a sum cannot tell which of its messages have expired or were
+/// read. It is never too low.
 struct OlderMessages: Sendable {
     struct Sum: Sendable {
         fileprivate(set) var count: UInt64
@@ -45,8 +47,8 @@ struct OlderMessages: Sendable {
 
     fileprivate init(_ message: RecentMessage) { (count, sums) = (1, [Sum(message)]) }
 
-    /// Converts what a member has not read by the rule of format 3: all messages after the read
-    /// position, except the member's own. Nil if there are none.
+    /// Takes over a member's unread count from before cluster format 4, which counted all messages
+    /// after the read position except the member's own. Nil if there are none.
     init?(of member: borrowing MemberState, at end: ChatPosition) {
         count = member.unread(headOrd: end.ord)
         guard count > 0 else { return nil }

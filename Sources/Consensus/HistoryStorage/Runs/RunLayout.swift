@@ -3,7 +3,7 @@ import LogStorage
 
 /// The layout of a history file (run). Each byte is covered by a checksum. A chunk is about 2 KiB
 /// of one chat's entries. The pages and the table form a directory with two levels, which leads
-/// from a chat and a position to a block.
+/// from a chat and a position (a `seq`) to a block.
 ///
 ///     header   a `FileHeader`, the cluster, the file's name
 ///     blocks   the chunks of one chat each, by chat and position    ┐ as often
@@ -161,9 +161,10 @@ extension ByteReader {
 }
 
 extension ByteReader {
-    /// Reads how many positions a chunk covers. That can exceed its length in bytes, because not
-    /// all chunks hold entries. A chat's index of its edits and reactions is a tree whose nodes are
-    /// stored in chunks too, and these leave out the nodes that are outdated.
+    /// Reads how many positions a chunk covers. That number can exceed the chunk's length in bytes,
+    /// so it is not checked against the bytes that are left. The reason is that chunks also store a
+    /// chat's index of its edits and reactions. That is a tree whose outdated nodes have a
+    /// position, but are left out.
     mutating func readChunkCount() throws(DecodeFailure) -> Int {
         let count = try readVarint()
         try expect(count <= Int32.max, "a chunk of \(count) positions")

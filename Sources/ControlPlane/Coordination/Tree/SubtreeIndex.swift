@@ -9,7 +9,8 @@ struct SubtreeIndex: Sendable {
     }
 
     private var entries: [Entry] = []
-    /// All quotas, whether or not their znodes exist; only for lookups.
+    /// All quotas, whether or not their znodes exist. It is never iterated, so its order does not
+    /// matter.
     private var quotasByPath: [ZnodePath: SubtreeQuota] = [:]
     private var quotasBySlot: [UInt32: SubtreeQuota] = [:]
 

@@ -2,8 +2,8 @@
 ///
 /// The recovered replica cannot know how high the terms of the missing replicas have risen, so no
 /// ordinary next term is safe. The era is the upper half of each term, so all terms of a later era
-/// are greater. It contains the node that recovered the group, so that recoveries on two nodes
-/// never have the same era.
+/// are greater. An era includes the id of the node that recovered the group, so that recoveries on
+/// two nodes never have the same era.
 public struct Era: Identifier {
     public static let symbol = "e"
     public let rawValue: UInt32

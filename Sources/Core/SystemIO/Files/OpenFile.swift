@@ -43,7 +43,8 @@ public struct OpenFile: ~Copyable {
 
     /// Reads up to `buffer.count` bytes at `offset`, and fewer only at the end of the file.
     ///
-    /// - Parameter afterPiece: called after each MiB, and after the rest.
+    /// - Parameter afterPiece: called after each piece of at most 1 MiB, so that the caller can
+    ///   tell a slow disk from one that hangs.
     public func read(
         into buffer: UnsafeMutableRawBufferPointer, at offset: Int, afterPiece: () -> Void = {}
     ) throws(SystemCallFailure) -> Int {
@@ -91,8 +92,8 @@ public struct OpenFile: ~Copyable {
         guard code == 0 else { throw SystemCallFailure("pwrite", code: code, subject: path) }
     }
 
-    /// Writes all of `bytes` at `offset` and syncs after each piece, so that the disk is never busy
-    /// for long and other syncs need not wait.
+    /// Writes all of `bytes` at `offset` and syncs after each piece of 1 MiB or more (`PieceSize`),
+    /// so that the disk is never busy for long and other syncs need not wait.
     public func writeInPieces(
         _ bytes: Bytes, at offset: Int, afterPiece: () -> Void = {}
     ) throws(SystemCallFailure) {

@@ -1,17 +1,17 @@
 public import Base
 import ChatWire
 
-// A node that cannot confirm its registration is fenced: it rejects clients, because it may be cut
-// off from the others.
+// A node that cannot confirm its registration in the coordination group is fenced: it rejects
+// clients, because it may be cut off from the other nodes.
 extension GatewayInstance {
-    /// What `/readyz` answers, unless the node is fenced or stops. The node sets it.
+    /// What `/readyz` answers, unless the node is fenced or is shutting down. The node sets it.
     public var isNodeReady: Bool {
         get { availability.isNodeReady }
         set { availability.isNodeReady = newValue }
     }
 
-    /// Fences the node or ends this. A fenced node closes all connections, so that clients connect
-    /// to other nodes at once.
+    /// Begins or ends the fence. A fenced node closes all connections, so that clients connect to
+    /// other nodes at once.
     public mutating func setFenced(
         _ isFenced: Bool, at now: Moment, into directives: inout [GatewayDirective]
     ) {

@@ -17,8 +17,8 @@ extension GatewayInstance {
         directives.append(.audit(entry))
     }
 
-    /// Adds the name of the session's server key, if it has one, to the context of a frame.
-    /// Ordinary messages skip this look-up.
+    /// Adds the name of the session's server key, if it has one, to the context of a frame. The
+    /// context of an HTTP request (`exchange`) stays as it is. Ordinary messages skip this look-up.
     @inline(never) mutating func namingKey(in context: RequestContext) -> RequestContext {
         if case .exchange = context.form { return context }
         var context = context
@@ -28,8 +28,8 @@ extension GatewayInstance {
         return context
     }
 
-    /// Records that a post has removed what another user has added. For a deletion it first asks
-    /// whose message that was.
+    /// Audits a command that has removed another user's reaction or deleted a message. For a
+    /// deletion it first asks whose message that was, and `deletedFound` gets the answer.
     mutating func audit(_ removal: Post, _ answer: ClusterResponse, for context: RequestContext) {
         guard case .message(.posted(let posted)) = answer, !posted.isDuplicate,
             let target = removal.extras?.amendment?.target

@@ -23,6 +23,7 @@ extension GatewayInstance {
         sessions.suspended.set(
             connection, atNanoseconds: (now.monotonic + Self.suspensionTimeout).nanoseconds)
         presence.endWatch(on: connection)
+        // Tell the other nodes if this was the user's last socket here.
         announceSockets(of: user)
     }
 

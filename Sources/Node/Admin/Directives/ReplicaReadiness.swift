@@ -8,11 +8,11 @@ import Base
 /// them dies.
 ///
 /// A follower cannot tell how far it is behind, because heartbeats carry only the index that it has
-/// reached. So for a probe, the node asks all nodes for their status reports (a survey), and relies
-/// on those of the leaders.
+/// reached. So to answer a probe, the node asks all nodes for their status reports (a survey), and
+/// relies on those of the leaders.
 public struct ReplicaReadiness: Sendable {
-    /// Whether the node started without any replica. If so, it may be the replacement for a machine
-    /// that had another id.
+    /// Whether the node started without any replica. If so, it may replace a lost node that had
+    /// another id, and so must also wait for the replicas that the controller may still move to it.
     public let beganEmpty: Bool
     public var isWhole: Bool = false
     private var nextSurvey = Instant(nanoseconds: 0)

@@ -20,10 +20,10 @@ enum CoordinationMessage: Sendable {
     /// A client's ZooKeeper request `reconfig`, which changes the voters, for the leader.
     case reconfiguration(ReconfigRequest, for: CoordinationRequester)
     case reconfigurationRefused(CoordinationRequester, ZooKeeperError)
-    /// Tells the leader which sessions are alive.
+    /// Tells the leader which ZooKeeper sessions are alive.
     case touches([CoordinationSessionID])
-    /// After a leadership transfer, tells the new leader which sessions have been silent for their
-    /// whole timeout.
+    /// After a leadership transfer, tells the new leader from which sessions the old one has heard
+    /// nothing in its term, so that the transfer does not restart their timeouts.
     case silentSessions(SilentSessions)
 
     /// The message as it travels between nodes: one section of a frame.

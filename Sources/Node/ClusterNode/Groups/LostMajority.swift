@@ -16,23 +16,24 @@ import Replication
 /// 1. The node with the chosen replica writes `/rookery/groups/<id>/recovered`. That needs the
 ///    coordination group, which thus decides between two operators, and tells every node.
 /// 2. The node reads the order there, and lets its replica go on as the only voter, in a new `Era`.
-///    Its whole log counts as committed. After a crash it does so when it reads the table again.
+///    Its whole log counts as committed. If the node crashes first, it reads the order again.
 /// 3. All other replicas are superseded once their nodes have read the order: they do not campaign,
 ///    and give no votes and take no entries in their old era. They are removed once they hear of
 ///    the new leader, even if their logs are longer. The leader brings the group to its assigned
 ///    voters, with new replicas.
 /// 4. The leader begins a `Timeline` before it takes any request.
 ///
-/// Only a registered node leads a membership or message group. It has read the table when its
-/// registration is confirmed, so replicas that return later elect no leader among themselves. The
-/// coordination group has no such protection, so it is recovered first, with all nodes stopped.
+/// A node leads a membership or message group only after the coordination group has confirmed its
+/// registration. By then it has read the order, so replicas that return later elect no leader among
+/// themselves. The coordination group has no such protection, so it is recovered first, with all
+/// nodes stopped.
 enum LostMajority {
-    /// Tells the replica of a recovery in the tables that it does not know yet.
+    /// If the tables have a recovery that this node's replica does not know yet, tells the replica.
     static func check(_ group: GroupFacts) -> [GroupDirective] {
         guard group.node.isReady, let recovery = group.recovery, let raft = group.raft,
             recovery.era > raft.era
         else { return [] }
-        // Only the chosen replica goes on, and only if it has data. An empty one is passive.
+        // Only the chosen replica goes on, and only if it is not empty (`isPassive`).
         guard recovery.node == group.node.id, !raft.isPassive else {
             return [.drive(group.id, .groupRecovered(in: recovery.era))]
         }

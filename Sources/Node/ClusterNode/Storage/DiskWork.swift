@@ -30,9 +30,10 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
         }
     }
 
-    /// The work counts as stalled after this long without progress. Requests time out after 10 s,
-    /// so those that wait for the log or a read can still reach the next leader. Maintenance gets
-    /// longer, because it yields the processor to everything else.
+    /// The work counts as stalled after this long without progress, and the node then offers its
+    /// leaderships to other nodes. Requests time out after 10 s, so those that wait for the log or
+    /// a read can still reach the next leader. Maintenance gets longer, because it yields the
+    /// processor to everything else.
     public var timeoutSeconds: Int {
         switch self {
         case .log, .reading: 4
@@ -57,10 +58,11 @@ public enum DiskWork: Int, Hashable, CaseIterable, Sendable, CustomStringConvert
 
 /// A sign of life from work that has not ended yet.
 public enum DiskProgress: Hashable, Sendable {
-    /// The thread that carries out this lane's storage directives has advanced.
+    /// A lane has advanced. That is the thread for `DiskWork.log`, or the one for `writing`.
     case lane(StorageLane)
     case work(WorkID)
-    /// One read of a reader thread took this long, without any wait in a queue. See `ofRead`.
+    /// A reader thread took this long for one piece of a read, without any wait in a queue.
+    /// `ofRead` decides what counts as slow.
     case slowRead(Duration)
     /// The shell began to measure the disk, or does so again after an error.
     case measurementBegan

@@ -9,9 +9,10 @@ public import Settings
 /// Removes what nothing needs any more in the groups that this node leads: unused attachments, and
 /// deleted or expired texts.
 ///
-/// A claim keeps an attachment for a chat or a picture. Checking whether it is still used costs a
-/// query to another group, and old claims are many and seldom end. So with the default settings, a
-/// round asks each hour about the claims of the last two days, and once a day about all (a full
+/// A claim is a reference that keeps an attachment alive, for a chat's messages or as the picture
+/// of a user or a chat. Checking whether a claim is still used costs a query to another group, and
+/// old claims are many and seldom end. So with the default settings, a round asks each hour about
+/// the claims that are one to two days old, and once a day also about all older ones (a full
 /// round). A sweep checks one page of a group's claims, and releases the unused ones.
 public struct SweepRound: Sendable {
     public enum Directive: Sendable {
@@ -49,7 +50,7 @@ public struct SweepRound: Sendable {
     /// Call it about once a second, with the time on which the nodes agree.
     ///
     /// - Parameter reached: the time that the clocks of most nodes have reached; nil if too few of
-    ///   them are known.
+    ///   them are known. Expired texts are purged by this time, so one wrong clock destroys none.
     public mutating func timeDidAdvance(
         to now: Moment, reached: WallTime?, _ replicas: ReplicaSet, _ partitions: PartitionMap,
         _ settings: HistorySettings

@@ -14,10 +14,15 @@ import Settings
 struct BucketBatch: Sendable {
     typealias Directive = BucketMaintenance.Directive
 
-    /// `claim` makes this cluster the owner of the bucket's prefix. `copy` uploads parts, and
-    /// `recopy` has them uploaded again. `cool` evicts the local copies of uploaded parts. `delete`
-    /// and `deleteAgain` are the two deletions of an object: the second, a day later, removes what
-    /// a late upload may have recreated. `probe` reads an object to check it.
+    /// - `claim` makes this cluster the owner of the bucket's prefix.
+    /// - `copy` uploads parts.
+    /// - `recopy` makes uploaded parts that still have local copies count as not uploaded, because
+    ///   the prefix may have been emptied.
+    /// - `cool` orders the flush at which the nodes evict their local copies of uploaded parts. It
+    ///   first reads a sample of the objects.
+    /// - `delete` and `deleteAgain` are the two deletions of an object. The second, a day later,
+    ///   removes what a late upload may have recreated.
+    /// - `probe` reads an object to check it.
     enum Chore: Int, CaseIterable, Sendable {
         case claim, recopy, delete, deleteAgain, copy, cool, probe
 
@@ -31,10 +36,10 @@ struct BucketBatch: Sendable {
     let number: UInt64
     let work: Work
     let group: ReplicaGroupID
-    /// Identifies the group's present use of the bucket. The group refuses commands from an earlier
-    /// one.
+    /// Differs each time that the bucket is turned on. The group refuses commands with another
+    /// epoch.
     let epoch: UInt64
-    /// How many parts were copied and waiting for eviction at a flush when the batch began.
+    /// When the batch began: the number of uploaded parts whose local copies were not evicted yet.
     let copiedCount: Int
     private let address: String
     /// What the owner object contains if it names this cluster.
@@ -49,7 +54,8 @@ struct BucketBatch: Sendable {
     private(set) var ownerFlaw: ObjectFlaw?
     /// The first part whose requests have gone wrong.
     private(set) var flawed: (part: AttachmentPart, flaw: ObjectFlaw)?
-    /// A part that no replica has supplied. It does not stop the others.
+    /// A part that was to be uploaded, but could not be loaded intact from any replica. The batch
+    /// goes on with the other parts.
     private(set) var unreadable: AttachmentPart?
 
     init(

@@ -19,9 +19,11 @@ public struct CollectedMark: Hashable, Sendable {
 ///
 /// A sender waits for the delivery or read receipt, so a single mark should leave at once. But a
 /// thousand members who read one message should not cause a thousand log entries. So a mark waits
-/// at most for a short pause (the `deferral` of `take`), unless its replica group is busy. A group
-/// is busy if it has got a command with several marks in this interval. The marks of busy groups
-/// leave when the interval ends, by default after 20 ms.
+/// at most for a short pause (the `deferral` of `take`), unless its replica group is busy.
+///
+/// Time is divided into intervals. An interval lasts a tenth of `intervalMaximum` (by default
+/// 20 of 200 ms), and longer under load. A group that gets a command with several marks is busy,
+/// and its further marks wait until the interval ends.
 struct MarkCollector: Sendable {
     /// Marks with the same reader are merged.
     private struct Reader: Hashable, Comparable {
@@ -92,7 +94,7 @@ struct MarkCollector: Sendable {
     private mutating func beginInterval(at now: Instant) {
         let (shortest, grown) = (intervalMaximum / 10, Self.intervalPerMark * addedCount)
         intervalEnd = now + min(max(shortest, grown), intervalMaximum)
-        // A node with so many marks treats all groups as busy.
+        // If there were enough marks to lengthen the interval, all groups wait for its end.
         if grown > shortest { pauseEnd = intervalEnd }
         addedCount = 0
         busyGroups.removeAll(keepingCapacity: true)

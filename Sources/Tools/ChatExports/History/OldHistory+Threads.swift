@@ -30,6 +30,8 @@ extension OldHistory {
         tally[.chats].read -= removed.count
     }
 
+    /// Moves the threads' entries into the channel. A chat's `places` say where its entries are in
+    /// the `spool`, the temporary file that holds all entries of the export.
     private func join(_ threads: [OldChat], to channel: inout OldChat) throws(ExportFailure) {
         let wanted = Set(threads.compactMap(\.parent?.thread))
         var starts: [String: OldEntry] = [:]

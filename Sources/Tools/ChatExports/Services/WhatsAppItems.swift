@@ -16,10 +16,12 @@ struct WhatsAppItems {
 
     private static let itemBytesMaximum = 1 << 20
 
-    /// How many lines with a timestamp were treated as text, for each description in the report.
+    /// Remarks for the import's report, each with the number of lines to which it applies. These
+    /// lines have a timestamp, but were treated as text.
     private(set) var notes: [String: Int] = [:]
-    /// The authors named by lines that were added to the last item because their time is
-    /// impossible.
+    /// The lines that were added to the last item because their time is impossible, each with the
+    /// author that it names. If that author is known, the operator has probably given a wrong time
+    /// zone or order of dates, and the reader refuses the export.
     private(set) var lastStrays: [(name: String, origin: Origin)] = []
     private let form: WhatsAppForm
     private let nowSeconds: Int
@@ -83,6 +85,7 @@ struct WhatsAppItems {
             notes["lines with a time in another form stay part of a text", default: 0] += 1
             return false
         }
+        // No time zone is a day away from UTC, so only recent times need to be converted.
         let isFuture =
             seconds > nowSeconds - 86_400 && zone.seconds(of: seconds, after: 0) > nowSeconds
         guard isFuture || seconds < WhatsAppForm.firstDay * 86_400 else { return true }

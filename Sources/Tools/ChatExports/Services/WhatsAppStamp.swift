@@ -95,6 +95,7 @@ struct WhatsAppStamp {
         if form.isOfIPhone {
             guard ahead.take(from: "]") else { return nil }
         } else if isKnown, ahead.take(from: ":") {
+            // The form "date, time: Name: text" has no brackets, but counts as an iPhone's too.
             ahead.form.isOfIPhone = true
         } else if !ahead.takeDash() || ahead.unread.first?.properties.isWhitespace == false {
             // Some phones put the name right after the seconds.
@@ -106,6 +107,8 @@ struct WhatsAppStamp {
         return after
     }
 
+    /// Converts the hour to a 24-hour clock, by the words before and after the time. For example,
+    /// "1 noon" is 13, "11 at night" is 23, and "2 at night" is 2.
     private mutating func hourOfDay(_ hour: Int, _ words: [String]) -> Int {
         guard let word = words.first(where: { !Self.fillers.contains($0) }) else {
             return hour % 24
@@ -158,7 +161,7 @@ struct WhatsAppStamp {
         return count > 0 ? value : nil
     }
 
-    /// The letters up to the next digit or sign, as `dayParts` has them.
+    /// The letters up to the next digit or sign, in lower case and without dots and spaces.
     private mutating func word() -> String {
         var letters = ""
         while letters.utf8.count < 40 {

@@ -36,7 +36,8 @@ public struct ComparisonReport: Sendable {
     private static let ratedFigures = ["ops_s", "p50_us", "srv_cpu_s_100k"]
 
     /// The report: remarks, the comparison, Rookery's own figures, and the targets. A comparison
-    /// with another checkout has only the figures of `messenger` for both sides, and the ratios.
+    /// with another checkout has only the figures of `chatbench messenger` for both sides, and the
+    /// ratios.
     public var markdown: String {
         var lines = table.remarks.map { "- \($0)" }
         if let disk = diskText { lines.append("- fdatasync of 4 KiB here: \(disk)") }
@@ -48,6 +49,7 @@ public struct ComparisonReport: Sendable {
         return lines.joined(separator: "\n") + "\n"
     }
 
+    /// How long a sync takes on this machine's disk, as `chatbench ceiling` has measured it.
     private var diskText: String? {
         let sync = Other(peer: Comparison.ceilingName, caseName: "sync")
         guard let p50 = median("p50_us", sync), let p99 = median("p99_us", sync) else { return nil }
