@@ -9,8 +9,8 @@ public enum WebFiles {
         func joined(_ name: String, with folder: String) -> Bytes {
             PageJoiner(parts: EmbeddedFolder("Page/\(folder)").files).join(page[name])
         }
-        // Browsers load `screens.js` and `embed.js` only when they need them. These are the source
-        // files that are bundled into those two.
+        // Browsers load `screens.js` and `embed.js` only when they need them. `laterParts` are the
+        // source files that are bundled into these two scripts.
         let laterParts = EmbeddedFolder("Page/screens").files.merging(
             EmbeddedFolder("Page/embed").files
         ) { _, _ in unreachable("screens/ and embed/ have files of the same name") }

@@ -18,8 +18,11 @@ public struct RebuiltImage: Sendable {
     public let descent: Descent?
 
     /// The image for a replica whose first term is in `era`, so that it can never lead in an older
-    /// era. The snapshot itself keeps a term of the first era. A new timeline begins after the last
-    /// entry of an earlier era, so all of the snapshot then counts as history from before the loss.
+    /// era.
+    ///
+    /// The snapshot itself keeps term 1, of the first era. That is because the group's new timeline
+    /// begins after the last log entry of an earlier era. So the whole snapshot counts as history
+    /// from before the group lost its replicas.
     public func image(in era: Era) -> SuccessorImage {
         SuccessorImage(material: image.material, restored: image.restored, term: Term(firstOf: era))
     }
@@ -58,7 +61,8 @@ public struct RebuiltImageMaking<Machine: ReplicatedMachine>: MachineRestoration
     private let wanted: MachineRules
     private let voter: (node: NodeID, replica: ReplicaID)
 
-    /// - Parameter wanted: the cluster's rules. They replace the limits of the backup.
+    /// - Parameter wanted: the rules that the cluster runs with now. They replace the backup's
+    ///   rules, of which only the timelines and the ancestors stay.
     public init(
         _ share: GroupShare, from source: Source, under wanted: MachineRules,
         voter: (node: NodeID, replica: ReplicaID)

@@ -45,7 +45,7 @@ extension ReplicaInstance {
     ///
     /// A snapshot shares the state's memory until it is encoded. If one began now, the rest of the
     /// replay would copy each account that it changes, and the node could need twice its memory.
-    /// Later entries do not count, or a follower that always lags would never cut its log. An
+    /// Later entries do not count, or a follower that always lags would never compact its log. An
     /// uncommitted end of the old log does count, because a start cannot know where commits ended.
     var isReplaying: Bool { applied < min(snapshots.replayEnd, raft.lastIndex) }
 
@@ -78,7 +78,8 @@ extension ReplicaInstance {
     ) {
         snapshots.keeping = flush
         (snapshots.isWanted, snapshots.isDamaged) = (false, false)
-        // The leader keeps only a limited amount of log for followers that are getting a snapshot.
+        // The leader keeps only a limited amount of log for followers that are getting a snapshot
+        // (the `offer`).
         let loggedBytes = snapshots.bytesSince
         snapshots.offer?.logBytesLeft -= loggedBytes
         snapshots.bytesSince = 0
@@ -155,8 +156,8 @@ extension ReplicaInstance {
         }
     }
 
-    /// The log's record of the snapshot is durable. So the history files that it covers may be
-    /// merged (`keepRuns`), and the log may be compacted.
+    /// The log's record of the snapshot is durable. So the history files up to the snapshot's last
+    /// flush may be merged (`keepRuns`), and the log may be compacted.
     mutating func snapshotIsKept(
         _ position: SnapshotPosition, at now: Instant, into directives: inout [ReplicaDirective]
     ) {

@@ -1,6 +1,7 @@
 import Base
 
-/// Which objects the lifecycle rules of a bucket delete while they are current.
+/// Tells which objects a bucket's lifecycle rules delete in their current version, and not only in
+/// versions that were overwritten or deleted (noncurrent ones).
 ///
 /// A server announces the deletion of an object in `x-amz-expiration`. Until 2026, Ceph did so also
 /// for a rule that deletes only noncurrent versions. Rookery's manual advises such a rule, and it

@@ -6,7 +6,7 @@ public struct NodeDescription: Hashable, Sendable {
     public var id: NodeID
     /// The URL for clients, such as `http://127.0.0.1:8081`.
     public var clientURL: String
-    /// The address for other nodes, such as `127.0.0.1:7081`. The node only publishes it.
+    /// The address at which other nodes reach this one, such as `127.0.0.1:7081`.
     public var peerAddress: String
     /// The address for ZooKeeper clients; nil if the port is closed.
     public var coordinationAddress: String?

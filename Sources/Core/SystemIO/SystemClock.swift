@@ -4,7 +4,8 @@ import Glibc
 
 /// This machine's clocks.
 public enum SystemClock {
-    /// The current time. Read it after receiving the bytes or the completion that it is for.
+    /// The current time. To get the time of an event, call it after reading the event, so that the
+    /// time is never earlier than the event.
     public static func now() -> Moment {
         Moment(
             monotonic: Instant(nanoseconds: nanoseconds(of: CLOCK_BOOTTIME)),

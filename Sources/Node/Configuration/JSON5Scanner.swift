@@ -13,8 +13,8 @@ struct JSON5Scanner {
     /// The next byte; zero at the end, since no value starts with it.
     var peek: UInt8 { offset < bytes.count ? bytes[offset] : 0 }
 
-    /// Deviates: JSON5 — U+2028 and U+2029 do not end a line here, because few editors break lines
-    /// there.
+    /// Deviates: JSON5 — U+2028 and U+2029 end a line in the standard, but not here, because few
+    /// editors break lines there.
     private var isAtLineEnd: Bool { peek == UInt8(ascii: "\n") || peek == UInt8(ascii: "\r") }
 
     mutating func advance() {

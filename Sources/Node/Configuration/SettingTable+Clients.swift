@@ -3,7 +3,8 @@ import Settings
 
 /// The configuration keys about clients, accounts, the coordination service and the controller.
 /// Each has its section, name, setting, range, and the description for `reference.json5`. In the
-/// descriptions, a number such as 4001 is a WebSocket close code.
+/// descriptions, a number such as 4001 is a WebSocket close code, and `goaway` is the frame that
+/// relocates a client: it asks the client to connect to another node.
 extension SettingTable {
     static let clients: [SettingKey] = connections + requests + accounts + coordination + controller
 

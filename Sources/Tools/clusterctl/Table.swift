@@ -8,7 +8,8 @@ public struct Table: Hashable, Sendable {
         case right
     }
 
-    /// A command lists its columns in its description, so that its help explains them.
+    /// One column. A command's `CommandDescription` has its columns too, so that the command's help
+    /// can explain them.
     public struct Column: Hashable, Sendable {
         public let title: String
         public let alignment: Alignment
@@ -27,6 +28,7 @@ public struct Table: Hashable, Sendable {
             "KIND", means: "what it keeps: coordination (the ring), membership (accounts), messages"
         )
         static let leader = Column("LEADER", means: "the node that leads the group")
+        /// The first election after a restart skips terms on purpose.
         static let term = Column(
             "TERM", .right,
             means: "Raft's term; an election adds 1, or 50,000 to 100,000 after a restart")

@@ -8,11 +8,11 @@ public struct PlannedGroup: AdminShape {
     public var kind: GroupStatus.Kind
     /// How many voters the group should have.
     public var votersCount: UInt16
-    /// The voters that its leader has last published in the tables. Empty for a group that has
-    /// never had a leader, and from nodes of an earlier version.
+    /// The voters that its leader has last written to the tables. Empty for a group that has never
+    /// had a leader, and from nodes of an earlier version.
     public var lastVoters: [NodeID] = []
     /// Other nodes that may be voters, because a leader can complete a change of voters and fail
-    /// before it publishes the new ones. Empty from earlier releases.
+    /// before it writes the new ones to the tables. Empty from earlier releases.
     public var possibleVoters: [NodeID] = []
 
     public init(_ plan: GroupPlan, replicasCount: Int) {

@@ -2,7 +2,8 @@ import Base
 import ChatTypes
 
 // The schemas for the security of an account: its log-ins, its second factor, and its outside
-// identities, which are the user's ids at apps or OpenID Connect providers.
+// identities. An outside identity is the id by which the app's server or an OpenID Connect provider
+// knows the user.
 
 extension Schema {
     public static let oneTimeCode: Schema = text(bytes: 0...128).noting(

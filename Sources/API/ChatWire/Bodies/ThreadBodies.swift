@@ -27,8 +27,8 @@ public struct ThreadRow: Hashable, Sendable {
     /// The first message, shortened if it is long. Nil if the user may not read it, or has hidden
     /// it by clearing the chat's history.
     public var first: EntryFrame?
-    /// `replies.count` is 0 before the first reply, or if the replies are gone but still count as
-    /// unread.
+    /// `replies.count` is 0 before the first reply, and does not count deleted or expired replies,
+    /// although these may still count as unread.
     public var replies: Replies
     public var state: ThreadState
     /// The time by which the list is ordered: that of the newest reply, if there is one.

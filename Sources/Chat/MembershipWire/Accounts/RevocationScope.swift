@@ -1,6 +1,7 @@
 public import Base
 
-/// The accounts whose tokens a call may have revoked.
+/// The accounts whose tokens a call may have revoked. The answer to a retry of the call waits until
+/// all nodes know of the revocations in this scope, because the first attempt may have made one.
 public enum RevocationScope: Hashable, Sendable {
     case partition(PartitionID)
     /// The call does not name the account, so it may be in any partition.

@@ -13,7 +13,8 @@ public struct Post: Hashable, Sendable {
     /// The sender's previous message, which must be in the chat before this one. This field and the
     /// next two are encoded by `MessageCommand`, not by this type.
     public var follows: ClientMessageID?
-    /// Whether a gateway has derived `clientID` from an `Idempotency-Key`.
+    /// Whether a gateway has derived `clientID` from the HTTP header `Idempotency-Key`. Retries can
+    /// then have different ids: see `idsOfAttempts`.
     public var hasDerivedID = false
     /// The fields that most messages lack. If they make the post an edit, only the text and the
     /// `editedFields` of `body` are used. Other amendments ignore `body`.
@@ -52,8 +53,8 @@ public struct Post: Hashable, Sendable {
     /// text or `data`.
     public var isChanged: Bool { extras?.isChanged == true }
 
-    /// Where `seen` moves the read position: in the main conversation, in one thread, or in all of
-    /// them.
+    /// Where `seen` moves the read position: in the main conversation, in one thread, or in the
+    /// main conversation and all threads.
     public var seenReadScopes: ThreadFilter {
         guard let extras, extras.limitsSeenToColumn else { return .everything }
         return extras.thread.map(ThreadFilter.replies) ?? .withoutReplies
@@ -83,6 +84,7 @@ public struct Post: Hashable, Sendable {
             entry.details.append(.thread(first))
         }
         if entry.kind.hasBody, var ciphertext = extras.ciphertext {
+            // The MLS epoch only decides whether the chat accepts the post, so it is not stored.
             ciphertext.inEpoch = nil
             entry.details.append(.ciphertext(ciphertext))
         }

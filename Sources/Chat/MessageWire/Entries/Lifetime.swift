@@ -6,11 +6,12 @@ public struct Lifetime: Hashable, Sendable {
     /// The time of the message, from which the operator's retention counts.
     public let start: WallTime
     /// When the message expires by the setting that its chat had when it was sent; nil if there was
-    /// none. In answers, it is the earlier of this time and the end of the operator's retention.
+    /// none. In what the message group returns to readers, it is the earlier of this time and the
+    /// end of the operator's retention.
     public var end: WallTime?
     /// Purges up to the flush with this number do not destroy the message. It is normally 0. It is
-    /// set if the message arrives with times that an earlier purge has already covered: by an
-    /// import, or after the clocks were set back.
+    /// set if a new message has such old times that an earlier purge would count it as expired.
+    /// That happens in an import, or after the clocks were set back.
     public var sparedThrough: UInt64 = 0
 
     public init(start: WallTime, end: WallTime? = nil) {

@@ -28,18 +28,19 @@ struct Erasures: Sendable {
     /// How far back in the history files each purge reaches.
     private var extents = PurgeExtents()
     /// The span of log time in which flushes leave the files of deleted attachments on the disks.
-    /// Each removal costs a snapshot, so removals are spaced out.
+    /// Removing files, however small, takes a whole snapshot of the group, so removals are spaced
+    /// out.
     var removalPause: Range<WallTime>?
     /// When expired messages must be purged.
     var schedule = ExpirySchedule()
     /// The claims that expired messages and deleted chats no longer need. A claim is the reference
-    /// that keeps an attachment alive for a chat. The leader has the groups that store these
-    /// attachments release them. It is nil rather than empty.
+    /// that keeps an attachment alive for a chat. The leader asks the groups that store these
+    /// attachments to release the claims. It is nil rather than empty.
     private(set) var expiredFiles: ExpiredFiles?
     /// Whether a chat was deleted since the last full purge.
     private var hasDeletedChats = false
-    /// Whether a purge has covered deleted chats, and the leader still has to tell the membership
-    /// groups, whose logs may have the titles of these chats.
+    /// Whether a full purge has begun since a chat was deleted, and the leader still has to tell
+    /// the membership groups, whose logs may have the titles of these chats.
     private(set) var hasPurgedChats = false
 
     init() {}
@@ -67,7 +68,7 @@ struct Erasures: Sendable {
     /// The records of all deleted messages, in the order of deletion. They only grow at the end.
     var deletionRecords: [Bytes] { flushed.values + [Bytes(open)] }
 
-    /// Whether the message was deleted, and no purge covers that yet.
+    /// Whether the message was deleted, and no purge has begun since.
     func awaitsPurge(deletionOf seq: SequenceNumber, in chat: ChatID) throws(DecodeFailure) -> Bool
     {
         for records in flushed.filter({ $0.key > generation }).map(\.value) + [Bytes(open)] {
@@ -80,7 +81,7 @@ struct Erasures: Sendable {
         return false
     }
 
-    /// Whether the message was edited, and no purge covers its last edit yet.
+    /// Whether the message was edited, and no purge has begun since its last edit.
     func awaitsPurge(editOf seq: SequenceNumber, in chat: ChatID) throws(DecodeFailure) -> Bool {
         try replaced.hasRecord(of: seq, in: chat, after: generation)
     }
@@ -99,7 +100,8 @@ struct Erasures: Sendable {
     }
 
     /// Records that the membership groups know of the purge with this generation. It does nothing
-    /// after a later purge, which may have covered further chats.
+    /// after a later purge, of which they must hear too, because further chats may have been
+    /// deleted before it.
     mutating func forgetPurgedChats(of generation: UInt64) {
         if generation == self.generation { hasPurgedChats = false }
     }
@@ -118,7 +120,7 @@ struct Erasures: Sendable {
         recordText(at: time)
     }
 
-    /// Records that a text was deleted or replaced which any history file may contain.
+    /// Records that a text was deleted or replaced. Any history file may contain that text.
     private mutating func recordText(at time: WallTime) {
         (pendingSince, isOnlyLogPending) = (pendingSince ?? time, false)
     }
@@ -152,9 +154,10 @@ struct Erasures: Sendable {
         if expiredFiles?.claims.isEmpty == true { expiredFiles = nil }
     }
 
-    /// Passes an operator's purge on to the groups that store the attachments of deleted chats.
-    /// These attachments are in `expiredFiles` already. With the operator's order in that list,
-    /// those groups purge at once when they release them.
+    /// Passes an operator's order to purge on to the groups that store the attachments of deleted
+    /// chats. The claims on these attachments are in `expiredFiles` already, and are sent together
+    /// with its `order`. If that is an operator's, those groups purge at once when they release the
+    /// claims.
     mutating func passOn(_ order: ExpiryOrder) {
         if hasDeletedChats, order.isByOperator { expiredFiles?.order = order }
     }
@@ -164,8 +167,8 @@ struct Erasures: Sendable {
     /// Stores the deletions and edits since the last flush under this flush's number, and begins a
     /// purge if one was ordered.
     ///
-    /// - Parameter expired: if this flush begins a purge of expired messages, the lowest flush that
-    ///   has such messages.
+    /// - Parameter expired: if this flush begins a purge of expired messages, the number of the
+    ///   oldest flush that has such messages.
     mutating func flush(_ number: UInt64, expiringFrom expired: UInt64?) {
         if !open.isEmpty { flushed[number] = Bytes(open) }
         open = []

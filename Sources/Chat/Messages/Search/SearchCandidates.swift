@@ -2,10 +2,10 @@ internal import Base
 internal import ChatTypes
 
 /// The entries of one chat that a search must look at, by their `seq`. These are the flushed
-/// entries that the search indexes of the history files list, and the newer entries whose text
-/// passes a quick test (`WordProbe`).
+/// entries that the search indexes of the history files name as possible matches, and the newer
+/// entries whose text passes a quick test (`WordProbe`).
 struct SearchCandidates {
-    /// The chat's logs of entries in memory that no search index covers, the newest first.
+    /// The stretches of the chat's log that are in memory and not yet indexed, the newest first.
     private let logs: [EntryLog]
     /// The first entry that the user may read.
     let first: UInt64
@@ -14,11 +14,11 @@ struct SearchCandidates {
     /// The flushed entries that may match, and the messages with an edit in memory. The ranges are
     /// ascending and disjoint.
     private let listed: [Range<UInt64>]
-    /// The listed entries that may match through an edit, whatever their stored text is.
+    /// The entries in `listed` that may match through an edit, whatever their stored text is.
     private let edited: [Range<UInt64>]
 
-    /// - Parameter indexed: the entries that the search indexes list for this chat; nil if they
-    ///   were not asked.
+    /// - Parameter indexed: the possible matches in this chat according to the search indexes; nil
+    ///   if the indexes were not asked.
     /// - Parameter head: the last entry that the indexes cover.
     init(in chat: ReadableChat, indexed: [Range<UInt64>]?, through head: SequenceNumber) {
         var logs = chat.history.older.filter { $0.head > head }
@@ -35,8 +35,8 @@ struct SearchCandidates {
         }
         listed = Self.joined(ranges)
         let isAmended = chat.history.end.amendments.last > .zero
-        // An index lists an edited message as a range of one entry, or as a range from the chat's
-        // start (see `IndexAnswer`).
+        // A message whose edit may match has a range of its own. Only the range from 1, for old
+        // entries without an index, can hide such messages too (see `IndexAnswer`).
         edited = isAmended ? Self.joined(ranges.filter { $0.lowerBound == 1 || $0.count == 1 }) : []
     }
 

@@ -42,7 +42,8 @@ struct MemberThread: Sendable {
     /// which they have written, and all threads of a direct chat.
     private(set) var choice: Bool?
     /// This is stored apart from `followsAfter`, so that a query can ignore it if the member has
-    /// blocked its author. `apply` does not know the member's blocks.
+    /// blocked its author. The message group does not know the member's blocks when it applies a
+    /// command.
     var firstMention: FirstMention?
     /// The newest reply of another user that was relevant to the member.
     private(set) var last = SequenceNumber.zero
@@ -95,6 +96,7 @@ struct MemberThread: Sendable {
     mutating func ignoreFirstMention() {
         firstMention = nil
         if followsAfter == nil, position.mentions.isEmpty { activity = Activity() }
+        // `older` sums up the unread replies that are too old to be tracked one by one.
         if let last = position.older?.last, !follows(last),
             !position.mentions.contains(where: { $0 <= last })
         {

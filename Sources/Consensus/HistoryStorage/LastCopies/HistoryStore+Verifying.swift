@@ -2,14 +2,14 @@ public import Base
 import Settings
 
 /// A node whose replica has moved away offers its history files (runs) and attachment parts to the
-/// group's leader before it deletes them. The leader releases a file only after it has read its own
-/// copy. Having the file listed as intact is not enough: a start assumes that of every file, even
-/// of one that was found damaged before.
+/// group's leader before it deletes them. The leader *releases* a file, which lets the node delete
+/// it, only after it has read its own copy. It cannot rely on its record that the copy is intact: a
+/// node that starts takes every file for intact, even one that was found damaged before.
 ///
 ///     offer ──▶ reply: what is wanted or unused ──▶ own files read ──▶ reply: what is released
 ///
 /// A replica also verifies a history file when another replica has received a damaged copy of it,
-/// and at a start, before it removes smaller files whose flushes that file covers.
+/// and at a start, before it removes smaller files whose flushes are also in that file.
 extension HistoryStore {
     struct Offer: Sendable {
         let files: [HistoryFile]
@@ -70,9 +70,9 @@ extension HistoryStore {
         return unread
     }
 
-    /// Checks each history file that a start has found beside smaller ones with the same flushes,
-    /// before those are removed. Usually a crash has interrupted a merge. But the file may also be
-    /// a damaged copy that an operator has put there.
+    /// Checks each history file that the node has found at its start beside smaller ones with the
+    /// same flushes, before the smaller ones are removed. Usually a crash has interrupted a merge.
+    /// But the file may also be a damaged copy that an operator has put there.
     mutating func verifyDisplacingRuns(of group: ReplicaGroupID, at now: Instant) {
         let names = groups[group]?.runs.intact.map(\.name) ?? []
         let larger = names.filter { name in names.contains { $0 != name && name.contains($0) } }
@@ -158,8 +158,9 @@ extension HistoryStore {
 }
 
 extension HistoryStore.Group {
-    /// The leader's own files with the contents of an offered file; nil if it lacks some of them.
-    /// Flushes after the leader's last file do not count, because their entries are in its log.
+    /// The leader's own files with the contents of an offered file; nil if it lacks some of them,
+    /// and empty if the group does not use the file. Flushes after the leader's last file do not
+    /// count, because their entries are in its log.
     fileprivate func copies(of file: HistoryFile, in scope: RunScope) -> [HistoryFile]? {
         switch file {
         case .part(let part):
@@ -167,7 +168,7 @@ extension HistoryStore.Group {
             return parts.stored.contains(part) ? [file] : []
         case .run(let name):
             guard scope.includes(name), name.last.lineage == runs.flush.lineage else { return [] }
-            // The offered history file may be what the repair of a damaged one needs.
+            // The offered file may have flushes that are missing here (holes) or damaged.
             let unsafe = runs.holes + runs.damaged.map(\.name.flushes)
             if unsafe.contains(where: { $0.overlaps(name.flushes) }) { return nil }
             return runs.intact.filter { $0.name.flushes.overlaps(name.flushes) }.map {
@@ -177,9 +178,9 @@ extension HistoryStore.Group {
     }
 
     /// Whether the leader may fetch an offered file. An attachment part is always safe, because its
-    /// name has the hash of its bytes. A history file may have messages that a recovery gave up. So
-    /// it is safe only if the group was never recovered, or if the file's last flush is known to be
-    /// the group's own.
+    /// name has the hash of its bytes. A history file may have messages that the group has lost in
+    /// a recovery, and that must not return. So it is safe only if the group was never recovered,
+    /// or if the file's last flush is known to be the group's own.
     fileprivate func canUse(_ file: HistoryFile, in history: KnownHistory) -> Bool {
         guard case .run(let name) = file else { return true }
         let isKnown =

@@ -77,7 +77,8 @@ struct Electorate: Sendable {
     }
 
     /// True if an election is lost: so many voters have refused their votes that no majority is
-    /// left. With a `margin`, true if that many more refusals would be too many.
+    /// left. With a `margin`, also true if some voter has refused, and that many further refusals
+    /// would lose the election.
     func isLost(refused: Voters, margin: Int = 0) -> Bool {
         Self.isLost(refused, in: incoming, margin)
             || outgoing != 0 && Self.isLost(refused, in: outgoing, margin)

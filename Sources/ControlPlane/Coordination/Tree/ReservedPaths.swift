@@ -14,7 +14,8 @@ enum ReservedPaths {
     /// Returns whether the znode can never be deleted.
     static func isPermanent(_ path: ZnodePath) -> Bool { permanent.contains(path) }
 
-    /// Returns whether only the cluster may write to the path, apart from repairs by the superuser.
+    /// Returns whether the path is `/rookery` or below it. Only the cluster's own nodes may write
+    /// there, and ZooKeeper's superuser for repairs.
     static func isReservedForCluster(_ path: ZnodePath) -> Bool {
         // A fast check: most paths differ from `/rookery` in their second byte.
         guard path.bytes.count >= 8, path.bytes[1] == UInt8(ascii: "r") else { return false }

@@ -3,11 +3,11 @@ public import Base
 import Settings
 import ZooKeeperWire
 
-// Requests that are answered from the local tree, and the barriers that make this linearizable. A
-// read barrier is passed when this node has applied all that was committed when it asked the
-// leader. A `slot` is a connection's index in `table`.
+// Requests that are answered from the local tree, and the barriers that make this linearizable. For
+// a read barrier, this node asks the leader for its commit index. The barrier is passed when the
+// node has applied the log up to that index. A `slot` is a connection's index in `table`.
 extension CoordinationServiceInstance {
-    /// Reports that `index` was committed when the barrier was answered.
+    /// Takes the leader's answer for a barrier: the log was committed up to `index`.
     public mutating func readReached(
         _ barrier: CoordinationBarrier, at index: LogIndex, machine: CoordinationMachine,
         at moment: Moment, into directives: inout [CoordinationServiceDirective]
@@ -103,7 +103,7 @@ extension CoordinationServiceInstance {
         case .setWatches(let set), .setWatches2(let set): restoreWatches(set, slot, machine)
         case .create, .delete, .setData, .setACL, .multi, .reconfig, .closeSession, .ping, .auth,
             .sasl:
-            // These are answered when the log applies them, or on arrival.
+            // Not reads: these are answered on arrival, or when their log entries are applied.
             throw .unimplemented
         }
         return .nothing

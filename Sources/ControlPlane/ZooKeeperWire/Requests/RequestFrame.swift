@@ -26,6 +26,7 @@ public struct RequestFrame: Hashable, Sendable {
         }
         let xid = Xid(Int32(truncatingIfNeeded: header >> 32))
         let type = Int32(truncatingIfNeeded: header)
+        // `check` is valid only inside a multi.
         guard let operation = OperationCode(rawValue: type), operation != .check else {
             throw .unknownOperation(xid, type: type)
         }

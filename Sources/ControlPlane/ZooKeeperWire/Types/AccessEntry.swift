@@ -63,8 +63,8 @@ public struct AccessEntry: Hashable, Sendable {
         self.identity = identity
     }
 
-    /// The ACL of most znodes: everyone has all permissions. Decoding returns this very array for
-    /// these bytes, so that such an ACL takes no memory.
+    /// The ACL of most znodes: everyone has all permissions. Decoding such an ACL returns this
+    /// shared array, so that it takes no memory of its own.
     public static let openToAll = [AccessEntry(permissions: .all, identity: .anyone)]
 
     /// Returns a copy with buffers of its own, for long-term storage.

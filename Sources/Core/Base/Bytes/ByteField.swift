@@ -2,9 +2,9 @@
 /// string, bytes, a list or an optional.
 ///
 /// The last six are not `ByteCodable` themselves, because that would change existing encodings
-/// unnoticed. Wherever the result of `reader.read()` is assigned to an optional, it would first
-/// read a byte that says whether a value follows. And `Bytes.encoded()` would put a length before
-/// the bytes.
+/// unnoticed. Wherever the result of `reader.read()` is assigned to an optional, that call would
+/// first read a byte that says whether a value follows. And `Bytes.encoded()` would put a length
+/// before the bytes.
 public protocol ByteField {
     func encode(into writer: inout ByteWriter)
     init(from reader: inout ByteReader) throws(DecodeFailure)

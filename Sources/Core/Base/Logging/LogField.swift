@@ -38,7 +38,7 @@ public enum LogField: Hashable, Sendable {
     case actor(String)
     case action(String)
     case result(String)
-    /// The name of a hook, which is a server of the operator's that the cluster calls.
+    /// The name under which a hook (webhook) is configured.
     case hook(String)
 
     public enum Value: Hashable, Sendable {

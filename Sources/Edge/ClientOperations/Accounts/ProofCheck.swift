@@ -41,8 +41,8 @@ struct ProofCheck: Sendable {
         guard case .found(.account(let found)) = answer else { return nil }
         let isFirst = account == nil
         account = found
-        // Somebody with a stolen token could guess passwords here, so `findAccount` applies the
-        // same delays as for a log-in.
+        // Somebody with a stolen token could guess passwords here, so `findAccount` makes the
+        // client wait after wrong guesses, as for a log-in.
         return isFirst ? .findAccount(name: found.name) : verifyNext()
     }
 
@@ -53,6 +53,7 @@ struct ProofCheck: Sendable {
         guard isRight else { return verifyNext() }
         isDone = true
         if case .logIn(let id, _, let isStrict) = caller {
+            // The mark lets the membership group notice if the password has changed meanwhile.
             let proof = PasswordProof(PasswordMark(account.hash), code: code)
             caller = .logIn(id, proof, isStrict: isStrict)
         }

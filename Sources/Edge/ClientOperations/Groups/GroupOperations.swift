@@ -26,8 +26,9 @@ struct EditGroup: Operation {
     /// If the new picture is an upload, checks that the user owns it, and keeps it from being
     /// deleted.
     private var claims: AttachmentClaims
-    /// Whether the chat's kind must still be looked up, because a user changes only its expiry. In
-    /// a direct chat that is no moderation, and stays out of the audit log.
+    /// Whether the chat's kind must still be looked up. That is needed if a user changes nothing
+    /// but the time after which messages expire. Such a change stays out of the audit log if the
+    /// chat is a direct chat, where it is no act of moderation.
     private var mayBeDirect: Bool
     /// Whether the call stays out of the audit log: see `mayBeDirect`.
     private(set) var isOwnAffair = false
@@ -45,6 +46,7 @@ struct EditGroup: Operation {
     }
 
     func start() -> Step {
+        // A chat's image is its members and settings, including its kind.
         if mayBeDirect { return .ask(.lookUp(.image(of: command.chat))) }
         return claims.start() ?? .ask(.decide(.group(command)))
     }

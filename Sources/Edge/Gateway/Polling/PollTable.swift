@@ -23,7 +23,7 @@ struct PollTable: Sendable {
 
     var nextDeadline: Instant? { deadlines.earliestNanoseconds.map(Instant.init(nanoseconds:)) }
 
-    /// Adds a session. `request` has the client's `hello`.
+    /// Adds a session. `request` is the HTTP request that brought the client's `hello`.
     mutating func add(greetedBy request: RequestContext) -> ConnectionID {
         lastConnection += 1
         sessions[ConnectionID(lastConnection)] = PollSession(greetedBy: request)
@@ -39,17 +39,21 @@ struct PollTable: Sendable {
 
     func backlogBytes(of connection: ConnectionID) -> Int? { sessions[connection]?.backlogBytes }
 
+    /// Remembers that the pushed frame with the number `push` has this entry, so that `withdraw`
+    /// can find the frame.
     mutating func record(_ entry: PushedEntry, push: UInt64, on connection: ConnectionID) {
         sessions[connection]?.record(entry, push: push)
     }
 
-    /// Replaces the waiting frames that have these edited or deleted texts by gaps.
+    /// These texts were edited or deleted. The client gets a `gap` in place of each waiting frame
+    /// that has one of them.
     mutating func withdraw(_ texts: OutdatedTexts, from connection: ConnectionID) {
         if Self.owns(connection) { sessions[connection]?.withdraw(texts) }
     }
 
     /// Lets a `GET` wait for frames, in place of an earlier one. `ack` is the number of frames that
-    /// the client has received. Returns false if it is wrong.
+    /// the client has received. Returns false if there is no such session, or if the session has
+    /// not had that many frames.
     mutating func receive(
         on connection: ConnectionID, for caller: PollCaller, ack: UInt64, within wait: Duration,
         at now: Instant

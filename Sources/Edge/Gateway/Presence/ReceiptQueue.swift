@@ -6,9 +6,9 @@ import MessageWire
 /// The delivery and read receipts that wait for the sessions of this node, by chat.
 ///
 /// A block or an open chat request withholds a receipt, and users can turn read receipts off. Only
-/// the membership groups know these facts. So receipts are sent in batches, each after one query. A
-/// few batches can be under way, but each `Key` is in only one of them, so a later position never
-/// overtakes an earlier one.
+/// the membership groups know of these. So receipts are sent in batches, each after one query that
+/// asks who must not get them. A few batches can be under way, but each `Key` is in only one of
+/// them, so a later position never overtakes an earlier one.
 ///
 /// Chats take turns. A chat with more receipts than a batch holds goes back to the end of the
 /// queue, so it delays other chats by one batch at most.
@@ -23,8 +23,8 @@ struct ReceiptQueue: Sendable {
     /// The receipts that wait for the answer to one query.
     struct Batch: Sendable {
         fileprivate var parts: [(key: Key, receipts: [PendingReceipt])] = []
-        /// Whether the batch is full. More receipts then wait behind it, so its query must not be
-        /// delayed to share a write with other traffic.
+        /// Whether the batch is full. More receipts then wait behind it, so the node sends its
+        /// query at once, and does not wait for other messages to send with it.
         fileprivate(set) var isFull = false
     }
 
@@ -35,8 +35,8 @@ struct ReceiptQueue: Sendable {
     /// How long receipts wait under overload. A member's `read` often follows `delivered` within
     /// this time, and one frame then carries both.
     private static let overloadDelay: Duration = .seconds(2)
-    /// Beyond this number of waiting marks and readers, receipts are dropped. Large chats may take
-    /// half of it.
+    /// The limit of `size`, beyond which new receipts are dropped. Those of large chats are dropped
+    /// from half of it on.
     private static let sizeMaximum = 1 << 19
 
     var sessions = ReceiptSessions()
@@ -46,6 +46,7 @@ struct ReceiptQueue: Sendable {
     var questionInterval: Duration = .zero
     /// Each of these chats is in `deadlines` or in a batch.
     private var chats: [Key: ChatReceipts] = [:]
+    /// A measure of the queue's memory: the number of marks and of local members in all `chats`.
     private var size = 0
     private var deadlines = DeadlineQueue<Key>()
     /// The deadline that newly waiting chats share, so that they go into one batch.
@@ -77,7 +78,8 @@ struct ReceiptQueue: Sendable {
         if membersCount <= ReceiptLimits.audienceMaximum { add(isSummary: false) }
     }
 
-    /// Begins a batch if one is due. Pass it to `end`, with the answer to its question.
+    /// Begins a batch if one is due. Send `question` as a query, and pass the batch to `end` with
+    /// the answer.
     mutating func beginBatch(for table: SessionTable, at now: Instant)
         -> (batch: Batch, question: MembershipQuery)?
     {
@@ -88,7 +90,8 @@ struct ReceiptQueue: Sendable {
             var chat = chats.removeValue(forKey: key)
         {
             size -= chat.size
-            // A round sends the marks that were waiting when it began. It can take several turns.
+            // A chat sends its receipts in rounds. A round has the marks that were waiting when it
+            // began, and can take several of the chat's turns.
             guard chat.beginRound(at: now) else { continue }
             let receipts = chat.takeTurn(for: sessions, in: table)
             size += chat.size

@@ -21,7 +21,7 @@ struct RecentUsers: Sendable {
     /// offline.
     private var waiting = UserCounts()
     /// The closed sockets, oldest first. All wait equally long, so a plain queue keeps them in
-    /// order. Each node records those of the whole cluster, which would be slow with a heap.
+    /// order. A heap would be slow, because each node records the closings of the whole cluster.
     private var closings = ChunkedArray<Closing>()
     /// The index of the first element of `closings` that is not handled yet.
     private var head = 0
@@ -33,6 +33,7 @@ struct RecentUsers: Sendable {
 
     /// The user's last socket on some node has closed.
     mutating func add(_ user: UserID, at now: Moment) {
+        // `add` returns the count before. A counter that was full cannot count another closing.
         guard waiting.add(1, to: user) < .max else { return }
         // Round up to a full second, so that one command stores "last seen" for many users.
         let second = (now.monotonic.nanoseconds + Self.settlingNanoseconds) / 1_000_000_000 + 1

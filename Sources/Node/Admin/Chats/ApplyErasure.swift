@@ -17,6 +17,7 @@ struct ApplyErasure: AdminOperation {
         case .deletedAccount(let user): return [.run(RemoveAccount(user, by: .delete, for: input))]
         case .erasedUser(let user): return [.run(RemoveAccount(user, by: .erase, for: input))]
         case .deletedMessage(let chat, let seq, let time):
+            // A deletion needs a `client_id`. The chat and `seq` stand in for its random bits.
             let id = ClientMessageID(time: node.agreedTime, random: (chat.rawValue, seq.rawValue))
             let deletion = DeleteMessage(
                 chat: chat, seq: seq, notAfter: time, id: id, isDryRun: input.isDryRun)
@@ -68,6 +69,8 @@ private struct RemoveAccount: AdminSteps {
         case .membership(.unfinished): return [remove]
         // An earlier attempt has already deleted the account.
         case .membership(.refused(.notFound)): return [.result(.unchanged)]
+        // The account is removed, which has revoked its tokens. An erasure must also reach the
+        // message groups, which have the user's texts.
         case .membership(.revoked) where removal == .erase:
             let last = ShowResult(result: ErasureResult(.applied, name))
             return [.run(TellEveryGroup(.erase(user), as: audited, then: last))]
@@ -135,7 +138,7 @@ private struct DeleteMessage: AdminSteps {
             chat: chat, sender: deleters.removeFirst(), clientID: id,
             body: MessageBody(text: Bytes()))
         post.extras = MessageExtras(amendment: Amendment(.delete, of: seq))
-        // Name a server key, so that the chat treats the deletion as that of a key.
+        // With a key's name set, the chat treats the deletion as that of a server key.
         post.extras?.key = "erasures"
         return .ask(.command(.post(post), chat: chat))
     }

@@ -33,8 +33,8 @@ public struct PushTest: Sendable {
 }
 
 /// The push tests that wait for push services. They bypass the queues and back-offs of ordinary
-/// notifications, so that an operator sees the effect of a repair at once. A worker answers every
-/// notification, so every test ends.
+/// notifications, so that an operator sees at once whether a corrected setting works. A worker
+/// answers every notification, so every test ends.
 public struct PushTests: Sendable {
     /// Identifies one notification of a test.
     public struct Key: Sendable {

@@ -6,7 +6,8 @@ internal import NodeRoster
 import Placement
 import Settings
 
-/// The order that adds a node: it reserves an id for an address.
+/// An operator's order to add a node, which reserves an id for the node's address. Planning an
+/// order gives the writes to the coordination group, and the answer to the operator.
 extension GrowthOrder {
     /// The plan for a repeated order, if a node already has this address; otherwise nil. It writes
     /// nothing and so needs no quorum. That matters if the node has lost its disk, and the
@@ -24,14 +25,15 @@ extension GrowthOrder {
         }
     }
 
-    /// Reserves the next free id. Two concurrent orders choose the same id, but the tree creates
-    /// the record for only one of them, and the other begins anew.
+    /// Reserves the next free id. Two concurrent orders choose the same id, but only one of them
+    /// can create the znode with that node's record. The other is planned again.
     static func plan(_ addition: NodeAddition, _ facts: GrowthFacts) throws(Refusal) -> Plan {
         let tables = facts.tables
         guard tables.nodes.count < Limits.nodesMaximum(in: tables.format) else {
             throw Refusal("limit_reached", "\(NodeRefusal.full)")
         }
-        // An initial voter that has not started yet has no record, but its id is taken.
+        // A voter of the cluster's first configuration has no record until it starts, but its id is
+        // taken.
         let voters = tables.groups.flatMap(\.voters) + tables.voters.values.joined()
         let taken = facts.knownRoster.keys + tables.nodes.map(\.id) + facts.alive + voters
         let highest = taken.max() ?? facts.node

@@ -12,9 +12,10 @@ import Settings
 /// Connects the monitor's *gatherings*, which collect an answer from every node, to peers, workers
 /// and operators.
 ///
-/// A *scrape* is a request for the metrics, and needs a gathering for those of the whole cluster.
-/// In a large cluster, a node that does not vote in the coordination group asks a voter for the
-/// result instead. It gathers by itself only if all voters are silent.
+/// A *scrape* is a request for the metrics, and needs a gathering for the metrics of the whole
+/// cluster. In a large cluster, a node that does not vote in the coordination group asks a voter
+/// for the result instead. It gathers by itself only if all voters are *silent*: not connected, or
+/// not heard from lately.
 extension NodeInstance {
     // MARK: Gatherings
 
@@ -113,7 +114,8 @@ extension NodeInstance {
         }
         var report: StatusReport = report(at: moment)
         let applied: LogIndex = replicas.applied(of: GroupNumbers.coordination)
-        // The list of planned groups is most of a report, so send it only if the asker needs it.
+        // The list of the replica groups that should exist (`planned`) is most of a report. So send
+        // it only if the asker's own list may be older.
         if asker != node, !Gathering.needsPlannedGroups(question, from: applied) {
             report.health?.planned = []
         }

@@ -91,9 +91,9 @@ extension NodeStatus.Disk {
 }
 
 extension ReplicaSet {
-    /// Whether some membership group has a leader within reach, or the cluster has no accounts. A
-    /// group that has just been split counts too, or all nodes would leave their load balancer
-    /// until a successor leads.
+    /// Whether some membership group has a leader within reach, or the cluster has no membership
+    /// group at all. A group that has just been split counts too. Otherwise no node would be ready
+    /// until a successor has a leader, and a load balancer would take them all out of service.
     func reachesAccounts(
         in tables: ClusterTables, from plan: NodePlan, _ router: RequestRouter<RequestPurpose>,
         _ peers: PeerLinks

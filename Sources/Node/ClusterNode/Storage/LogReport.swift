@@ -13,10 +13,12 @@ package struct LogReport: Equatable, Sendable {
     package var hasActed: Bool
     /// What the sender remembers of the receiver's log.
     package var ofReceiver: ReportedMark?
-    /// The processes of other nodes that the sender is connected to.
+    /// The processes of other nodes that the sender is connected to. From them a starting receiver
+    /// learns which process to accept, if two claim the same node id.
     package var running: SortedMap<NodeID, Incarnation>
     /// If the sender's disk was rolled back, the groups that may still need its log. The sender
-    /// keeps the log, without using it, until their leaders have released it.
+    /// keeps the log, without using it, until their leaders have answered that they no longer need
+    /// it (`released`).
     package var keptFor: [ReplicaGroupID] = []
     /// The groups in the receiver's `keptFor` that have a majority without the receiver, and so no
     /// longer need its log.
@@ -39,8 +41,9 @@ extension LogReport {
         of node: borrowing NodeInstance, to peer: NodeID, running: SortedMap<NodeID, Incarnation>,
         at moment: Moment
     ) {
-        // Only a starting peer reads the list of running processes, so leave it out for the others.
-        // In a large cluster these lists would be most of an idle node's traffic.
+        // Only a starting peer reads the list of running processes, and in a large cluster these
+        // lists would be most of an idle node's traffic. So in a large cluster, a peer gets the
+        // list only while the list lacks that peer's connected process.
         let process = node.peers.process(of: peer)
         let isSmall = running.count < node.plan.settings.peering.smallClusterNodesMaximum
         let isNeeded = isSmall || running[peer] != process

@@ -11,10 +11,12 @@ import Settings
 ///
 /// - Each iteration of the event loop has at most one write and one sync of the log, in `flush`.
 ///   That method has nothing to do with a flush of history.
-/// - A replica's vote or acknowledgement leaves only after the directive `durable`.
+/// - A replica's vote or acknowledgement is sent only after the directive `durable`.
 /// - The log *names* a snapshot file by a record that refers to it. A snapshot file is removed only
 ///   when a durable log no longer names it. Until then a power cut could bring back a log that
 ///   needs it.
+/// - A disk is *rolled back* if an older copy has taken its place (see `RollbackGuard`). To detect
+///   that, nodes remember how far each other's logs reach, and save these `LogMarks` in a file.
 package struct NodeStorage: Sendable {
     /// What the storage wants done, or reports, in array order.
     package enum Directive: Sendable {
@@ -26,13 +28,13 @@ package struct NodeStorage: Sendable {
         indirect case successorBegan(SuccessorImage, ReplicaID)
         /// The records that a replica waited for are durable.
         case durable(ReplicaGroupID, AwaitedRecords)
-        /// The recovered log is durable again: the node may take part.
+        /// The log that was read at the start is durable again, so the node may vote and
+        /// acknowledge entries.
         case recovered
         indirect case snapshotSaved(SnapshotMaterial, ReplicaID, as: FileName)
         /// The log is too long because of entries that only this group needs.
         case snapshotWanted(ReplicaGroupID)
-        /// The newest `LogMarks`, which record how far this node's and its peers' logs reach, are
-        /// durable.
+        /// The newest `LogMarks` are durable.
         case marksSaved
         /// The disk has no space for the `LogMarks`.
         case marksPostponed
@@ -67,8 +69,8 @@ package struct NodeStorage: Sendable {
     }
 
     /// The least time between two renewals of the log after erasures. A renewal replaces the log's
-    /// files and makes all groups write snapshots, so a series of erasures shares one. Each purge
-    /// renews the log too, so a shorter `purgeDelay` also shortens this interval.
+    /// files and makes all groups write snapshots, so a series of erasures shares one renewal. Each
+    /// purge renews the log too, so a shorter `purgeDelay` also shortens this interval.
     private static let renewalInterval = Duration.seconds(60)
 
     var log: WriteAheadLog
@@ -76,7 +78,8 @@ package struct NodeStorage: Sendable {
     /// then still contain its name.
     private var hasErasedNames = false
     private var nextRenewal: Instant?
-    /// The time that an ordinary purge gets to end, even if `purgeDelay` is very short.
+    /// Added to the wait for `purgeDeadline`, so that a single purge has time to end even if
+    /// `purgeDelay` is very short.
     private static let purgeGrace: Duration = .seconds(15)
     /// When the log is renewed even though purges are still running; nil while none runs.
     private var purgeDeadline: Instant?
@@ -154,11 +157,11 @@ package struct NodeStorage: Sendable {
 
     package var incarnation: Incarnation { log.incarnation }
     package var segmentsCount: Int { log.segmentsCount }
-    /// The last frame of the log that the next start will find.
+    /// The number of the log's last frame (batch of records) that the next start will find.
     package var durableFrame: UInt64 { log.lastingFrame }
     /// Whether anything was recorded since the start, such as a vote or an entry.
     package var hasRecorded: Bool { lastRecord > startToken }
-    /// The format of the log. Programs that do not read it can no longer take part.
+    /// The cluster format of the log. Releases from before that format refuse the log.
     package var format: ClusterFormat { log.format }
     /// When the oldest unfinished write began; nil if there is none.
     package var oldestWait: Instant? { durability.oldestWait }
@@ -235,7 +238,7 @@ package struct NodeStorage: Sendable {
         continuations.append((lastRecord, .begin(group)))
     }
 
-    /// Whether `begin` would take an image of the group now.
+    /// Whether `begin` may be called for the group now.
     func canBegin(_ group: ReplicaGroupID) -> Bool {
         !isCreating(group) && !saving.values.contains { $0.material.group == group }
     }
@@ -315,7 +318,7 @@ package struct NodeStorage: Sendable {
 
     /// Writes an empty batch behind the last batch with records, once the log is idle.
     ///
-    /// Only a later frame proves that a batch was synced. Without one, the start after a crash
+    /// Only a later batch proves that a batch was synced. Without one, the start after a crash
     /// would take damage in that batch for a torn write, and drop acknowledged records. The method
     /// `confirm` would not do here: nothing reports the end of its write, so the next batch could
     /// overtake it.
@@ -334,7 +337,8 @@ package struct NodeStorage: Sendable {
         max(segmentsMaximum, level == .ample ? allSnapshotsBytes / 4 / segmentBytes : 0)
     }
 
-    /// Recycles segments that no group needs, and asks groups that hold back the log for snapshots.
+    /// Recycles segments that no group needs, and asks for snapshots from the groups that still
+    /// need the oldest segments, if the log is too long or damaged.
     package mutating func maintain() {
         guard isRecovered, leaving == nil else { return }
         var steps: [StorageDirective] = []
@@ -349,8 +353,8 @@ package struct NodeStorage: Sendable {
         }
     }
 
-    /// Records that everything before is durable. The next start then needs no search for a torn
-    /// end.
+    /// For a graceful stop: records that all earlier batches are durable. The next start can then
+    /// tell damage in the last batch from a torn write.
     package mutating func confirm() {
         guard leaving == nil else { return }
         var steps: [StorageDirective] = []
@@ -412,8 +416,8 @@ package struct NodeStorage: Sendable {
         perform(files.map(StorageDirective.remove) + [.synchronizeDirectory], on: .bulk)
     }
 
-    /// Returns a token that is completed when all earlier removals of the bulk lane are durable,
-    /// also those that a full disk has refused at first.
+    /// Returns a token that is completed when all earlier removals of files are durable, also those
+    /// that a full disk has refused at first.
     mutating func awaitRemovals() -> StorageToken {
         let token = nextFileToken()
         perform([.complete(token)], on: .bulk)
@@ -553,8 +557,9 @@ package struct NodeStorage: Sendable {
             directives.append(.durable(group, awaited))
         }
         if token == startToken { directives.append(.recovered) }
-        // Remove unnamed snapshots only now. The log that a process reads at its start may be only
-        // in the page cache, and a power cut would bring back an older log that names these files.
+        // Only now may the snapshot files be removed that the log does not name. The log that a
+        // process reads at its start may be only in the page cache, and a power cut would bring
+        // back an older log that names these files.
         if isRecovered { removeLeftovers() }
     }
 

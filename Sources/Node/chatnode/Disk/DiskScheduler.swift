@@ -50,7 +50,8 @@ struct DiskScheduler: ~Copyable {
 
     func start() throws(SystemCallFailure) {
         _ = try WorkerThread.start(name: "log", log)
-        // This thread has normal priority: it mostly waits for the disk, and a split waits for it.
+        // The bulk thread gets no lower priority. It mostly waits for the disk, and the split of a
+        // replica group waits for its writes.
         _ = try WorkerThread.start(name: "bulk", bulk)
         _ = try WorkerThread.start(name: "measuring", meter)
     }
@@ -125,7 +126,7 @@ struct DiskScheduler: ~Copyable {
 }
 
 extension StorageDirective {
-    /// Whether it takes no longer than one sync.
+    /// Whether it takes no longer than one sync. `create` fills a whole file with zeros.
     fileprivate var isQuick: Bool {
         if case .create = self { false } else { true }
     }

@@ -2,7 +2,7 @@ public import Base
 public import Configuration
 public import SystemIO
 
-/// What happened to the process around a node, for operators.
+/// What the shell itself reports to operators, such as trouble with sockets or the configuration.
 public enum ShellObservation: Loggable, Sendable {
     case startFailed(reason: String)
     /// The process may open fewer descriptors than the configured number of connections needs.
@@ -25,7 +25,8 @@ public enum ShellObservation: Loggable, Sendable {
     case tlsFailed(NodePort, address: String, reason: String)
     case certificatesReloaded
     case certificatesUnusable(reason: String)
-    /// With its files as they are now, the node would not start again or not rejoin.
+    /// With its configuration, secrets or certificates as they are now on the disk, the node would
+    /// not start again, or could not rejoin its cluster.
     case restartEndangered(reason: String)
     /// At its start, the node has found a probable mistake in its secret files, such as a blank
     /// around a password, or a token key that it must ignore. It starts anyway.

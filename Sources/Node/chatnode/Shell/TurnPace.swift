@@ -4,9 +4,9 @@ public import Base
 ///
 /// An iteration of the event loop (a turn) costs as much as a dozen messages. So a busy node does
 /// less work if it pauses for a moment and lets messages gather. But pausing would only slow a few
-/// connections that each send as soon as they are answered. The node therefore pauses only while
-/// most of its reads are from different connections. It does not decide by how busy it is, because
-/// pausing lowers that figure, and would turn itself off.
+/// connections that each send as soon as they are answered. The node therefore pauses only while it
+/// reads from many connections, and on average less than twice from each in a `window`. It does not
+/// decide by how busy it is, because pausing lowers that figure, and would turn itself off.
 public struct TurnPace {
     /// While the node pauses, this is the time from one poll to the next.
     public static let interval: Duration = .milliseconds(2)
@@ -14,7 +14,7 @@ public struct TurnPace {
     public static let window: Duration = .milliseconds(100)
     /// With fewer connections in a window, a pause would gather too little.
     public static let connectionsMinimum = 150
-    /// A read of this size skips the next pause. It is half of the read buffer.
+    /// After a read of at least this size, half of the read buffer, the node skips its next pause.
     public static let largeReadBytes = 32 << 10
 
     /// A bit for each connection that was read in this window. Some connections share a bit.

@@ -26,8 +26,8 @@ final class ComputeWorker: ThreadBody {
         var batch = ContiguousArray<Task>()
         while true {
             tasks.receive(into: &batch)
-            // Take the tasks out one by one, so that each one's state is freed before the next
-            // needs memory.
+            // Take the tasks out one by one, so that each one's data, such as a snapshot, is freed
+            // before the next needs memory.
             batch.reverse()
             while let task = batch.popLast() {
                 do throws(SystemCallFailure) {

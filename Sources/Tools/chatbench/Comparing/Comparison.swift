@@ -16,15 +16,16 @@ public enum Comparison {
         public let caseName: String
     }
 
-    /// Rookery's name in the lines of figures.
+    /// Rookery's name in the benchmark's results, which name the system of each measurement.
     public static let ourName = "rookery"
     /// The name of another checkout of Rookery that is measured side by side with this one.
     public static let otherCheckoutName = "rookery-other"
     /// The name for the machine's own limits, as measured by `chatbench ceiling`.
     public static let ceilingName = "ceiling"
 
-    /// In the names of cases, `8x32` means 8 connections with 32 requests in flight each. A peer's
-    /// case that ends in `_all3` spreads its connections over all nodes.
+    /// In the names of cases, `8x32` means 8 connections with 32 requests in flight each. A case
+    /// that ends in `_any` (Rookery) or `_all3` (a peer) spreads its connections over all nodes.
+    /// "nofsync" means that the peer does not sync its writes to the disk.
     public static let rows = [
         Row(
             caseName: "256x1",

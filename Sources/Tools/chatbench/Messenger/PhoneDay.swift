@@ -2,8 +2,9 @@ import Base
 import ChatWire
 import SystemIO
 
-/// Measures what phones cause besides messages: syncs of their chat lists, and notifications while
-/// they are offline. The two are measured one after the other, to separate their CPU times.
+/// Measures what phones cause besides messages: `sync` frames, which ask for the chats that have
+/// changed, and notifications while they are offline. The two are measured one after the other, to
+/// separate their CPU times.
 struct PhoneDay {
     /// Each user's chats with offline users, in addition to the one chat with a connected user.
     static let absentChatsPerUser = 19
@@ -71,6 +72,7 @@ struct PhoneDay {
             .suffix(Self.absentChatsPerUser * settings.connections)
             .prefix(settings.messagesCount(inSeconds: settings.seconds))
         let (start, before) = (SystemClock.instant(), servers.threadTimes())
+        // Each message must cause a notification with a badge, the user's unread count.
         let wantedCount = (hook?.badgesCount ?? 0) + chats.count
         for (number, chat) in chats.enumerated() {
             try awaitTurn(number, since: start, &load)

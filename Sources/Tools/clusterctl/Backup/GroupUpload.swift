@@ -19,7 +19,8 @@ struct GroupUpload {
         var time: WallTime { backup.manifest.time }
     }
 
-    /// The time for the node to decode a state, check one history file, or save the snapshot.
+    /// The time for the node to decode the group's state, check one history file, or save the
+    /// snapshot.
     private static let workTimeout = Duration.seconds(600)
 
     private let group: ReplicaGroupID
