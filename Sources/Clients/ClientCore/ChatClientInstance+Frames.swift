@@ -76,6 +76,8 @@ extension ChatClientInstance {
             return didFailRequest(number, report, at: now, into: &directives)
         }
         if let time = report.time { correctClock(by: time, at: now) }
+        // `out_of_order` says that the message which this one must follow is not stored. The send
+        // is retried, unless the app wants to hear of it.
         let isReported = report.code == .outOfOrder && settings.reportsOutOfOrder
         switch isReported ? .no : report.code.retry {
         case .no:
@@ -113,7 +115,7 @@ extension ChatClientInstance {
             return
         }
         guard !entry.hasMore else {
-            // The push has only a preview. Fetch the whole entry with a page.
+            // The entry is large, so the push has only a preview. Fetch the whole entry.
             return didLearn(entry.seq, of: entry.chat, at: now, into: &directives)
         }
         report(
@@ -203,8 +205,8 @@ extension ChatClientInstance {
     private mutating func handle(_ page: ConversationPage, at now: Moment) {
         if pageCursor == nil {
             // A restore from a backup may have lost entries that the client has reported. The
-            // server then answers an old cursor with `reset`. Without a cursor it cannot say that,
-            // so check the positions then too.
+            // server then answers an old cursor with `reset`. Without a cursor it cannot say that.
+            // In both cases, check that each chat still has its last reported entry.
             if page.isReset || cursor == nil {
                 follower.checkPositions(against: page.chats)
             } else {
@@ -242,6 +244,7 @@ extension ChatClientInstance {
         let again = now.monotonic + max(pause, backoff.fail(&random))
         switch pending.request {
         case .page(let chat):
+            // A final refusal means that the user is no longer in the chat.
             let isLost = report.code.retry == .no
             follower.fail(chat, isLost: isLost)
             if isLost {

@@ -23,8 +23,8 @@ struct ChatFollower: Sendable {
         /// have lost the entry at `seq`. No entry is reported until the list of chats or a search
         /// has checked that.
         var isUnconfirmed = false
-        /// The search for the last entry that has survived a restore. No entry is reported during
-        /// it.
+        /// The backward search through the chat for the last entry that has survived a restore. No
+        /// entry is reported during it.
         var search: RestoreSearch?
 
         var isBehind: Bool { known > seq || search != nil }
@@ -156,8 +156,8 @@ struct ChatFollower: Sendable {
     }
 
     /// Handles a list of chats that does not rule out a restore: the server has discarded the
-    /// client's cursor (`reset`), or the client had none. It begins a search for each unconfirmed
-    /// position, unless the chat's row shows that its last entry is unchanged.
+    /// client's cursor (`reset`), or the client had none. It begins a `RestoreSearch` for each
+    /// unconfirmed position, unless the list shows that the chat's last entry is unchanged.
     mutating func checkPositions(against rows: [ConversationHead]) {
         for chat in chats.keys {
             guard var position = chats[chat], position.isUnconfirmed else { continue }
@@ -206,6 +206,7 @@ struct ChatFollower: Sendable {
         return outcome
     }
 
+    /// Once the search has found the last surviving entry, the chat is followed from there.
     private static func continueSearch(with page: EntryPage, at position: inout Position) {
         guard let survivor = position.search?.receive(page) else { return }
         if survivor.seq != position.search?.reported.seq {

@@ -23,7 +23,7 @@ struct SegmentHeader {
     private(set) var nonce: UInt64
     /// Bytes of the segment's file.
     let capacity: Int
-    /// The sequence of the segment's first frame.
+    /// The number of the segment's first frame. Frames are numbered across all segments.
     let firstFrame: UInt64
     /// The hash of the last frame before this segment.
     let chain: UInt64
@@ -166,7 +166,7 @@ struct SegmentHeader {
 
 /// A place between two frames.
 struct ChainPosition: Hashable {
-    /// The sequence of the frame that comes next.
+    /// The number of the frame that comes next.
     var next: UInt64
     /// The hash of the frame before; 0 before the first.
     var hash: UInt64

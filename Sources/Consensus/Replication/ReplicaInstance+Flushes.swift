@@ -40,7 +40,8 @@ extension ReplicaInstance {
     var isBackedUp: Bool { flushes.unwritten.count >= 3 }
 
     /// The other replicas from which this one can fetch history files (runs). While a received
-    /// snapshot waits for its files, these are its sender and the replicas in its configuration.
+    /// snapshot waits for its files, these are the snapshot's sender and the replicas in the
+    /// snapshot's configuration.
     public var runSources: [RaftMember] {
         let arrival = snapshots.stalled?.arrival
         let members = arrival?.restored?.configuration.members ?? raft.configuration.members
@@ -55,7 +56,8 @@ extension ReplicaInstance {
     }
 
     /// Proposes a flush if the entries in memory have reached `sealBytes`, or if the state machine
-    /// wants one. Like any other command, it waits until the log has rules.
+    /// wants one. Like any other command, it waits until the log has rules in a format that this
+    /// program serves, and a current timeline.
     mutating func proposeFlushIfDue(at now: Instant, into directives: inout [ReplicaDirective]) {
         guard Machine.keepsHistory, machine.openBytes >= settings.sealBytes || machine.wantsFlush,
             isLeader, applied >= flushes.barrier, loggedRules != nil, end == nil, !awaitsTimeline,
@@ -105,6 +107,8 @@ extension ReplicaInstance {
         }
         // A snapshot is due if the log since the last one is larger than the chats' packed state.
         let isDue = snapshots.bytesSince > adopted.rowBytes
+        // A snapshot that is due while the replica replays its log after a start is remembered,
+        // because it must wait for the end of the replay.
         if adopted.wantsSnapshot || isDue && isReplaying { snapshots.isWanted = true }
         if snapshots.isWanted || isDue, canKeepSnapshot(at: written.position.index) {
             let encoding = SnapshotEncoding(

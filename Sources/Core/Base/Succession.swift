@@ -44,7 +44,7 @@ extension GroupShare: ByteCodable {
 ///
 /// The rule is that a group's partitions never change. To split, the group, now called the parent,
 /// commits this entry. Its state stays as it is from then on, and it answers every request with the
-/// names of its successors. Each voter then cuts its own copy of that state into the first
+/// names of its successors. Each voter then divides its own copy of that state into the first
 /// snapshots of the successors. All voters have the same state at this index, so they make the same
 /// snapshots, at any time and again after a crash.
 ///
@@ -55,8 +55,9 @@ extension GroupShare: ByteCodable {
 ///   together with the parent.
 /// - A node with an outdated map from partitions to groups does no harm: the parent refuses its
 ///   request, and the node's router sends it to the successor.
-/// - The parent's Raft group keeps running until every voter of both successors has begun. A
-///   follower may not know yet that the end is committed, and learns it only from the parent.
+/// - The parent's Raft group keeps running until every voter has made its replicas of both
+///   successors. A follower may not know yet that the end is committed, and learns it only from the
+///   parent.
 ///
 /// It would seem simpler to keep the group and move half of its partitions to a new one. But then a
 /// group's number would no longer say which partitions it has. Every request, stream and snapshot

@@ -35,11 +35,14 @@ extension NodeInstance {
         // The router gives no request this id, so it ignores the replies.
         let requester = Requester(node: plan.node, request: RequestID(0))
         for reader in unknown {
+            // With no entries in `past`, the command only registers the reader.
             let move = MessageCommand.moveHook(reader: reader, past: [], postponed: [])
             replicas.propose(move.encoded(), for: requester, in: group)
         }
     }
 
+    /// Carries out the dispatcher's directives. With `findConnected` and `ping`, it finds out
+    /// whether the recipients of a notification are at a device.
     mutating func carryOutHooks(at moment: Moment, into directives: inout [NodeDirective]) {
         observations += hooks.observations.map { .hook($0.destination, $0.group, $0.event) }
         hooks.observations = []

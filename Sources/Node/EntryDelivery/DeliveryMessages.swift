@@ -1,6 +1,6 @@
 import Base
 
-/// A node's request to a group's leader for the stream of events that are relevant to its users.
+/// A node's request to a group's leader for the stream of events that the node's users should get.
 struct DeliverySubscribe: Hashable, Sendable {
     /// The subscriber numbers its streams, so that it can ignore late batches of an earlier one.
     /// The leader does not restart a stream that it is already sending.
@@ -58,6 +58,7 @@ package struct DeliveryBatch<Event: StreamedEvent>: Hashable, Sendable {
         through = LogIndex(try reader.read())
         let count = Int(try reader.read(UInt32.self))
         events = []
+        // The count comes from the network, so it must not decide the size of an allocation.
         if count > 0 { events.reserveCapacity(min(count, 256)) }
         for _ in 0..<count { events.append(try Event(from: &reader, after: events)) }
         try reader.expectEnd()

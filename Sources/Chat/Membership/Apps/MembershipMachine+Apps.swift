@@ -107,6 +107,8 @@ extension MembershipMachine {
 
     // MARK: Accounts
 
+    /// Logs in the user that an assertion names. It creates the account if there is none, and takes
+    /// the profile from the assertion.
     private mutating func logIn(
         _ asserted: AppUser, on device: DeviceID?, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -188,6 +190,7 @@ extension MembershipMachine {
         // command asks to replace such a chat.
         guard chats[index].members.isEmpty, let group = new.replacement else {
             let isSame = chats[index].isSealed == (new.plain.creation?.isSealed ?? false)
+            // The reply waits until the message group has applied version 1, the chat's creation.
             return isSame
                 ? chats[index].reply(version: 1, isNew: false) : .refused(.invalidField("sealed"))
         }
@@ -196,6 +199,7 @@ extension MembershipMachine {
         let reply = createGroup(group, for: new, into: &effects)
         guard case .pending(let chat, _, _) = reply else { return reply }
         apps.retireExternalID(of: known)
+        // Tell the external id's partition, by a cross-partition command.
         enqueue(.move(UniqueKey(.externalChat, external), from: known, to: chat))
         return name(reply, external)
     }

@@ -8,9 +8,10 @@ public enum PartitionCommand: Hashable, Sendable {
     /// has applied them up to this number.
     case remove(PartitionRange, through: UInt64)
     /// Sends these partitions everything again that they should know from this group, after one of
-    /// the two groups has lost log entries. `from` is 0, or the position in the last reply.
+    /// the two groups has lost log entries. That takes several commands: `from` is 0 in the first,
+    /// and then the position that the previous reply has named.
     case resynchronise(towards: PartitionRange, from: UInt64)
-    /// A command together with what its call has learned from other groups.
+    /// A command together with what the node has read for it from other membership groups.
     case informed(MembershipCommand, CallContext)
     /// Changes nothing. The reply names this version of the chat, so the caller waits until the
     /// message group has applied it.
@@ -19,7 +20,8 @@ public enum PartitionCommand: Hashable, Sendable {
     /// group gets this command, because any of them may have had the name, a push token or the
     /// title in its log and snapshots.
     case countErasure
-    /// These accounts are deleted, so they must no longer count towards the limit of the list.
+    /// These accounts are deleted, so they must no longer count towards the limit of a list, such
+    /// as a user's blocks or a chat's bans.
     case makeRoom(in: LimitedList, deleted: [UserID])
 
     /// Whether a node may send the command again when its outcome is unknown.
@@ -36,9 +38,9 @@ public enum PartitionReply: Hashable, Sendable {
     case after([Consequence], MembershipReply)
     /// Nothing has changed. The call must send the command to another partition.
     case referred(Referral)
-    /// Nothing has changed, and the call must start again. The facts that it had read about users
-    /// of other groups (`UserFacts`) were missing or outdated, or another call has reserved the
-    /// command's unique key.
+    /// Nothing has changed, and the call must start again. What it had read about users of other
+    /// groups (`UserFacts`) was incomplete or outdated, or another call has reserved the command's
+    /// unique key, such as an external id.
     case again
     /// There is no result yet. This partition has reserved the command's unique key, such as an
     /// external id, and has forwarded the command to the partition that must execute it. That
@@ -112,6 +114,7 @@ extension PartitionReply: ByteCodable {
         switch try reader.read(UInt8.self) {
         case 0:
             let consequences: [Consequence] = try reader.readList()
+            // The inner reply must not be another `after`, whose tag is 0.
             var ahead = reader
             if try ahead.read(UInt8.self) == MembershipReply.partitionTag {
                 try ahead.refuseNesting(of: 0)

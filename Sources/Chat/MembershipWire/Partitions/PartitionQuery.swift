@@ -18,7 +18,8 @@ public enum PartitionQuery: Hashable, Sendable {
     case blockers(of: UserID, among: [UserID])
     /// Asks whether this server key, which is known to be valid, may act for this user.
     case subject(UserID, of: ServerKey)
-    /// Asks for the first of these lists that is at its limit.
+    /// Asks for the first of these lists, such as a user's blocks or a chat's bans, that is at its
+    /// limit.
     case fullList(among: [LimitedList])
     /// Asks which of these accounts are deleted.
     case deleted(among: [UserID])

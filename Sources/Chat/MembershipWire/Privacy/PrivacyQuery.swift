@@ -15,6 +15,7 @@ public enum PrivacyQuery: Hashable, Sendable {
     case absencesHidden(among: [UserBlock])
     /// The members of a chat who have blocked a user.
     case blockers(of: UserID, in: ChatID)
+    /// Asks who is banned from a chat. It is refused unless the user is its admin or its owner.
     case bans(of: ChatID, for: UserID)
 
     /// The user's friends, then the partners of the user's direct chats: `peopleMaximum` at most.

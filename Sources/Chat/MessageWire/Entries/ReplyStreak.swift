@@ -31,6 +31,7 @@ extension ReplyStreak: ByteCodable {
 extension EncodedEntry {
     /// Nil unless the entry is a reply.
     public var streak: ReplyStreak? {
+        // A message that has only a text is no reply, so it need not be decoded.
         guard kind == .message, plainText == nil else { return nil }
         for case .streak(let streak) in decoded.details { return streak }
         return nil

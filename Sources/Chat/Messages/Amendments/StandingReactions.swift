@@ -30,7 +30,7 @@ struct StandingReactions: Hashable, Sendable {
         }
     }
 
-    /// In the order in which they were set.
+    /// In the order in which they were first added to the message.
     private var emojis: [Emoji] = []
 
     init() {}
@@ -69,7 +69,8 @@ struct StandingReactions: Hashable, Sendable {
 
     // MARK: Showing
 
-    /// Emojis and users in the order in which they were set, but the reader first.
+    /// The reactions as `reader` sees them. Emojis and their users are in the order in which they
+    /// were added, except that the reader comes first among an emoji's users.
     func shown(to reader: UserID) -> [Reaction] {
         let chosen = chosenEmojis()
         return emojis.indices.compactMap { index in
@@ -139,6 +140,7 @@ extension Bytes {
         var rest: [UInt8] = []
         for byte in array {
             rest.append(byte)
+            // The two selectors are the bytes EF B8 8E and EF B8 8F.
             if byte | 1 == 0x8F, rest.suffix(3).dropLast() == [0xEF, 0xB8] { rest.removeLast(3) }
         }
         return Bytes(rest)

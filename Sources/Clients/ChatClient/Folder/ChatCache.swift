@@ -33,7 +33,8 @@ struct ChatCache {
 
     // MARK: Pushes and time
 
-    /// Returns whether the report changes the list or a history.
+    /// Applies what the client has reported, such as a pushed entry. Returns whether that changes
+    /// the list or a history.
     @discardableResult
     mutating func receive(_ report: ChatClientReport) -> Bool {
         switch report {
@@ -93,7 +94,8 @@ struct ChatCache {
     mutating func endFetch() { reportsDuringFetch = nil }
 
     /// The chats whose rows are out of date although `page` has no new row for them: the user was
-    /// added, an unread message has expired (`recount`), or the page reports another change.
+    /// added, an unread message has expired (at the time `recount`), or the page reports another
+    /// change.
     func outdatedRows(beside page: ConversationPage, at now: WallTime) -> Set<ChatID> {
         var chats = added
         for row in list.rows.values where row.recount.map({ $0 <= now }) == true {

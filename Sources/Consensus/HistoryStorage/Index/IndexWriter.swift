@@ -11,7 +11,8 @@ struct IndexWriter: Sendable {
     private static let droppedBits: [UInt8] = [4, 28, 40, 46, 52, 58, 64]
     /// A segment covers this many times `HistorySettings.stepBytes` of the history file.
     private static let stepsInSegment = 4
-    /// A segment's share of the table and the footer.
+    /// The bytes that a segment's size limit sets aside for the end of the index: the table of all
+    /// segments' heads, and the footer.
     private static let tableBytes = 48
 
     private var scanner: RunScanner
@@ -90,6 +91,8 @@ private struct IndexSegment {
     private var keys: [IndexKey] = []
     private var ends: [Int] = []
 
+    /// Adds a span with these keys: the whole chunk, or an edit of the message `edited`. The span
+    /// of an edit has the count 0.
     mutating func add(_ some: [IndexKey], of chunk: EntryChunk, edited: SequenceNumber?) {
         spans.append(
             IndexSpan(
@@ -132,8 +135,8 @@ private struct IndexSegment {
 
     /// Ascending by key.
     private func postings(dropping bits: UInt8) -> [Postings] {
-        // Users choose the words and could provoke collisions, so this uses `Dictionary`, whose
-        // hashes they cannot foresee.
+        // Users choose the words and could provoke hash collisions, so this uses `Dictionary`,
+        // whose hashes users cannot foresee.
         var (lists, places) = ([Postings](), [IndexKey: Int]())
         var start = 0
         for (number, end) in ends.enumerated() {

@@ -34,6 +34,7 @@ extension HistoryStore {
     ///
     /// A *hole* is a range of flushes without an intact file. A file is *ahead* while it is not
     /// known to belong to the replica's history, and *displaced* once another file has replaced it.
+    /// Groups share files after a split, so `release` deletes a file only if no group has it.
     private mutating func tidy(_ group: ReplicaGroupID, at now: Instant) {
         // No part may be removed during a backup, or while a split is under way on this node.
         if !isMergingPaused, groups[group].map(isFrozen) == false {
@@ -42,11 +43,13 @@ extension HistoryStore {
             }
             release(parts ?? [])
         }
+        // Use unconfirmed files that are the last copies of their flushes, where that is safe.
         adoptLastCopies(of: group)
         guard var state = groups[group] else { return }
         let holes = state.runs.holes
         state.unsupplied.removeAll { flush in !holes.contains { $0.contains(flush) } }
         state.lostFlushes.removeAll { flushes in !holes.contains { $0.overlaps(flushes) } }
+        // Edges are where the files of other nodes begin. They only serve to fetch holes.
         if holes.isEmpty { state.runs.forgetEdges() }
         tidyPartial(of: &state, holes: holes)
         let awaited = hasAllObtainableFiles(group) ? state.runs.awaited : nil
@@ -60,6 +63,7 @@ extension HistoryStore {
         state.hasArrived = state.hasArrived || awaited != nil
         groups[group] = state
         if !useless.isEmpty {
+            // These files may be from before a recovery, so other groups may have to drop them too.
             distrust(useless, of: group)
             reportRefusals(among: useless, of: group, holes: holes)
         }
@@ -88,9 +92,9 @@ extension HistoryStore {
         }
     }
 
-    /// Removes a half-fetched history file when others cover its flushes, when it is of another
-    /// history (its lineage, the id of the group's first flush, differs), or when a purge would
-    /// have to rewrite it.
+    /// Removes a half-fetched history file when other files have all its flushes, when it is of
+    /// another history (its lineage, the id of the group's first flush, differs), or when a purge
+    /// would have to rewrite it.
     private mutating func tidyPartial(of state: inout Group, holes: [ClosedRange<UInt64>]) {
         guard let partial = state.partial else { return }
         let (name, wanted) = (partial.name, state.runs.wanted)

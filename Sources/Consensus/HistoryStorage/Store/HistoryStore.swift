@@ -89,7 +89,7 @@ public struct HistoryStore: Sendable {
         var purge: (any HistoryPurge)? { didSet { mayHaveWork = true } }
         /// The stamps, or random ids, of the group's flushes up to `runs.flush`.
         var stamps = FlushStamps()
-        /// Nil until the replica knows that users search the group.
+        /// The state of text searches. Nil until the replica knows that users search the group.
         var searches: Searches?
         /// The groups from which this one was split. Nil if there are none, and for a new replica
         /// until it receives a snapshot with a flush.
@@ -108,15 +108,17 @@ public struct HistoryStore: Sendable {
         var flushing: HistoryJob?
         var fetching: HistoryJob?
         var partFetching: HistoryJob?
+        /// The job that looks in the data directory for files that an operator has put there.
         var searching: HistoryJob?
         var verifying: HistoryJob?
-        /// Nil unless the group has no replica here, and waits for its leader's permission to
-        /// delete the files.
+        /// The offer of the files to the group's leader, which must allow their deletion. Nil if
+        /// the group has a replica here.
         var offering: Offering?
-        /// The nodes without a replica that have offered missing files, and until when they are
-        /// asked for them.
+        /// The nodes without a replica that have offered files which this replica lacks, and until
+        /// when this replica asks them for those files.
         var lenders: SortedMap<NodeID, Instant> = SortedMap()
-        /// Whether the group is known never to have been recovered from a lost majority.
+        /// Whether the group is known never to have been recovered from a lost majority. Then no
+        /// file can have entries that the group has given up.
         var hasOneHistory = false
         /// A half-fetched history file that no job continues at the moment.
         var partial: RunOutput? { didSet { mayHaveWork = true } }
@@ -126,7 +128,8 @@ public struct HistoryStore: Sendable {
         var unsupplied: [UInt64] = [] { didSet { mayHaveWork = true } }
         /// Missing flushes for which another replica has asked in vain.
         var lostFlushes: [ClosedRange<UInt64>] = [] { didSet { mayHaveWork = true } }
-        /// What the other nodes are fetching.
+        /// The history file that each other node is fetching from this one. It stays on the disk
+        /// even if a merge replaces it.
         var loans: SortedMap<NodeID, Loan> = SortedMap()
         /// Whether `arrived` was reported for the awaited flush.
         var hasArrived = false
@@ -205,7 +208,8 @@ public struct HistoryStore: Sendable {
             if let part = AttachmentPart(file) { parts.append(part) } else { names.append(file) }
         }
         leftovers = []
-        // After a power cut, the end of a file may have other bytes than were written.
+        // After a power cut, the unsynced end of a file may have other bytes than were written. So
+        // a half-fetched file is resumed this far before its end.
         let unsyncedBytes = 2 * (settings.stepBytes + RunLayout.pageSpanBytes)
         for file in names where file.text.hasSuffix(RunName.unfinishedSuffix) {
             let bytes = files.byteCount(of: file) - unsyncedBytes
@@ -248,8 +252,8 @@ public struct HistoryStore: Sendable {
     /// snapshots that were passed to `open`.
     public mutating func begin(at now: Instant) {
         guard let files = leftovers.take() else { return }
-        // The names that a start finds may be only in the kernel's memory. Sync them first, so that
-        // no file is removed in favour of one that a power cut could take back.
+        // The directory entries that a start finds may not be on the disk yet. Sync them first, so
+        // that no file is removed in favour of one that a power cut could take back.
         if !groups.isEmpty { directives.append(.disk([.synchronizeDirectory])) }
         remove(files)
         nextScrub = now + min(settings.scrubInterval, Self.firstScrubDelay)
@@ -265,6 +269,7 @@ public struct HistoryStore: Sendable {
         _ contents: FlushedContents = FlushedContents()
     ) {
         groups[group, default: Group()].isOpen = true
+        // Share the files that the replica needs and that other groups have here after a split.
         inherit(contents, after: .none, by: group)
         // Begin with a random replica, so that the nodes do not all ask the same one.
         let attempt = random.below(64)
@@ -300,7 +305,8 @@ public struct HistoryStore: Sendable {
         proceed(at: now)
     }
 
-    /// Removes the files of a group without a replica here, but for those that other groups list.
+    /// Removes the files of a group without a replica here, except those that it shares with other
+    /// groups after a split.
     public mutating func discard(_ group: ReplicaGroupID) {
         guard canDiscard(group), let state = groups[group] else { return }
         groups[group] = nil
@@ -354,8 +360,9 @@ public struct HistoryStore: Sendable {
             $0.awaited = contents
             $0.hasArrived = false
         }
-        // The new snapshot may be of another history, so a running download must be confirmed
-        // again. A file of flushes that the replica has already needs no confirmation.
+        // The new snapshot may be of another history, so another replica must confirm again that a
+        // running download belongs to it. A file of flushes that this replica has already applied
+        // needs no confirmation.
         if let state = groups[group], let job = state.fetching,
             case .fetching(var fetching)? = jobs[job],
             fetching.download?.run.name.reach ?? 0 > state.runs.flush.number
@@ -539,7 +546,7 @@ public struct HistoryStore: Sendable {
         directives.append(.disk(files.map(StorageDirective.remove) + [.synchronizeDirectory]))
     }
 
-    /// Nil unless a replica reads the history file, and knows of no damage.
+    /// Nil unless a replica here uses the history file, and knows of no damage to it.
     func intactRun(_ name: RunName) -> Run? {
         groups.values.lazy.compactMap { $0.runs.intact.first { $0.name == name } }.first
     }

@@ -28,7 +28,7 @@ extension CoordinationServiceInstance {
     }
 
     /// Sends touches for the active connections among `slots`, and for the sessions in `closed`. On
-    /// the leader itself, it updates the tracker directly.
+    /// the leader itself, it updates `tracker`, which has each session's last activity.
     private mutating func touch(
         _ slots: some Sequence<Int>, and closed: [CoordinationSessionID] = [],
         into directives: inout [CoordinationServiceDirective]
@@ -68,14 +68,17 @@ extension CoordinationServiceInstance {
 
     // MARK: The end of an iteration of the event loop
 
-    /// Whether the barrier of the oldest unconfirmed touches is passed.
+    /// Whether the read barrier that follows the oldest unconfirmed touches is passed, so that
+    /// reads behind it may be served.
     var hasConfirmedTouches: Bool {
         touchRounds.first?.barrier.map { $0 <= barriers.passed } ?? false
     }
 
-    /// Renews the leases whose barriers are passed. It runs only in `endTurn`, because a barrier
-    /// that a later leader has answered confirms no touch, and `leaderChanged` is called only after
-    /// the `applied` that passes such a barrier.
+    /// Renews the leases whose barriers are passed.
+    ///
+    /// A barrier that a later leader has answered confirms no touch. But `applied` passes such a
+    /// barrier before `leaderChanged` discards the touches. So this runs only in `endTurn`, after
+    /// both.
     mutating func extendLeases(into directives: inout [CoordinationServiceDirective]) {
         while hasConfirmedTouches {
             let round: TouchRound = touchRounds.removeFirst()
@@ -103,6 +106,7 @@ extension CoordinationServiceInstance {
         let isActive: Bool =
             table[slot].isTouched || lease.awaitsConfirmation || lease.heldSince != nil
         guard isActive, !lease.covers(now.monotonic) else {
+            // The held output may go now. The queued requests go on in the next iteration.
             if lease.heldSince != nil, !table[slot].queue.isEmpty { awaitTurn(slot) }
             (lease.heldSince, lease.sentAt) = (nil, now.monotonic)
             return false
@@ -131,7 +135,8 @@ extension CoordinationServiceInstance {
 
     // MARK: Giving up
 
-    /// Closes the connections whose leases could not be renewed. Call this every quarter of a tick.
+    /// Closes the connections whose leases could not be renewed. Call this every quarter of
+    /// ZooKeeper's tick (`settings.tick`).
     mutating func closeLostLeases(into directives: inout [CoordinationServiceDirective]) {
         for slot in table.indices
         where table[slot].lease?.isLost(at: now.monotonic, margin: settings.tick / 2) == true {

@@ -4,8 +4,9 @@
 /// Source: the Unicode 17 data in the standard library of Swift 6.3, which has no public call for
 /// it. Korean syllables follow from arithmetic.
 enum CanonicalMappings {
-    /// Each line begins with a second character, usually a combining mark. Pairs follow: a first
-    /// character, and the character that the two compose to.
+    /// Two characters that compose to one. Each line begins with the second of the two, usually a
+    /// combining mark. Pairs follow: the first character, and the result. So "300 41 C0" says that
+    /// U+0041 and U+0300 compose to U+00C0.
     static let pairs = """
         300 41 C0 45 C8 49 CC 4F D2 55 D9 61 E0 65 E8 69 EC 6F F2 75 F9 DC 1DB FC 1DC 4E 1F8 6E \
         1F9 415 400 418 40D 435 450 438 45D 112 1E14 113 1E15 14C 1E50 14D 1E51 57 1E80 77 1E81 \
@@ -153,8 +154,8 @@ enum CanonicalMappings {
         16D67 16D67 16D68 16D63 16D69 16D69 16D6A
         """
 
-    /// Each line has a character and the one that replaces it. Further numbers on the line replace
-    /// the characters that follow the first one.
+    /// Each line has a character and the one that replaces it. Further numbers replace the next
+    /// code points: "340 300 301" maps U+0340 to U+0300, and U+0341 to U+0301.
     static let singletons = """
         340 300 301
         343 313

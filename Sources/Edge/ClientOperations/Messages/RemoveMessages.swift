@@ -9,9 +9,9 @@ import MessageWire
 /// Removes one user's messages and reactions from a chat. One call covers a limited range of
 /// entries, and its answer says where the next call continues.
 ///
-/// Each removal is an ordinary post, so clients, webhooks and purges need no special case. The
-/// posts are sent one after the other, so a call loads the message group no more than one busy
-/// sender.
+/// Each removal is an ordinary `post` command, as if a client had sent it. So clients, webhooks and
+/// purges need no special case. The posts are sent one after the other, so a call loads the message
+/// group no more than one busy sender.
 struct RemoveMessages: Operation {
     static let endpoint = Endpoint(
         "DELETE /v1/chats/{id}/messages", .user, onBehalf: .needs(.write), audit: .never)
@@ -27,7 +27,7 @@ struct RemoveMessages: Operation {
     private let keyName: String?
     private let isFromKey: Bool
     private let reader: ChatReader
-    /// The random bits of the posts' client ids. Each post increments them.
+    /// The random bits of the client ids that this call gives its posts. Each post increments them.
     private var random: (high: UInt64, low: UInt64) = (0, 0)
     /// The deletions and removals of reactions that remain to be posted.
     private var left: ArraySlice<Amendment> = []
@@ -49,6 +49,7 @@ struct RemoveMessages: Operation {
     func start() -> Step { .makeSecret }
 
     /// Takes the random bits that `.makeSecret` has asked for, and asks the chat what to remove.
+    /// The bits have nothing to do with invites here.
     mutating func next(_ secret: InviteSecret) -> Step? {
         random = (secret.high, secret.low)
         return reader.ask(.removals(wanted), about: wanted.chat)

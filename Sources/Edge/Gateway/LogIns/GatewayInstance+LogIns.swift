@@ -74,7 +74,7 @@ extension GatewayInstance {
     mutating func start(
         _ task: IssuerTask, of operation: any RunningOperation, for context: RequestContext
     ) -> OperationResult? {
-        // Nobody waits for the answer any more.
+        // Do not redeem an authorization code at the provider for a client that has gone.
         if case .code = task, clients[context.connection] == nil { return nil }
         if let report = clients.begin(task, on: context.connection, settings, at: now.monotonic) {
             counters.limited += 1

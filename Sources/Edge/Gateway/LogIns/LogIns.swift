@@ -8,8 +8,11 @@ import MembershipWire
 import Settings
 
 /// Decides who a client is: by a password, a token or a server key.
+///
+/// The signature of each token covers a number, the *token epoch*. An operator can change it, which
+/// invalidates all tokens at once.
 struct LogIns: Sendable {
-    /// The most random time that is added to a client's wait.
+    /// The longest random time that is added to a client's wait.
     private static let spreadMilliseconds = 250
     private static let knownKeysMaximum = 1_024
 
@@ -23,7 +26,8 @@ struct LogIns: Sendable {
     /// Server keys that were valid at their last use, by their hashes.
     private var knownKeys: SortedMap<Bytes, Identity> = SortedMap()
 
-    /// - Parameter seed: a secret, so that clients cannot choose where their guesses are counted.
+    /// - Parameter seed: for the hashes under which wrong guesses are counted. It is secret, so
+    ///   that clients cannot provoke collisions.
     init(tokens: TokenSigner, seed: UInt64, workersCount: Int) {
         self.tokens = tokens
         delays = LogInDelays(seed: seed)
@@ -32,7 +36,8 @@ struct LogIns: Sendable {
 
     // MARK: - Wrong guesses
 
-    /// Returns the error for a log-in that has to wait.
+    /// Returns the error for a log-in that has to wait because of earlier wrong passwords; nil if
+    /// it may go on.
     mutating func delay(
         logInTo name: String, from client: ClientAddress, at now: Instant,
         random: inout SeededRandom
@@ -115,8 +120,8 @@ struct LogIns: Sendable {
         _ used: RefreshToken, _ logIn: OpenedLogIn, asCookie: Bool, _ settings: GatewaySettings,
         at now: WallTime, random: inout SeededRandom
     ) -> OperationResult {
-        // Keep the used token's epoch. A new token epoch invalidates all tokens. If one has begun
-        // since the used token was verified, the new pair must be invalid too.
+        // Keep the used token's epoch. If a new token epoch has begun since the used token was
+        // verified, the new pair must be invalid too.
         let (access, refresh) = issueTokens(
             to: logIn, chain: used.logIn, in: used.epoch, settings, at: now, random: &random)
         let answer = RefreshAnswer(
@@ -215,7 +220,8 @@ struct LogIns: Sendable {
         knownKeys[key.hash].map { revoked.hasList(of: $0.user) && accepts($0) } ?? false
     }
 
-    /// Reads what the membership group says of the key with this hash.
+    /// Reads what the membership group says of the key with this hash. Throws unless the key is
+    /// valid.
     mutating func validKey(
         in answer: ClusterResponse, hash: Bytes
     ) throws(ErrorReport) -> (ServerKey, KeySubject) {
@@ -227,8 +233,8 @@ struct LogIns: Sendable {
             throw ErrorReport(answer)
         }
         guard revoked.hasList(of: key.bot) else { throw .listUnread }
-        // A revocation may have arrived before this answer. It has closed its sessions already, and
-        // would not close one that begins now.
+        // A revocation of the key may have arrived before this answer. That revocation has closed
+        // the key's sessions already, and would not close one that begins now.
         guard accepts(Identity(key)) else { throw .tokenRevoked }
         if knownKeys.count >= Self.knownKeysMaximum { knownKeys = SortedMap() }
         knownKeys[hash] = Identity(key)

@@ -35,6 +35,8 @@ struct OutdatedTexts: Sendable {
 }
 
 extension ClientSession.Push {
+    /// Nil unless the push carries an entry. The case `described` is for edits and for entries that
+    /// expire, and `entry` for all others.
     var pushedEntry: PushedEntry? {
         switch self {
         case .entry(let chat, let seq, _): PushedEntry(chat: chat, seq: seq, message: seq)

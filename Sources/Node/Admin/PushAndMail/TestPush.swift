@@ -15,6 +15,7 @@ struct TestPush: AdminOperation {
 
     init(input: UserReference) { self.input = input }
 
+    /// What the audit log records of this call.
     var change: AuditedChange.Request? { user.map { .pushTest($0) } }
 
     mutating func start(on node: AdminFacts, at moment: Moment) -> [AdminDirective] {

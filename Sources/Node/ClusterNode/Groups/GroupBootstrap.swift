@@ -14,7 +14,7 @@ enum GroupBootstrap {
     /// The initial voters that count before this node has read the coordination tree. Only the
     /// coordination group has any, and only if nothing shows that the cluster exists already. It
     /// does exist if the node joins through other nodes (`seeds`), or if its disk has a cluster id
-    /// or lists nodes that the configuration file lacks.
+    /// (`isFounded`) or lists nodes that the configuration file lacks (`isOutgrown`).
     static func votersAtStart(of group: GroupPlan, in plan: NodePlan) -> [NodeID] {
         guard plan.seeds.isEmpty, !plan.isOutgrown, !plan.isFounded else { return [] }
         var counts = group.kind == .coordination
@@ -31,7 +31,7 @@ enum GroupBootstrap {
     ///
     /// Only an unfenced node decides this, because it has read everything that was in the tree when
     /// it registered. Successors are never created here, because they come from their parent's
-    /// state. Nor is a group that has been split (`isOutgrown`) created again.
+    /// state. Nor is an initial group created again after its split (`group.isOutgrown`).
     static func check(_ group: GroupFacts) -> [GroupDirective] {
         guard group.node.isRunning, !group.node.isFenced,
             !GroupNumbers.isSuccessor(group.id),

@@ -11,8 +11,9 @@ import Replication
 import Settings
 import ZooKeeperWire
 
-/// Gives `GroupReconciler` the facts about replica groups, and carries out what it decides about
-/// their leaders and voters. This file also handles operators' changes of a group.
+/// Tells `GroupReconciler` what this node knows about each replica group (`GroupFacts`), and
+/// carries out what it decides about their leaders and voters. This file also handles operators'
+/// changes of a group.
 extension NodeInstance {
     /// Brings the groups closer to the wanted voters and leaders, once a second.
     ///
@@ -26,6 +27,7 @@ extension NodeInstance {
         followClocks(at: moment)
         showStalledNodesToController(at: moment)
         let groups = tables.groups.map(\.id)
+        // Take the next step of each split.
         reconcile(replicas.groups, by: GroupSuccession.check, at: moment)
         for group in groups where replicas.leader(of: group) == nil {
             guard replicas.hasReplica(of: group) || router.leader(of: group) == nil else {
@@ -43,6 +45,7 @@ extension NodeInstance {
         }
         let isClockOff = peers.isClockOff(at: moment)
         reconciler.call { $0.leaders.isClockOff = isClockOff }
+        // Carry out the recoveries that operators have ordered.
         reconcile(tables.recoveries.keys, by: LostMajority.check, at: moment)
         offerLeaderships(at: moment)
         spreadCoordination()
@@ -51,10 +54,13 @@ extension NodeInstance {
             let steps = reconciler.call { [facts = facts(of: group)] in $0.voters.check(facts) }
             carryOutGroups(steps, at: moment)
         }
+        // Find stalled moves of replicas. Then write znodes (`BalanceMarks`) that tell the
+        // controller of these, of the free space and of missing history.
         let incoming = IncomingReplica.all(on: self) + IncomingReplica.toLaggingNodes(on: self)
         reconciler.call { $0.arrivals.record(incoming, at: now) }
         carryOutGroups(BalanceMarks(of: self, at: now).changes, at: moment)
-        // A fenced node's tables may be too old to list all groups that it should have.
+        // A log that was set aside after a rollback is deleted once the node votes again in all its
+        // groups. A fenced node's tables may be too old to name all these groups.
         if !isFenced {
             storage.removeLeftFilesIfWhole(plan: plan, tables: tables, replicas: replicas)
         }
@@ -139,7 +145,7 @@ extension NodeInstance {
         for message in messages { peers.send(message.section, to: message.node, over: .consensus) }
     }
 
-    /// Sends the group's requests to `leader`, and subscribes there.
+    /// Sends the group's requests to `leader`, and subscribes there to the group's new entries.
     mutating func followLeader(_ leader: NodeID?, of group: ReplicaGroupID, at now: Instant) {
         router.leaderChanged(of: group, to: leader, at: now)
         if let leader { delivery.leaderChanged(of: group, to: leader, at: now) }
@@ -232,6 +238,7 @@ extension NodeInstance {
         guard let term = plan.lostCoordinationTerm, let group = plan.coordinationGroup?.id,
             let (present, isPassive) = replicas.raft(of: group).map({ ($0.term, $0.isPassive) })
         else { return }
+        // A passive replica has no Raft configuration yet, so there is nothing to recover.
         guard present == term, !isPassive else {
             return observations.append(.recoveryIgnored(group, present))
         }
@@ -250,7 +257,8 @@ extension NodeInstance {
         reconcile([GroupNumbers.coordination], by: LostMajority.recoverCoordination, at: moment)
     }
 
-    /// Transfers a group to the voter that has most of its log. Returns false if no voter can lead.
+    /// Transfers a group's leadership to the voter that has most of its log. Returns false if no
+    /// voter can lead.
     @discardableResult
     mutating func transferToAnyVoter(_ group: ReplicaGroupID, at moment: Moment) -> Bool {
         let successors = reconciler.read { [facts = facts(of: group)] in

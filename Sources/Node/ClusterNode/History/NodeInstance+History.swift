@@ -121,6 +121,7 @@ extension NodeInstance {
     ) {
         switch work.end(ticket) {
         case .reading(let group, let reading, let requester):
+            // The state machine may cache the answer.
             replicas.keep(bytes, of: reading, in: group)
             reply(.done(bytes), to: requester, of: group, at: moment)
         case .download(let request, let group, _):
@@ -132,6 +133,7 @@ extension NodeInstance {
         case .lookup(let group, let replica, let lookup, _):
             guard replicas.replicaID(of: group) == replica else { return }
             drive(group, .lookedUp(lookup, bytes, isRefusal: isRefusal), at: moment)
+            // Have the replicas handle their queued requests again.
             replicas.isAsked = true
         case .maintenance(let ticket): continueBucket(ticket, with: .loaded(bytes), at: moment)
         case nil: break  // It was given up while the disk hung.
@@ -151,7 +153,9 @@ extension NodeInstance {
     }
 
     /// Handles a peer's message about history files. Only the replica to which it is addressed
-    /// answers, because another replica of the group may have another history.
+    /// answers, because another replica of the group may have another history. The exception is an
+    /// offer: a node whose replica was removed offers its files to the leader before it deletes
+    /// them.
     mutating func handleHistory(
         _ section: PeerSection, from node: NodeID, at moment: Moment
     ) throws(DecodeFailure) {
@@ -185,6 +189,7 @@ extension NodeInstance {
             at: now)
     }
 
+    /// Begins to replace a damaged snapshot, log segment or file `marks` that a scrub has found.
     private mutating func repair(_ damage: LogDamage, at moment: Moment) {
         guard let directive = repairs.begin(damage.file, storage: storage) else { return }
         history.recordDamage(of: damage.file, damage.what)

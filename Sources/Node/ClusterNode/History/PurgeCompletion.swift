@@ -11,8 +11,8 @@ package struct PurgeCompletion: Sendable {
     /// The groups that have been without pending deletions since the purge; nil unless a report
     /// waits. A successor inherits its parent's deletions, so a new group counts as unfinished.
     private var finished: [ReplicaGroupID]?
-    /// The token that the disk completes after it has removed the old history files; nil once it is
-    /// completed.
+    /// Identifies the disk's report that it has removed the old history files; nil once that report
+    /// has come.
     private var removals: StorageToken?
 
     package init() {}
@@ -24,7 +24,8 @@ package struct PurgeCompletion: Sendable {
         (finished, self.removals) = ([], removals)
     }
 
-    /// Returns whether the report has waited for this token.
+    /// The disk has done the work with this token. Returns whether that was the removal of the old
+    /// history files.
     package mutating func completed(_ token: StorageToken) -> Bool {
         guard token == removals else { return false }
         removals = nil

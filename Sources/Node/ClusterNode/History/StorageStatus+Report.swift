@@ -26,6 +26,7 @@ extension StorageStatus {
         }
         groups = replicas.messages.map { Group($0, history: history) }
         events = repairs.events
+        // The groups that this node leads, and whose log time has jumped ahead by more than a day.
         jumpedGroups = groups.map(\.group).filter { replicas.timeBeforeJump(of: $0) != nil }
     }
 }

@@ -22,8 +22,9 @@ import Settings
 /// - An empty log gets a number that no earlier log of this node had, so that an old disk is
 ///   recognized. A log that has replicas but no number is set aside if a peer remembers any
 ///   numbered one: it may be a copy from before these replicas voted.
-/// - A node that finds the opposite, peers that have gone on with an older disk, keeps its log and
-///   takes no part: it may be the only one with what they forgot.
+/// - A starting node may find that a peer was rolled back, and has voted or stored entries since.
+///   The node then keeps its log and takes no part ("stands aside"): it may be the only one with
+///   what that peer forgot.
 package struct RollbackGuard: Sendable {
     package enum Phase: Hashable, Sendable {
         /// The node waits for its peers to tell what they remember.
@@ -35,12 +36,13 @@ package struct RollbackGuard: Sendable {
         case waiting
         /// This log was rolled back: the node is about to start again without it.
         case leaving
-        /// Others went on with an older disk, or this node has founded a second cluster by mistake.
-        /// Operators have to choose.
+        /// A rolled-back peer has taken part again, or this node has founded a second cluster by
+        /// mistake. An operator has to choose which data to keep.
         case standingAside
     }
 
     package enum Directive: Equatable, Sendable {
+        /// Write the file `marks`, and then call `didSave` or `couldNotSave`.
         case save(LogMarks)
         case takePart
         /// Set the log aside, because a peer remembers more of it than it has.
@@ -62,8 +64,8 @@ package struct RollbackGuard: Sendable {
         package var clusterID = ClusterID.unknown
         /// The groups of which the log has data.
         package var groups: [ReplicaGroupID] = []
-        /// The node would found a cluster. It first gives the members of an existing one the time
-        /// to call it.
+        /// The node would found a cluster. It first gives the nodes of an existing one the time to
+        /// connect to it.
         package var wouldFound = false
         /// An operator has ordered to use this log, whatever peers remember.
         package var keepsLog = false
@@ -106,7 +108,8 @@ package struct RollbackGuard: Sendable {
     /// Whether the node is joining. It cannot ask its peers before it has the node list.
     private var isJoining: Bool
     private var wouldFound: Bool
-    /// The groups that may still need this log if it was rolled back, and those that do not.
+    /// The groups that may still need this log if it was rolled back, and those whose leaders have
+    /// said that they do not (`released`).
     private var groups: (needing: [ReplicaGroupID], released: [ReplicaGroupID])
     /// When an operator's order to use the log takes effect.
     private var keepAt: Instant?
@@ -215,7 +218,8 @@ package struct RollbackGuard: Sendable {
         return true
     }
 
-    /// The report about both logs for `node`.
+    /// The report for `node`: how far this node's log reaches, and what this node remembers of the
+    /// log of `node`.
     ///
     /// - Parameter running: the processes that this node is connected to.
     func report(
@@ -251,6 +255,7 @@ package struct RollbackGuard: Sendable {
     ) {
         rolledBackPeers.record(report, from: node, peer, at: now)
         let mayLeave = isAsking || phase == .numbering || takesPart && !hasActed
+        // Only what the peer remembers of an earlier process can show a rollback.
         if let remembered = report.ofReceiver, remembered.incarnation != own {
             var isBehind = isNew ? hasReplicas && remembered.mark.log > 0 : remembered.mark > began
             if isPlanted(.rollbackIgnored) { isBehind = false }
@@ -359,8 +364,9 @@ package struct RollbackGuard: Sendable {
     /// may need it, or sets it aside.
     private mutating func judge(_ verdict: RollbackVerdict) {
         if isPlanted(.oneWordLeavesLog) { return leave(after: verdict) }
-        // Set the log aside at once if it is new. Do the same in an old format, which has no nonce
-        // in its cluster id, and whose leaders would never release the log.
+        // Set the log aside at once if it was empty at the start. Do the same before format 4,
+        // where the cluster id has no nonce, and leaders never say that they no longer need the
+        // log.
         guard !isNew, saved.clusterID.nonce != nil else { return leave(after: verdict) }
         saved.verdict = verdict
         save()
@@ -426,7 +432,7 @@ package struct RollbackGuard: Sendable {
     /// Saves the file `marks` again, because it is damaged.
     mutating func saveAgain(at now: Instant) { saveAt = now }
 
-    /// The newest marks are durable.
+    /// The newest content of the file `marks` is durable.
     package mutating func didSave() {
         if restartsWhenSaved { return directives.append(.restart) }
         guard phase == .numbering else { return }
@@ -434,7 +440,7 @@ package struct RollbackGuard: Sendable {
         directives.append(.takePart)
     }
 
-    /// The disk had no space for the marks, so they are saved later. A node with a new log takes no
-    /// part until then.
+    /// The disk had no space for the file `marks`, so it is saved later. A node with a new log
+    /// takes no part until then.
     package mutating func couldNotSave(at now: Instant) { saveAt = now + Self.saveDelay }
 }

@@ -4,14 +4,19 @@ import Messages
 
 /// The signs that the S3 bucket is unhealthy, as the leader of one group has seen them. A probe
 /// reads the object of an attachment part, to see whether the bucket still has it.
+///
+/// An object's flaw is *definite* if the bucket itself has said that the object is gone, or will
+/// be. It is *confirmed* after two failed reads in a row, and *certain* if both flaws were
+/// definite.
 struct FailedProbes: Sendable {
     enum Level: Comparable, Sendable {
         /// Nothing has failed.
         case absent
-        /// An object has failed a read. No part is copied or evicted until it has been read again.
+        /// An object has failed a read. No part is uploaded or evicted until that object has been
+        /// read again.
         case raised
-        /// The failure is confirmed. In addition, parts that are not evicted yet must be copied
-        /// again.
+        /// The failure is confirmed. In addition, uploaded parts that are not evicted yet must be
+        /// uploaded again.
         case confirmed
     }
 
@@ -47,6 +52,9 @@ struct FailedProbes: Sendable {
     /// already.
     mutating func adopt(_ part: AttachmentPart) { failedPart = failedPart ?? part }
 
+    /// Takes the outcome of a batch of requests to the bucket. A part has failed if its object
+    /// should be intact but is not, or if a lifecycle rule will delete the object. A successful
+    /// probe of that part ends the failure.
     mutating func record(_ batch: BucketBatch) {
         ownerFlaw = batch.ownerFlaw?.following(ownerFlaw)
         if let (part, flaw) = batch.flawed, batch.work.chore.verifies || flaw.kind == .expiring {

@@ -4,8 +4,8 @@ import Peering
 import Replication
 import Settings
 
-/// An operator's request that this node has put to all nodes, and that waits for their partial
-/// answers.
+/// An operator's request that this node has put to all nodes, and that waits for their answers.
+/// Each answer is *partial*: it covers only the node that gives it.
 ///
 /// It keeps the answers as bytes, for a worker thread to decode. In a large cluster, decoding them
 /// takes about an election timeout.
@@ -34,8 +34,8 @@ public struct Gathering: Sendable {
     /// kind of message would make it close the connection.
     public static let group = ReplicaGroupID(.max)
     private static let timeout: Duration = .seconds(1)
-    /// Asks for a status report, with the asking node's `tablesIndex` as a parameter. Nodes of an
-    /// earlier version ignore the parameter.
+    /// The path that asks for a status report, up to the value of its parameter, which is the
+    /// asking node's `tablesIndex`. Nodes of an earlier version ignore the parameter.
     private static let briefQuestionPrefix: String =
         AdminRoutes.status().request.target + "?applied="
 

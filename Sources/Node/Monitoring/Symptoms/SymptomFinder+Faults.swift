@@ -8,8 +8,9 @@ import Settings
 /// Symptoms (signs of trouble) of stalled disks, lost history, broken links, and of things that
 /// will fail later, such as a certificate that expires. `own` makes a symptom about this node.
 extension SymptomFinder {
-    /// How long before its end a certificate causes a warning. A short-lived certificate is
-    /// normally renewed later than this, so the warning begins no earlier than its last quarter.
+    /// How long before its expiry a certificate causes a warning. A short-lived certificate is
+    /// normally renewed later than this, so the warning begins no earlier than the last quarter of
+    /// its lifetime.
     private static let certificateWarningMilliseconds: Int64 = 14 * 86_400_000
     /// A longer list of files ends with a count.
     private static let filesNamedMaximum = 3

@@ -73,8 +73,8 @@ struct BackupFolder {
         return run.damage(ofCopy: file, among: self, cluster: cluster)
     }
 
-    /// Checks and decodes the states of all replica groups. The result, called the cut, tells
-    /// whether these states fit together.
+    /// Checks and decodes the states of all replica groups, which together are called a cut. The
+    /// result tells whether these states fit together.
     func open(_ manifest: BackupManifest) throws(ControlFailure) -> CutCheck {
         try access {
             try expect(manifest.groups.map(\.stateFile))

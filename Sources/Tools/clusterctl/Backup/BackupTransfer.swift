@@ -100,7 +100,7 @@ struct BackupTransfer {
                 + " If the files are lost for good, back up the rest with --accept-loss\(place)."
             // A leader that has started since the capture does not know of the backup, and deletes
             // the objects of deleted attachments. The next capture will not need those objects, so
-            // try again.
+            // try again, unless the previous capture has lacked the same files.
             let mayBeDeleted = usesBucket && report != setback
             setback = report
             if try session.mayOfferMore() || mayBeDeleted { continue }
@@ -153,9 +153,10 @@ struct BackupTransfer {
             groups.append(group)
         }
         (differences, usesBucket) = (GroupDifferences(check), check.usesBucket)
-        // Most clusters have messages whose uploads were deleted, which look like missing
-        // attachments. A second capture tells the two apart. It is not needed if all nodes kept the
-        // hold, and the format is one in which the hold covers attachments.
+        // An attachment that a message uses may be missing because the captures do not fit
+        // together, or because its owner has deleted it, as in most clusters. A second capture
+        // tells the two apart (see `AttachmentCut`). It is not needed if all nodes kept the hold,
+        // in a format in which the hold also delays new uses of attachments.
         hasAttachments =
             session.wasHeldEverywhere && check.format.has(.heldAttachments)
             || check.attachments.isComplete(after: attachments)

@@ -41,6 +41,7 @@ struct PartTransfer {
             }
             var batch: [AttachmentPart] = []
             while batch.count < Self.batchCount, let part = rest.popFirst() {
+                // Tell the nodes that the backup goes on, even if nothing needs copying.
                 try session.keep()
                 if !target.has(part) { batch.append(part) }
             }
@@ -79,6 +80,7 @@ struct PartTransfer {
         let name = part.file.text
         var (reasons, hasBucketFailed) = ([String](), false)
         for node in session.nodes(beginningWith: supplier) {
+            // Let the target's pending uploads make progress.
             try target.advance()
             switch try session.read(.run(name, offset: 0), from: node) {
             case .success(let bytes) where part.matches(bytes):

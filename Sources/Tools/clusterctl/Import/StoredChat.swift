@@ -19,7 +19,7 @@ struct StoredChat {
         /// Whether it has a file, or a text that stands for a file.
         let isFile: Bool
         /// Whether it has the same time as the entry before it. Its time in the export may then
-        /// have been earlier.
+        /// have been earlier, because an import raises times so that they never decrease in a chat.
         let hasPreviousTime: Bool
     }
 
@@ -60,7 +60,8 @@ struct StoredChat {
     private(set) var imported: [Entry] = []
     /// The `seq` of each deleted message. Such a message takes no reactions.
     private(set) var deleted: Set<Int64> = []
-    /// The `seq` of each message that cannot begin a thread.
+    /// The `seq` of each message that cannot begin a thread: it is itself a reply in a thread, or
+    /// was deleted and has no replies.
     private(set) var threadless: Set<Int64> = []
     /// For each message of an imported thread, the `seq` of the thread's first message.
     private(set) var threads: [Int64: Int64] = [:]
@@ -79,8 +80,8 @@ struct StoredChat {
     var isDirect: Bool { settings["kind"] == "direct" }
     var owner: String? { roles.first { $0.value == "owner" }?.key }
 
-    /// Hashes a text without WhatsApp's mark of an edit, which earlier releases stored as part of
-    /// the text.
+    /// Hashes a text without the notice that WhatsApp adds to an edited message. Earlier releases
+    /// stored that notice as part of the text.
     static func hash(of text: String) -> UInt64 {
         XXH64.hash(Bytes(WhatsAppMarks.withoutEditMark(text)))
     }
@@ -133,8 +134,8 @@ struct StoredChat {
         // An entry without a client id is a change of the chat, except the first, which creates it.
         guard head > 1 else { return }
         allChanges.add(entry)
-        // A change with the time of the entry before it was made by an import, unless it is the
-        // second entry of one call by a person.
+        // An import gives each of its changes the time of the entry before it. A person's change
+        // has that time only if it is the second entry of one call.
         guard time != previousTime || time == ownChangeTime else { return }
         ownChanges.add(entry)
         ownChangeTime = time
