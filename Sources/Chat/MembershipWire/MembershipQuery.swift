@@ -2,11 +2,12 @@ public import Base
 
 /// A question to the membership group.
 public enum MembershipQuery: Hashable, Sendable {
+    /// About the accounts and server keys of apps, or about moderation.
     case app(AppQuery)
     /// `name` can also be a confirmed e-mail address.
     case account(name: String)
     case user(UserID)
-    /// The newest chats of `user` that this group has.
+    /// The newest of the user's chats, as far as this membership group stores them.
     case chats(user: UserID)
     case chat(ChatID)
     /// The members and all settings of a chat.
@@ -20,6 +21,7 @@ public enum MembershipQuery: Hashable, Sendable {
     /// Asks in which partitions the chats of `user` are, and what has changed for the user after
     /// `since`.
     case chatList(user: UserID, since: LogIndex)
+    /// The revocations of tokens that this group has committed after the log index.
     case revocations(after: LogIndex)
     /// The leader holds the answer back until all nodes know of its group's last revocation.
     case awaitRevocations(RevocationScope)
@@ -30,13 +32,16 @@ public enum MembershipQuery: Hashable, Sendable {
     /// Reads the values that only the user's own devices can read: all their keys, or the value of
     /// one key.
     case data(of: UserID, key: String?)
+    /// What has changed for the user after `since`, such as friendships, for sessions that may have
+    /// missed it.
     case updates(of: UserID, since: LogIndex)
     case settings(of: UserID, ChatID)
     /// Asks for those of the listed users whose presence the user `to` may see.
     case visible([UserID], to: UserID)
     /// Asks which of these users neither send nor get `read` receipts.
     case privateReaders(among: [UserID])
-    /// The profiles of the users in a list, without `about` and `data`.
+    /// Like `profiles`, but without `about` and `data`. It is for the users that a list of chats or
+    /// messages names.
     case people([UserID])
     /// Asks which of these blocks exist.
     case blocks(among: [UserBlock])
@@ -46,6 +51,7 @@ public enum MembershipQuery: Hashable, Sendable {
     /// has hidden.
     case filteringRecipients(among: [UserID], at: WallTime)
     case privacy(PrivacyQuery)
+    /// Needed only because a cluster can have several membership groups.
     indirect case partition(PartitionQuery)
     case logIns(of: UserID)
     /// The account and its privacy settings in one look-up.

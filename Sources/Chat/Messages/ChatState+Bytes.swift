@@ -39,12 +39,15 @@ extension ChatState {
             chat: try reader.read(), kind: try reader.read(), history: try reader.read(),
             title: try reader.readCountedText())
         changedAt = try reader.read()
+        // Skips `firstMinuteOfIDs`.
         _ = try reader.read(Int64.self)
         let entriesCount = try reader.read(UInt32.self)
         var mentioning: [SequenceNumber] = []
-        // The newest time in each user's client ids. Used only for lookups, so its order does not
-        // matter.
+        // A client id contains the time at which it was made. These are each user's newest such
+        // time, which helps to detect retries. Used only for lookups, so the order does not matter.
         var newestIDs: [UserID: WallTime] = [:]
+        // The members as of the entry that is being read. An imported message can have an author
+        // who is not among them.
         var present: Set<UserID> = []
         for _ in 0..<entriesCount {
             let entry = try ChatEntry(contentFrom: &reader)
@@ -77,6 +80,7 @@ extension ChatState {
             members.append(member)
         }
         membersDidChange()
+        // Rebuild the unread mentions, from the lowest read position on.
         let read = members.lazy.map(\.read).min() ?? head
         for seq in mentioning where seq > read {
             let entry = entries.entry(at: seq)
@@ -90,6 +94,8 @@ extension ChatState {
     /// Adds an entry that was read from a snapshot, after checking that its fields fit its kind.
     mutating func appendStored(_ entry: ChatEntry, _ reader: ByteReader) throws(DecodeFailure) {
         let amendment = entry.amendment
+        // The kind that the fields imply. What a user posts is a message unless it has an
+        // amendment, which makes it an edit, a deletion, a reaction or a pin.
         let kind = entry.kind.hasClientID || amendment != nil ? .init(amendment) : entry.kind
         try reader.expect(
             entry.kind == kind && kind.hasBody == (entry.body != nil)

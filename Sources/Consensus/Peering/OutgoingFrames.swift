@@ -6,7 +6,8 @@ public import Base
 /// A frame costs a system call at both ends and wakes the peer, whatever it holds. So a section
 /// that is marked as deferrable may wait, in order to share a frame with later ones. It leaves with
 /// the next section that is not deferrable, and at the latest `deferralMaximum` after the previous
-/// frame. Sections keep their order, and an idle link delays nothing.
+/// frame. So it does not wait at all if the previous frame is older than that. Sections keep their
+/// order.
 public struct OutgoingFrames: Sendable {
     private struct Route: Hashable, Comparable, Sendable {
         var node: NodeID

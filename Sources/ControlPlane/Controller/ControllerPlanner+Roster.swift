@@ -4,8 +4,9 @@ import ZooKeeperWire
 
 /// Keeps the node list up to date, and finishes the removal of nodes.
 extension ControllerPlanner {
-    /// Updates a node's record in the node list if it differs from what the running node has
-    /// registered. The record's `state` is kept.
+    /// Updates a node's record in the node list if it differs from the node's registration, the
+    /// ephemeral znode in which a running node describes itself. `tables.members` are the nodes
+    /// that have such a znode. The record's `state` is kept.
     func record(_ tables: DecodedTables) -> ControllerChange? {
         guard tables.format?.has(.roster) == true, tables.version(of: RookeryPaths.roster) != nil
         else { return nil }
@@ -27,8 +28,8 @@ extension ControllerPlanner {
     /// removal must then wait, because a node that is `gone` can never hand its files over.
     ///
     /// A running node deletes its files as soon as the groups' leaders no longer need them, so the
-    /// removal waits for that. An absent node holds up its removal only while another node reports
-    /// lost history.
+    /// removal waits for that. The removal of a node that is not running waits only while another
+    /// node needs a file that nobody supplies (`lostHistory`).
     private func mayHaveLastCopy(_ node: NodeID, _ tables: DecodedTables) -> Bool {
         // Each of these znodes is a flag that holds while it exists. With `lossAccepted`, an
         // operator has let the node go regardless.
@@ -50,7 +51,8 @@ extension ControllerPlanner {
     }
 
     /// Marks a leaving node as `gone` once it owns no arcs, and is neither an assigned nor an
-    /// actual voter of any group. `mayHaveLastCopy` and `mayStillVote` can delay that.
+    /// actual voter of any group. `mayHaveLastCopy` and `mayStillVote` can delay that. So can a
+    /// group's znode that cannot be decoded, because it may name the node as a voter.
     func removal(_ tables: DecodedTables) -> ControllerChange? {
         for (id, var record) in tables.roster where record.state == .leaving {
             let voters = tables.groups.values.map(\.voters) + tables.facts.votersInForce.values

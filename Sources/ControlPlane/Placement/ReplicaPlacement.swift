@@ -72,8 +72,8 @@ public struct ReplicaPlacement: Equatable, Sendable {
     private static func choose(_ count: Int, of nodes: [PlacementNode], held: [Int]) -> [Int] {
         var chosen: [Int] = []
         while chosen.count < count {
-            let rivals = nodes.indices.filter { !chosen.contains($0) }
-            let costs = rivals.map { index in
+            let candidates = nodes.indices.filter { !chosen.contains($0) }
+            let costs = candidates.map { index in
                 (
                     chosen.count { nodes[$0].zone == nodes[index].zone },
                     chosen.count { nodes[$0].host == nodes[index].host }, held[index], index

@@ -50,14 +50,17 @@ extension Operation {
 /// An operation that has been created and can take steps. Wrappers and continuations, which have no
 /// endpoint of their own, conform only to this protocol.
 public protocol RunningOperation: Sendable {
-    /// Whether the caller has only acted for themselves, as when a member leaves a chat. The audit
-    /// log then skips a user's call despite `audit: .always`. It is read when the operation ends.
+    /// Whether the caller has only acted for themselves, as when a member leaves a chat. A user's
+    /// call is then left out of the audit log, even if its endpoint has `audit: .always`. The
+    /// gateway reads this when the operation ends.
     var isOwnAffair: Bool { get }
     mutating func start() -> Step
     /// Returns nil for a failure, a refusal or an unexpected answer, which all operations report in
     /// the same way.
     mutating func next(_ answer: ClusterResponse) -> Step?
+    /// Takes the result of `Step.work`, such as a password's hash from a worker thread.
     mutating func next(_ result: OperationWorkResult) -> Step?
+    /// Takes the token whose signature `Step.readRefreshToken` has checked.
     mutating func next(_ token: RefreshToken) -> Step?
     /// Takes the 128 random bits that `Step.makeSecret` has asked for.
     mutating func next(_ secret: InviteSecret) -> Step?

@@ -3,7 +3,7 @@ import Base
 /// Chats whose events for a webhook or a push service must wait, for example for a retry. Each has
 /// the time at which it is due.
 struct HeldChats: Sendable {
-    /// The most chats that one `HookReader` holds for a retry.
+    /// The most chats that wait for a retry, for one replica group and one webhook or push service.
     static let countMaximum = 8_192
 
     private var times = DeadlineQueue<ChatID>()

@@ -26,6 +26,7 @@ extension PushNotice {
             message.addOptionalFields(to: &members)
         case .invitation(let invitation): members = invitation.members(for: user)
         case .read(let chat, let seq):
+            // The user has read the chat, which changes what is unread.
             members = [
                 "kind": "unread", "user": .text(user.digits), "chat": .text(chat.digits),
                 "read": .count(seq.rawValue),
@@ -93,6 +94,7 @@ extension PushNotice.Message {
 
     fileprivate var alert: JSONValue {
         let name: String = shortName
+        // Bots write Markdown, which a lock screen does not render.
         let text: String = isFromBot ? MarkdownMarks.removed(from: shortText) : shortText
         let title: String = isUntitledGroup ? "Group" : shortTitle
         let body = text.isEmpty ? summary : text

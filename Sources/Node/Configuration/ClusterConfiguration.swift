@@ -61,8 +61,9 @@ public struct ClusterConfiguration: Sendable {
 
     public func node(_ id: NodeID) -> NodeConfiguration? { nodes.first { $0.id == id } }
 
-    /// The nodes with this role. The file of a joining node (`seeds`) names only that node. It
-    /// stands in for every role until it has read the cluster's tables.
+    /// The nodes with this role. The file of a joining node (`seeds`) names only that node, which
+    /// then counts for every role. So it has a provisional ring and placement until it has read the
+    /// cluster's tables.
     private func nodes(with role: NodeRole) -> [NodeConfiguration] {
         nodes.filter { $0.has(role) || !seeds.isEmpty }
     }

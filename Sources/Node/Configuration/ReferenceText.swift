@@ -10,9 +10,9 @@ public enum ReferenceText {
         for section in SettingTable.sections {
             lines.append("")
             lines.append("  \(section): {")
-            if section == "gateway" { lines += origins }
-            if section == "accounts" { lines += apps }
-            if section == "coordination" { lines += words }
+            if section == "gateway" { lines += gatewayKeys }
+            if section == "accounts" { lines += accountsKeys }
+            if section == "coordination" { lines += coordinationKeys }
             for key in SettingTable.keys(of: section) { lines += keyLines(key) }
             lines.append("  },")
         }
@@ -59,7 +59,7 @@ public enum ReferenceText {
     ]
 
     /// The keys of the section `gateway` that are not numbers.
-    private static let origins = [
+    private static let gatewayKeys = [
         "    // Sites whose pages may use the API. With an empty list those of every site may send",
         "    // requests, but browsers do not show them the answers. Default: [].",
         "    originsAllowed: [],",
@@ -72,7 +72,7 @@ public enum ReferenceText {
     ]
 
     /// The keys of the section `accounts` that are not numbers.
-    private static let apps = [
+    private static let accountsKeys = [
         "    // Whether anybody may register. If not, accounts come from assertions, server keys",
         "    // and imports. Default: true.",
         "    openRegistration: true,",
@@ -96,7 +96,7 @@ public enum ReferenceText {
     ]
 
     /// The key of the section `coordination` that is not a number.
-    private static var words: [String] {
+    private static var coordinationKeys: [String] {
         let allowed = (CoordinationServiceSettings().wordsAllowed ?? ["*"]).sorted()
         let list = wrapped(allowed.map { "\"\($0)\"," }.joined(separator: " "))
         return [

@@ -100,6 +100,7 @@ enum BenchProgram {
         let servers = ServerProcesses(try builder.nodeStatuses())
         var report = BenchReport(settings)
 
+        // `accompany` sends the messages of `run`, and makes log-ins meanwhile if they are wanted.
         var logIns = try LogInLoad(&builder)
         var run = try LoadRun.prepare(cluster, settings, population, seed: seed)
         try run.connect()

@@ -20,6 +20,7 @@ enum Dashboard {
 
     private static func panel(_ place: Int64, _ metric: Metric) -> JSONValue {
         let words = metric.name.split(separator: "_").dropFirst()
+        // A counter's panel shows its rate, so `rookery_elections_total` is "elections a second".
         let title = words.map { $0 == "total" ? "a second" : $0 }.joined(separator: " ")
         let unit = words.last == "bytes" ? "bytes" : words.last == "seconds" ? "s" : "short"
         let targets = zip(["A", "B"], queries(metric)).map { id, query -> JSONValue in
@@ -35,6 +36,7 @@ enum Dashboard {
     }
 
     private static func queries(_ metric: Metric) -> [(text: String, legend: String)] {
+        // Summed by node, `groupLeader` shows how many groups each node leads.
         let labels = metric.labels.isEmpty || metric == .groupLeader ? ["instance"] : metric.labels
         let legend = labels.map { "{{\($0)}}" }.joined(separator: " ")
         let by = "by (\(labels.joined(separator: ", ")))"

@@ -27,7 +27,7 @@ struct UserCalls {
         var name: String { "\(method.rawValue) \(target)" }
     }
 
-    /// How long a call is retried while nodes are down or say "later".
+    /// How long a call is retried while nodes are down or answer with status 408, 429 or 5xx.
     private static let retryMaximum = Duration.seconds(15)
 
     private let nodes: [NodeConfiguration]
@@ -73,6 +73,7 @@ struct UserCalls {
             switch try exchange(call, with: nodes[current]) {
             case .success(let response):
                 let isTemporary = [408, 429].contains(response.status) || response.status >= 500
+                // 401 refuses the key itself, so it is thrown and not left to the caller.
                 guard isTemporary || response.status == 401 else { return response }
                 let text = Table.printable(String((response.body.text ?? "").prefix(200)))
                 failure = .bad("\(name): status \(response.status): \(text)")

@@ -15,8 +15,8 @@ public struct UserProfile: Hashable, Sendable {
     public var isBot = false
     /// The app's id for the user. Only server keys see it.
     public var external: String?
-    /// The app's data about the user. The lists `people`, which come with chats and messages, leave
-    /// it out.
+    /// The app's data about the user. It is left out of `people`, the field in which an answer with
+    /// chats or messages has the profiles of the users that it names.
     public var data: AppData?
 
     public init(user: UserID, name: String, displayName: String? = nil) {

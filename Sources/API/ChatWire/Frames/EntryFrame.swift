@@ -34,7 +34,8 @@ public struct EntryFrame: Hashable, Sendable {
     public var target: SequenceNumber?
     /// The users who joined, left, or got a role.
     public var users: [UserID] = []
-    /// Whether this is only a `preview()` of a large entry. A page of the chat has the whole entry.
+    /// Whether this is only a `preview()` of a large entry. A client gets the whole entry by
+    /// fetching it.
     public var hasMore = false
     public var replyTo: SequenceNumber?
     public var mentions: [UserID] = []

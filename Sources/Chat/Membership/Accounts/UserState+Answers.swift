@@ -1,7 +1,8 @@
 internal import Base
 internal import MembershipWire
 
-// How the answers to queries show one account.
+// How the answers to queries show one account. `apps` has the fields that are stored outside of
+// `UserState`, such as the avatar and the external id.
 
 extension Account {
     init(_ user: UserID, _ state: UserState, _ apps: AppState) {
@@ -81,7 +82,8 @@ extension UserState {
         var revocation = Revocation(
             user: user, index: revoked.index, newestDevice: newestDevice, valid: devices.valid,
             isDisabled: isDisabled || isDeleted, lastIssued: revoked.lastIssued)
-        // The valid log-ins that `valid` does not cover.
+        // For each device, `valid` says that all log-ins from a certain one on are valid. `living`
+        // adds the older log-ins that have not ended.
         revocation.living = devices.living
         return revocation
     }

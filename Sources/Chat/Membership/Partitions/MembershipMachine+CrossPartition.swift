@@ -16,6 +16,8 @@ extension MembershipMachine {
         !isDivided || partitions.contains(.inAccounts(user))
     }
 
+    /// Whether the chat belongs in this group. `inAccounts` is the hash that divides users and
+    /// chats among the membership groups.
     public func holds(_ chat: ChatID) -> Bool {
         !isDivided || partitions.contains(.inAccounts(chat))
     }
@@ -31,6 +33,7 @@ extension MembershipMachine {
         crossPartitionQueue.batch(for: receivers)
     }
 
+    /// Which commands this group has sent and applied so far, for the check of a backup.
     public var crossPartitionCut: CrossPartitionCut {
         CrossPartitionCut(partitions: partitions, queue: crossPartitionQueue)
     }
@@ -51,6 +54,7 @@ extension MembershipMachine {
         guard isDivided else { return false }
         let (origin, receiver) = command.ends
         guard !partitions.contains(receiver) else { return false }
+        // If the command names no sender in this group, the group's first partition sends it.
         let own = origin.flatMap { partitions.contains($0) ? $0 : nil }
         let sender = own ?? PartitionID(partitions.lowerBound)
         let number = crossPartitionQueue.append(command, from: sender, to: receiver)
@@ -94,17 +98,18 @@ extension MembershipMachine {
         reply = checkingFacts(of: command, reply)
         if crossPartitionQueue.count > 0 { awaitEarlierCommands(of: command, reply) }
         if case .pending(let chat, let version, _) = reply {
-            // The leader itself holds the reply until this change is in force, so the call need not
-            // poll for it.
+            // The leader itself holds the reply until the message group has applied this change, so
+            // the call need not poll for it.
             consequences.removeAll { $0 == .change(chat, version: version) }
         }
         let begun = takeConsequences(into: &effects)
         return begun.isEmpty ? reply : .partition(.after(begun, reply))
     }
 
-    /// A command carries facts about the users of other groups. This turns a refusal into `again`,
-    /// which restarts the call, unless the command had all the facts that it can need. A user
-    /// without facts looks like a missing one, so such a refusal may be wrong.
+    /// A state machine cannot ask other groups, so a command carries what its node has read about
+    /// their users (`UserFacts`). A user about whom it carries nothing seems not to exist, which
+    /// can cause a wrong refusal. So if one of the command's `questions` about users has no answer,
+    /// this turns a refusal into `again`, which restarts the call.
     func checkingFacts(of command: MembershipCommand, _ reply: MembershipReply) -> MembershipReply {
         guard case .refused = reply else { return reply }
         let isInformed = command.questions.allSatisfy {
@@ -192,8 +197,9 @@ extension MembershipMachine {
                 consequences.append(.change(chat, version: version))
             }
             let begun = takeConsequences(into: &effects)
-            // `claimed` carries a caller's command. Its result is kept too, unless it was forwarded
-            // again.
+            // `claimed` forwards a caller's command whose unique key, such as an external id, is
+            // reserved. The trail keeps the reply for that caller, unless the command was
+            // forwarded again.
             let isCarrier =
                 if case .claimed = command { reply != .partition(.claimed) } else { false }
             guard isNew, isCarrier || !begun.isEmpty else { continue }

@@ -3,8 +3,8 @@ public import Base
 /// Consecutive entries of one chat.
 public struct ChatSpan: Hashable, Sendable, ByteCodable {
     /// The most spans in one answer to `MessageQuery.backlog`, and in one
-    /// `MessageCommand.moveHook`. With these two, a hook asks for new entries and reports them as
-    /// processed.
+    /// `MessageCommand.moveHook`. For each hook, the leader finds new entries with that query, and
+    /// records them as processed with that command.
     public static let countMaximum = 2_048
 
     public var chat: ChatID
@@ -54,7 +54,7 @@ public struct UnreadMessage: Hashable, Sendable, ByteCodable {
 
     public func encode(into writer: inout ByteWriter) {
         writer.write(chat, user, seq)
-        // The tag stands for true. False writes nothing, and so keeps the bytes of earlier formats.
+        // `isOnlyJoin` takes no byte when it is false, as in the formats that lacked it.
         if isOnlyJoin { writer.write(ByteWriter.additionTag) }
         writer.write(optional: mention)
     }

@@ -4,7 +4,7 @@ internal import Base
 ///
 /// A row is a key with its value. Neighbouring rows share a page, a set of three arrays without
 /// spare capacity. A change writes one page anew, so its cost hardly depends on the size of the
-/// map, and a snapshot shares all other pages.
+/// map. A copy of the map, as taken for a snapshot, goes on sharing all other pages.
 struct PackedMap<Key: Comparable & Sendable>: Sendable {
     private struct Page: Sendable {
         var keys: [Key] = []
@@ -113,7 +113,8 @@ struct PackedMap<Key: Comparable & Sendable>: Sendable {
 }
 
 extension Identifier where RawValue == UInt64 {
-    /// Sorts ids as snapshots list them: by the last byte, then by the id.
+    /// A key that sorts ids in the order that snapshots store: by their lowest byte, then by the
+    /// whole id.
     var sortKey: UInt64 { rawValue >> 8 | rawValue << 56 }
 
     init(sortKey: UInt64) { self.init(sortKey << 8 | sortKey >> 56) }

@@ -11,7 +11,7 @@ struct Activity: Sendable {
         let author: UserID
     }
 
-    /// No user has this id.
+    /// Stands for an unknown author. No user has this id.
     static let nobody = UserID(0)
 
     private var newest: Message?

@@ -5,9 +5,10 @@ internal import MessageWire
 /// One page of a user's threads.
 ///
 /// A thread in which the user can read no reply is left out, with two exceptions. First, replies
-/// that are gone may still count as unread, because old unread replies are only kept as sums. The
-/// user must be able to find such a thread and mark it as read. Second, the user may have followed
-/// or unfollowed a message without replies, and only this list shows that.
+/// that are gone, for example by expiry, may still count as unread, because the chat remembers only
+/// how many old replies are unread, and not which. The user must be able to find such a thread and
+/// mark it as read. Second, the user may have followed or unfollowed a message without replies, and
+/// only this list shows that.
 ///
 /// `load` reads from the history files. For an entry that cannot be read, its `FlushedPlace` is
 /// thrown.
@@ -44,6 +45,7 @@ struct ThreadsReading: EntryReading {
             }
             let (history, seq) = (source.chat.history, source.place.seq)
             let lowest = max(source.chat.first, min(source.cleared, history.head).next)
+            // Applies later edits, deletions and reactions to the stored entries.
             var present = PresentEntries(history, from: source.chat.first)
             let shown = try present.amendments.thread(of: seq, load)?.shown(
                 in: history, from: lowest)
@@ -66,9 +68,11 @@ extension MessageMachine {
     func threads(_ query: ThreadQuery) -> ThreadsReading? {
         let user = query.shown.counted.user
         var found: [(place: EntryPlace, state: ThreadState, isOnlyChosen: Bool)] = []
-        // Used only for lookups, so its order does not matter.
+        // The chats that the user's unread totals leave out. Used only for lookups, so the order
+        // does not matter.
         let leftOut = Set(query.shown.counted.except)
         for chat in query.chat.map({ [$0] }) ?? userChats[user].filter({ !leftOut.contains($0) }) {
+            // `concerns` decides which messages of the chat are relevant to the user.
             guard let concerns = chats.concerns(of: user, in: chat, without: query.shown[chat])
             else {
                 return nil
@@ -77,9 +81,9 @@ extension MessageMachine {
             {
                 let state = concerns.state(of: thread.first, followsByDefault: false)
                 // The time of the thread's last activity, without the replies of blocked users.
-                let heard = thread.activity.time(without: concerns.hidden)
-                guard state.unread > 0 || !query.isUnreadOnly && heard != nil,
-                    let time = heard ?? thread.activity.newestTime
+                let activeAt = thread.activity.time(without: concerns.hidden)
+                guard state.unread > 0 || !query.isUnreadOnly && activeAt != nil,
+                    let time = activeAt ?? thread.activity.newestTime
                 else { continue }
                 let place = EntryPlace(time: time, chat: chat, seq: thread.first)
                 guard query.before.map({ place < $0 }) ?? true else { continue }

@@ -1,9 +1,10 @@
 import Base
 
-/// The payload of a frame that is too large for one packet. It shows that a connection carries
-/// packets of full size.
+/// The payload of a `ping` frame between nodes. Some networks pass small packets and drop large
+/// ones. So a ping is padded until it needs several packets, and its arrival shows that the
+/// connection carries packets of full size.
 struct PeerPing: Sendable {
-    /// More than a jumbo frame holds, and less than TCP sends without waiting for an answer.
+    /// More than an Ethernet jumbo frame holds, and less than TCP's initial congestion window.
     static let paddingBytes = 10 << 10
     /// Random, so that a tunnel cannot compress it into a small packet.
     static let padding: Bytes = {

@@ -5,7 +5,8 @@ public struct RaftRecovery: Sendable {
     public var hardState: HardState
     /// The state machine's newest durable snapshot; nil if there is none.
     public var snapshot: SnapshotPosition?
-    /// The configuration at the snapshot; empty without one.
+    /// The configuration at the snapshot. Without a snapshot it is empty, except after
+    /// `bootstrapped`.
     public var configuration: RaftConfiguration
     /// The log, without gaps. Entries up to the snapshot are ignored. The first one after the
     /// snapshot has the index `snapshot.index + 1`, or 1 if there is no snapshot.

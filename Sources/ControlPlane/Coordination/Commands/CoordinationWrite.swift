@@ -9,8 +9,9 @@ public struct CoordinationWrite: Hashable, Sendable {
     /// `/rookery`.
     public var identities: [AccessIdentity]
     public var operation: CoordinationOperation
-    /// Whether hard quotas may refuse this write. It is encoded in the command's tag. Writes from
-    /// before quotas were enforced lack it, so they keep their results when an old log is replayed.
+    /// Whether hard quotas may refuse this write. It is encoded in the command's tag. It is false
+    /// in writes from before quotas were enforced, so they keep their results when an old log is
+    /// replayed.
     public var obeysQuotas = false
 
     public init(

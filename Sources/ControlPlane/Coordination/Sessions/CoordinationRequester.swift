@@ -6,6 +6,7 @@ public import ZooKeeperWire
 public struct CoordinationRequester: Hashable, Sendable {
     /// `none` for writes of the cluster itself, which has no session.
     public var session: CoordinationSessionID
+    /// The connection that the session's client uses, with its node.
     public var owner: CoordinationOwner
     public var xid: Xid
 

@@ -46,7 +46,8 @@ public final class SocketLoop {
 
     public init() throws(SystemCallFailure) { poll = try EventPoll() }
 
-    /// Lets these signals end `wait`, as long as the caller keeps them.
+    /// Lets these signals end `wait`. The caller must keep `signals` alive, because that value owns
+    /// the file descriptor.
     public func watch(_ signals: borrowing ProcessSignals) throws(SystemCallFailure) {
         try poll.add(signals, key: Self.signalKey, for: .reading)
     }

@@ -15,7 +15,8 @@ struct PostWordedReaction: RunningOperation {
     private let emoji: Bytes
     private let target: SequenceNumber
 
-    /// Nil for all other posts, which need no look-up.
+    /// Nil for all other posts, and for those of a server key that may post without being a member.
+    /// They need no check.
     init?(_ post: Post) {
         guard let amendment = post.extras?.amendment, !post.isByKey,
             case .react(let emoji, isOn: true) = amendment.action
@@ -27,6 +28,8 @@ struct PostWordedReaction: RunningOperation {
         (self.post, self.emoji, target) = (post, emoji, amendment.target)
     }
 
+    /// Asks for the chat's row in the sender's chat list, which has the sender's role and the
+    /// chat's settings. If they allow the reaction, `next` returns `postHeld`, which stores it.
     func start() -> Step { ask(.row(chat: post.chat, user: post.sender)) }
 
     func next(_ answer: ClusterResponse) -> Step? {

@@ -10,11 +10,12 @@ extension OperationRequest {
     /// The caller as the membership group sees it. A server key is trusted without a password,
     /// because the endpoint or `KeyGuardedOperation` has already checked its right.
     var caller: Caller {
-        // Only a user's token has an epoch.
+        // Only a user's token has an `epoch`, a number that the cluster can change to invalidate
+        // all tokens. The nil in `logIn` means that no password was checked.
         identity.epoch == nil ? .trusted : .logIn(identity.logIn, nil, isStrict: isStrict)
     }
 
-    /// Checks a new `email`. Without `accounts.strict` it need not be an address, since released
+    /// Checks a new `email`. Without `accounts.strict` it need not be an address, since existing
     /// apps may store any text there. Control characters are always refused: a line break could add
     /// a header to a mail that the operator's webhook writes.
     func check(email: String?) throws(ErrorReport) {

@@ -3,10 +3,13 @@ import ChatWire
 import HTTPWire
 import Settings
 
-/// The state of a WebSocket. In the stage `greeting` it waits for the client's `hello`. In
-/// `joining` it waits until the other nodes know of the user and the client's cursor, which says
-/// what it has already fetched, is checked, but no longer than `announcementTimeout`. Then it sends
-/// `welcome`, and is `open`.
+/// The state of a WebSocket, which goes through three stages:
+///
+/// - `greeting` waits for the client's `hello`.
+/// - `joining` waits until the other nodes know that the user is connected here, and until the
+///   client's cursor, which says what it has already fetched, is checked. It lasts at most
+///   `announcementTimeout`.
+/// - `open` begins when the server sends `welcome`.
 struct SocketSession: Sendable {
     enum Stage: Sendable {
         case greeting(until: Instant)
@@ -50,7 +53,7 @@ struct SocketSession: Sendable {
     var requests = RequestQueue()
     /// Whether a person is using the session.
     var attention = Attention()
-    /// The rate limit for `signal` frames.
+    /// The rate limit for `signal` frames, which are passed on to other users and not stored.
     var signals = RateLimit.ofSignals(.signals)
     /// When the last message of the client arrived.
     var lastReceivedAt: Instant

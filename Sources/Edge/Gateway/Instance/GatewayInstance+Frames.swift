@@ -59,6 +59,7 @@ extension GatewayInstance {
         switch verdict {
         case .passed: return true
         case .refused: refuse(verdict.report, id: id(), on: connection)
+        // The client keeps sending in spite of these errors.
         case .exhausted: closeSocket(connection, .rateLimited, after: verdict.report, id: id())
         }
         return false
@@ -127,7 +128,8 @@ extension GatewayInstance {
         return true
     }
 
-    /// Whether `welcome` was sent. It is `mutating` only so that Swift copies no state.
+    /// Whether `welcome` was sent. It changes nothing, and is `mutating` only so that Swift reads
+    /// the connection's state in place instead of copying it.
     private mutating func isOpen(_ connection: ConnectionID) -> Bool {
         connections.update(connection) { $0.isOpen } == true
     }
@@ -139,7 +141,8 @@ extension GatewayInstance {
             start(next.frame, next.weight, on: connection)
         }
         guard sockets.update(connection, { $0.requests.checkHeldBack() }) == true else { return }
-        // No request is in progress whose answer would start the next one, so use a timer.
+        // The next request waits until the client has read earlier answers. No request is in
+        // progress whose answer would start it, so use a timer.
         wakeSoon(connection)
     }
 
@@ -173,6 +176,7 @@ extension GatewayInstance {
             let mark = Mark(
                 chat: frame.chat, user: user, delivered: frame.delivered, read: frame.read,
                 in: frame.threads)
+            // The client gets no answer to a `mark`.
             ask(.mark(mark), .unanswered)
         case .call(let frame):
             let context = RequestContext(
@@ -213,6 +217,7 @@ extension GatewayInstance {
         case .call(let id, let weight):
             sockets.update(context.connection) { $0.requests.answered(id, weight) }
             writeText(to: context.connection) { result.writeFrame(id: id, isCall: true, into: &$0) }
+        // An HTTP request, which is not answered with a frame.
         case .exchange: break
         }
     }

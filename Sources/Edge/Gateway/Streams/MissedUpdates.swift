@@ -2,8 +2,9 @@ import Base
 import MembershipWire
 import MessageWire
 
-/// The users whose sessions may have missed part of a replica group's stream, each from some log
-/// index on. A `Loss` describes what one user may have missed of one group.
+/// Message groups and membership groups stream their committed changes to this node, which pushes
+/// them to sessions. This type has the users whose sessions may have missed part of such a stream,
+/// each from some log index on. A `Loss` describes what one user may have missed of one group.
 ///
 /// The group is asked which chats have changed since that index, a few users at a time, until it
 /// answers. Until then, the first new entry of each chat needs a `gap` frame before it.
@@ -27,8 +28,8 @@ struct MissedUpdates: Sendable {
         var chatsWithEntries: Set<ChatID> = []
         /// The chats for which the stream has since brought the user's own read position.
         var chatsWithMarks: Set<ChatID> = []
-        /// The subjects, such as one friendship, on which the membership group's stream has since
-        /// brought an update.
+        /// What the membership group's stream has since brought updates about, such as one
+        /// friendship.
         var subjects: Set<UserUpdate.Subject> = []
     }
 
@@ -88,7 +89,8 @@ struct MissedUpdates: Sendable {
         }
     }
 
-    /// The next group to ask; nil while enough were asked.
+    /// The next query to send. Nil if every group has no waiting user, has `askedMaximum` open
+    /// queries, or is in its pause after a failure.
     mutating func next(at now: Instant) -> Query? {
         for group in groups.keys {
             if let query = groups.update(group, { $0.next(of: group, at: now) }) ?? nil {
@@ -106,10 +108,12 @@ struct MissedUpdates: Sendable {
         update(user, of: group) { $0.chatsWithEntries.insert(chat).inserted } ?? false
     }
 
+    /// The stream has brought the user's own read position, so the answer need not repeat it.
     mutating func recordMark(of user: UserID, in chat: ChatID, of group: ReplicaGroupID) {
         _ = update(user, of: group) { $0.chatsWithMarks.insert(chat) }
     }
 
+    /// The stream has brought an update about `subject`, so the answer need not repeat it.
     mutating func recordUpdate(
         _ subject: UserUpdate.Subject, of user: UserID, in group: ReplicaGroupID
     ) {
@@ -215,7 +219,7 @@ extension MissedUpdates.Loss {
             let isKnown = chatsWithEntries.contains(chat)
             let newRead = chatsWithMarks.contains(chat) ? nil : read
             guard !isKnown || newRead != nil else { return nil }
-            // A `head` of zero causes no gap.
+            // With a `head` of zero, the session gets only the read position and no `gap`.
             return .changed(chat, head: isKnown ? .zero : head, read: newRead)
         }
     }

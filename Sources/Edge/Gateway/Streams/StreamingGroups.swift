@@ -4,8 +4,8 @@ import Placement
 /// The replica groups that stream their changes to every node, and the successors of those that
 /// were split.
 public struct StreamingGroups: Sendable {
-    /// The first membership group, if there is one. Names with `accounts` refer to membership
-    /// groups.
+    /// The first membership group, if there is one. In the names of this type, "accounts" stands
+    /// for membership groups.
     private let firstAccounts: ReplicaGroupID?
     /// The membership groups that stream; nil while the first one has all accounts.
     private var accounts: PartitionMap?
@@ -57,12 +57,13 @@ public struct StreamingGroups: Sendable {
         !storesAccounts(group) || group == accountsGroup(of: user)
     }
 
+    /// A membership group was split. `shares` says which successor has which partitions.
     mutating func divide(_ parent: ReplicaGroupID, among shares: [GroupShare]) {
         let whole = [GroupShare(parent, partitions: .allPartitions)]
         accounts = (accounts ?? PartitionMap(epoch: 1, shares: whole)).succeeded(by: shares)
     }
 
-    // MARK: - Groups that end
+    // MARK: - Groups that were split
 
     /// The groups that stream in the place of `group`: its successors, or itself if it was not
     /// split.
@@ -73,6 +74,7 @@ public struct StreamingGroups: Sendable {
         for group in groups { successors[group] = nil }
     }
 
+    /// `parent` was split, and `groups` stream in its place from now on.
     mutating func replace(_ parent: ReplicaGroupID, by groups: [ReplicaGroupID]) {
         func replaced(in list: [ReplicaGroupID]) -> [ReplicaGroupID] {
             guard list.contains(parent) else { return list }

@@ -10,9 +10,10 @@ import ZooKeeperWire
 /// nodes each group should be. The order only writes the tables. The controller and the groups'
 /// leaders do the work.
 ///
-/// Planning is a pure function of `GrowthFacts`. It gives a refusal, or one ZooKeeper transaction
-/// that checks the versions of all znodes that it has relied on. So any node may write it, and two
-/// concurrent orders cannot both pass a check that only one of them may pass.
+/// Planning is a pure function of `GrowthFacts`: this node's tables and the status reports of all
+/// nodes. It gives a refusal, or one ZooKeeper transaction that checks the versions of all znodes
+/// that the plan relies on. So any node may write the transaction. If two concurrent orders each
+/// remove one of the last two gateways, for example, only one of them succeeds.
 enum GrowthOrder: Hashable, Sendable {
     case add(NodeAddition)
     case node(NodeID, NodeChange)
@@ -100,6 +101,7 @@ enum GrowthOrder: Hashable, Sendable {
         if let record = facts.tables.roster[node] { return record }
         let message = "there is no node \(node): see \"clusterctl node list\""
         let refusal = Refusal("not_found", message, status: 404)
+        // The controller will soon add a running node to the node list.
         throw facts.alive.contains(node) ? refusal.temporary : refusal
     }
 
@@ -127,7 +129,7 @@ enum GrowthOrder: Hashable, Sendable {
         }
         var row = RosterStatus(facts)[node] ?? RosterNode(node: node, state: .active)
         row.state = RosterNode.State(record.state)
-        // An undrained node waits for nothing any more.
+        // `undrain` ends a drain or a removal, so the answer lists nothing that these wait for.
         if action == .undrain { row.waitsFor = [] }
         let (tables, path) = (facts.tables, RookeryPaths.record(of: node))
         let acceptance = acceptance(after: change, of: node, facts)
@@ -227,9 +229,9 @@ extension ClusterTables {
     /// The records of the nodes that are not gone.
     fileprivate var records: [ZnodePath] { nodes.map { RookeryPaths.record(of: $0.id) } }
 
-    /// The writes that end operators' manual choices of voters (`orderedEpoch`), so that all groups
-    /// follow a new `replicas`. The limit of 256 keeps the transaction near 50 KiB, and the
-    /// controller ends the remaining choices.
+    /// When an operator has chosen a group's voters (`orderedEpoch`), the controller keeps their
+    /// number. These writes end such choices, so that all groups follow a new `replicas`. The limit
+    /// of 256 keeps the transaction near 50 KiB, and the controller ends the remaining choices.
     fileprivate var endingOrders: [MultiOperation] {
         let ordered = assignments.filter {
             $0.value.orderedEpoch != nil && $0.value.successors.isEmpty

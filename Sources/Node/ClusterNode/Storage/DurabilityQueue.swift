@@ -2,7 +2,8 @@ import Base
 import LogStorage
 import Replication
 
-/// Replicas that wait until the log is durable, in the order of its batches.
+/// Replicas that wait until their records in the write-ahead log are durable, in the order of the
+/// log's batches.
 struct DurabilityQueue: Sendable {
     private struct Wait: Sendable {
         /// Identifies the batch of the write-ahead log that has the awaited records.
@@ -21,7 +22,8 @@ struct DurabilityQueue: Sendable {
         at now: Instant
     ) {
         var since = now
-        // A later write of the same group in the same batch includes the earlier one.
+        // Two writes of a group in one batch become durable together, and Raft needs to hear only
+        // of the later one.
         if let last = waiting.last, waiting.count > head, last.token == token, last.group == group,
             case .write = last.awaited, case .write = awaited
         {

@@ -5,7 +5,7 @@ import Placement
 import Raft
 import Replication
 
-/// Which commands a node takes while its disk is full or behind.
+/// Which commands a node takes while its disk is full or too slow.
 ///
 /// A full disk takes no commands, neither from clients nor from leaders on other nodes. Terms,
 /// votes, configurations and rules are small and still written, so the node keeps its place in its
@@ -18,10 +18,13 @@ extension NodeStorage {
         watch.isStalled(.log) || watch.isStalled(.writing) && segmentsCount / 2 >= segmentsAllowed
     }
 
-    /// Refuses a long command while the log is behind. All groups share the log, which writes one
-    /// batch with each sync. Long commands must not put many batches in front of the other groups'
-    /// votes and entries. The routers' flow control usually prevents that, but each router lets one
-    /// command pass, however long it is.
+    /// Refuses a long command while many bytes are queued for the log, and a replica has waited for
+    /// the disk for longer than `DelayTable.margin`.
+    ///
+    /// All groups share the log, which writes one batch with each sync. Long commands must not put
+    /// many batches in front of the other groups' votes and entries. The routers, which send the
+    /// nodes' commands to the leaders, usually prevent that by flow control. But each router lets
+    /// one command pass, however long it is.
     @inline(__always) package func refusalOfLongCommand(bytes: Int, at now: Instant)
         -> RequestResult?
     {
@@ -50,11 +53,12 @@ extension NodeStorage {
         }
     }
 
-    /// The append request, cut before the first command that the disk cannot take; nil if it has no
-    /// such command. Commands that are left out look lost to the leader, which sends them again.
+    /// For a node that takes no commands: the append request, cut before its first command; nil if
+    /// nothing must be cut. Commands that are left out look lost to the leader, which sends them
+    /// again.
     ///
     /// A new leader serves no reads before the commands that it has inherited are committed. So
-    /// those may use the log's reserve.
+    /// those are not cut while the log's reserve lasts.
     func withoutCommands(_ request: RaftMessage.AppendRequest) -> RaftMessage.AppendRequest? {
         let takesInherited = !isReserveSpent
         let entries = request.entries.prefix { entry in

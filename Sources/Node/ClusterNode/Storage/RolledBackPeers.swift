@@ -8,11 +8,13 @@ import Settings
 /// a peer keeps its log, without using it, until the leader of each of its groups has *released*
 /// it: see `RollbackGuard`.
 ///
-/// A group's leader releases such a log once a majority without that peer has answered the leader
-/// after the peer's first report. A node that keeps its log answers no leader. So the logs of a
-/// majority are never given up, and neither is a group's only copy. The nodes' registrations in the
-/// coordination tree could not show that a majority is there: they outlive their process, and do so
-/// for ever while the coordination group has no leader.
+/// The peer reports that it keeps its log. A group's leader releases the log once a majority of the
+/// voters, not counting the peer, has answered the leader since that report first came. A node that
+/// keeps its log answers no leader. So the logs of a majority are never given up, and neither is a
+/// group's only copy.
+///
+/// The nodes' registrations in the coordination tree could not replace these answers. They outlive
+/// their process, and do so for ever while the coordination group has no leader.
 struct RolledBackPeers: Sendable {
     private struct Peer: Sendable {
         let process: Incarnation
@@ -44,20 +46,22 @@ struct RolledBackPeers: Sendable {
                 return false
             }
             let silent = raft.followers.filter { $0.lastResponseAt <= peer.since }.map(\.member)
-            let sound = raft.membersInStep(at: now).filter {
+            let answering = raft.membersInStep(at: now).filter {
                 $0.node != node && !silent.contains($0)
             }
+            // During a change of voters, both the new and the old ones need a majority.
             return [raft.configuration.voters, raft.configuration.outgoing].allSatisfy {
-                $0.isEmpty || 2 * $0.count(where: sound.contains) > $0.count
+                $0.isEmpty || 2 * $0.count(where: answering.contains) > $0.count
             }
         }
     }
 }
 
 extension ClusterTables {
-    /// Whether the cluster had the group and has retired it. A recovered tree may also lack a group
-    /// that it has never heard of. But successors have higher numbers than their parent, so such a
-    /// group would be newer than all of its kind.
+    /// Whether the cluster had the group and no longer has it, as after a split. That the tables
+    /// lack the group is no proof: a recovery of the coordination group may have lost its creation.
+    /// But such a group would have a higher number than all others of its kind, because successors
+    /// have higher numbers than their parent. So the tables must have a group with a higher number.
     fileprivate func hasRetired(_ group: ReplicaGroupID) -> Bool {
         publishedPartitions != nil && plan(of: group) == nil
             && groups.contains { $0.kind == GroupPlan.Kind(of: group) && $0.id > group }

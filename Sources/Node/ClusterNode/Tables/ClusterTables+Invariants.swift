@@ -9,8 +9,8 @@ import Settings
 // - `nodes` has every node of the node list that has not been removed (`gone`), and none that has.
 // - The partition map of chats names only message groups, and that of accounts only membership
 //   groups.
-// - Once the controller has published the partition map, each group with an assignment is in
-//   `groups`, with the assigned voters.
+// - Once this node has read the partition map from the tree (`publishedPartitions`), each group
+//   with an assignment is in `groups`, with the assigned voters.
 // - Reading the whole tree again changes nothing, so the node has missed nothing by reading only
 //   the changed znodes (`TableScope`).
 extension ClusterTables {

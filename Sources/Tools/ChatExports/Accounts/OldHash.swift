@@ -27,6 +27,7 @@ public enum OldHash {
     /// Returns the hash as a node stores it, or throws if nobody could log in with it. A refusal
     /// never quotes the text, which may be a password.
     public static func accepted(_ text: String) throws(ExportFailure) -> String {
+        // LDAP, Spring and Django put the name of a scheme in front of the hash itself.
         let wrapper = ["{CRYPT}", "{bcrypt}", "bcrypt$", "bcrypt_sha256$"].first(
             where: text.hasPrefix)
         let hash = String(text.dropFirst(wrapper?.count ?? 0))

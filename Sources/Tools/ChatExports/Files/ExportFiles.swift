@@ -4,8 +4,8 @@ import SystemIO
 
 /// The files of another messenger's export, which is a zip file, a folder, or one file or pipe.
 ///
-/// Only listed files can be opened, and symbolic links are not listed. So no path in an export
-/// reaches anything outside of it.
+/// Only the files that `init` has found can be opened, and it skips symbolic links. So no path in
+/// an export reaches anything outside of it.
 public final class ExportFiles {
     private enum Place {
         /// The export is a single file or a pipe.
@@ -48,8 +48,9 @@ public final class ExportFiles {
     }
 
     /// Whether texts that are valid UTF-8 are read as such despite `encoding`. That holds for a zip
-    /// file with non-Unicode names, because packing an export again changes the encoding of its
-    /// names, but not of its texts.
+    /// file whose names are not Unicode, because `encoding` may be meant only for these names: a
+    /// tool that zips an export again can change the encoding of the names, but leaves the texts
+    /// alone.
     var exemptsUTF8: Bool { encoding != nil && hasLegacyNames && !appliesEncodingToUTF8 }
 
     var isOneFile: Bool { if case .alone = place { true } else { false } }
@@ -67,7 +68,7 @@ public final class ExportFiles {
             : "If unpacking has changed the name, import the zip file itself, as you got it"
     }
 
-    /// Nil if the export lacks the file.
+    /// Nil if the export lacks the file, or is a single file or a pipe.
     func bytesCount(of path: String) -> Int? {
         switch place {
         case .alone: nil
@@ -119,7 +120,8 @@ public final class ExportFiles {
         if [0x0403_4B50, 0x0605_4B50].contains(start.number(at: 0, 4)) {
             return .zip(file, try ZipDirectory(file, named: name, encoding: encoding))
         }
-        // The magic numbers of gzip, of 7z, RAR, xz and Zstandard, and of tar.
+        // The magic numbers of gzip, of 7z, RAR, xz and Zstandard, and of tar. That of tar is
+        // "ustar", which a text can have too, so it counts only together with a zero byte.
         guard start.number(at: 0, 2) != 0x8B1F,
             ![0xAFBC_7A37, 0x2172_6152, 0x587A_37FD, 0xFD2F_B528].contains(start.number(at: 0, 4)),
             start.number(at: 257, 5) != 0x72_6174_7375 || start.offset(of: 0) == nil

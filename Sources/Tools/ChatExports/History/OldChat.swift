@@ -10,7 +10,7 @@ public struct OldChat: Sendable {
 
     /// The channel of a thread that the export lists as a separate chat, as Discord does.
     public struct Parent: Hashable, Sendable {
-        /// The external id of the channel, which comes earlier in the history.
+        /// The external id of the channel, which comes before the thread among the export's chats.
         let external: String
         /// The old id (`OldEntry.source`) of the thread's first message.
         let thread: String
@@ -36,8 +36,8 @@ public struct OldChat: Sendable {
     /// If a thread's first message was deleted, its first reply takes that place. This maps the id
     /// of each such reply to the id of the deleted message.
     public internal(set) var deletedStarts: [String: String] = [:]
-    /// Set for services that list no members. Those who wrote and have not left then count as
-    /// members.
+    /// Set for messengers whose exports list no members. Those who wrote and have not left then
+    /// count as members.
     public internal(set) var countsAuthorsAsMembers = false
     /// The people who wrote in the chat, in the order of their first entries.
     var authors = OrderedIDs()
@@ -46,8 +46,8 @@ public struct OldChat: Sendable {
 
     public var entriesCount: Int { places.count }
 
-    /// Whether the chat comes from this service. It goes by the prefix of the external id, so it
-    /// also works after a conversion to JSON lines.
+    /// Whether the chat comes from this messenger. It goes by the prefix of the external id, so it
+    /// also works after the export was converted to Rookery's own import format, JSON lines.
     public func isOf(_ service: ExportService) -> Bool {
         external.hasPrefix("\(service.rawValue):")
     }

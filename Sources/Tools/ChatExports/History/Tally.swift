@@ -19,7 +19,10 @@ public struct Tally: Hashable, Sendable {
         public var leftOutCount: Int { leftOut.values.reduce(0, +) }
     }
 
+    /// A description for `note`: the import has put a name in front of a message's text, because
+    /// the name differs from that of the author's account.
     public static let signed = "messages begin with the name under which they were posted"
+    /// This text and the next two are reasons for leaving items out.
     static let unknownKind = "their kind is not known here:"
     static let withoutMessage = "they belong to a notice, or to a message that is left out"
     static let missingMessage = "their messages are not in the export, or are left out"
@@ -67,6 +70,7 @@ public struct Tally: Hashable, Sendable {
     }
 
     /// Counts the reactions of a message that is left out. Each value stands for one emoji.
+    /// Depending on the messenger, it has a `count`, and names some authors in `users` or `recent`.
     mutating func skip(reactions: [JSONValue]) {
         for reaction in reactions {
             let named = reaction.list("users").count + reaction.list("recent").count

@@ -1,9 +1,9 @@
 /// The options of `chatbench compare`.
 public struct CompareSettings: Hashable, Sendable {
     public var files: [String] = []
-    /// Whether to fail if a target is missed.
+    /// Whether to fail if Rookery misses one of its performance targets.
     public var isChecked = false
-    /// Whether to print only the names of the other systems.
+    /// Whether to print only the names of the systems with which Rookery is compared.
     public var listsPeers = false
 
     public init() {}

@@ -10,8 +10,8 @@ struct PeopleUpload {
     /// How many names with a number appended are tried if a person's name is taken.
     private static let otherNamesCount: UInt64 = 8
 
-    /// The accounts of people whom an earlier export named differently, by external id. These
-    /// people get no second account.
+    /// The existing accounts of people who had another external id in an earlier export, by their
+    /// new external id. These people get no second account.
     var renamed: [String: String] = [:]
     /// The running import. Its `target` is the cluster, or nil in a dry run. Its `tally` has the
     /// counts and remarks (notes) for the report.
@@ -85,7 +85,7 @@ struct PeopleUpload {
         return user
     }
 
-    /// A user who has linked a provider and turned the password off wants no new one.
+    /// A user who has linked an identity provider and turned the password off wants no new one.
     private func hasGivenUpPassword(_ account: UserStatus, in target: ImportCluster)
         throws(ControlFailure) -> Bool
     {
