@@ -8,7 +8,8 @@ public struct RebuildRequest: AdminShape {
         case begin(SavedGroup?)
         /// Asks how far the node is.
         case poll
-        /// Orders the recovery. No step before it changes the cluster.
+        /// Records the group's recovery in the coordination group, after which the node installs
+        /// the new replica. No step before it changes the cluster.
         case finish
     }
 
@@ -149,7 +150,7 @@ public enum RebuildProgress: AdminShape {
     case working
     /// The node has everything. Send the step `finish`.
     case ready
-    /// The node has the replica.
+    /// The node has installed the new replica, and the rebuild is over.
     case done
 
     public func writeMembers(into json: inout JSONWriter) {
@@ -211,7 +212,8 @@ public enum BackupOrigin: String, CaseIterable, AdminShape {
     case thisCluster = "this"
     /// No replica has had one, and at least one replica still remembers all its timelines.
     case otherCluster = "other"
-    /// No replica has had one, but they may have forgotten it.
+    /// No replica remembers one. That proves nothing, since a replica keeps only its latest
+    /// timelines.
     case unknown
 
     public func writeMembers(into json: inout JSONWriter) { json.member("cluster", rawValue) }

@@ -6,8 +6,8 @@ public struct UpgradeStatus: AdminShape {
         public var node: NodeID
         /// The formats that the node supports. Nil for a node that is not registered as running.
         public var formats: ClosedRange<ClusterFormat>?
-        /// The version of the node's program. Nil if the node is not registered, or if an earlier
-        /// release answers.
+        /// The version of the node's program. Nil if the node is not registered, or if the
+        /// answering node runs an earlier release, which does not report versions.
         public var version: String?
 
         public init(node: NodeID, formats: ClosedRange<ClusterFormat>?, version: String? = nil) {
@@ -69,7 +69,7 @@ public struct UpgradeStatus: AdminShape {
     /// still open its data.
     public var next: ClusterFormat { format < .oldestServed ? .oldestServed : newest }
 
-    /// Why the cluster cannot write `next`, as a sentence; nil if it can.
+    /// Why the cluster cannot upgrade to the format `next`, as a sentence; nil if it can.
     ///
     /// - Parameter lost: nodes that are dead for good, as the operator says.
     public func obstacle(without lost: [NodeID] = []) -> String? {

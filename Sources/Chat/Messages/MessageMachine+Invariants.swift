@@ -3,11 +3,12 @@ internal import Base
 // Rules that hold between two commands:
 //
 // - For each member, joined <= read <= delivered <= head, which is the chat's newest entry. The
-//   member's listed own messages and unread mentions lie after `read`, and the number of unread
+//   member's messages in `own`, and the unread mentions, lie after `read`. The number of unread
 //   messages is not negative.
-// - No position in a thread is behind the member's position in all threads, and that is not ahead
-//   of `read`. The unread messages that are only counted (`OlderMessages`) lie between their read
-//   position and the chat's list of `RecentMessages`.
+// - A member has read all threads up to `threadsRead`. No read position in a single thread is
+//   behind that, and `threadsRead` is not ahead of `read`.
+// - A chat lists its newest unread messages in `RecentMessages`. Of earlier ones, a member has only
+//   sums (`OlderMessages`). These lie after the member's read position, and before that list.
 // - A chat's list `readers` has exactly its members, and no former member is among them.
 // - A deleted chat has no members, title or settings.
 // - The chat lists of users have exactly the chats in which they are members.

@@ -10,7 +10,7 @@ public struct Recovery: Sendable {
         public let offset: Int
     }
 
-    /// The log takes appends at once, but flushes only after `token` has completed.
+    /// The log takes appends at once, but writes them only after `token` has completed.
     public internal(set) var log: WriteAheadLog
     public internal(set) var groups: SortedMap<ReplicaGroupID, RecoveredGroup>
     /// To be carried out in the log's own queue of disk operations (the log lane), before anything
@@ -60,6 +60,7 @@ extension WriteAheadLog {
             }
             return begin(stored, identity: identity, settings: settings)
         }
+        // Each start begins a new segment, whose number must be below `numbersEnd` too.
         guard newest < LogLimits.numbersEnd - 1 else {
             throw .damaged(segment: SegmentNames.segment(newest), offset: 0, what: "no next name")
         }
@@ -171,9 +172,9 @@ extension WriteAheadLog {
             aside.append((number, SegmentNames.setAside(number, name)))
             directives.append(.rename(name, to: aside[aside.count - 1].name))
         }
-        // Files named `left-…` (`LeftFiles`) exist until the other nodes have repaired earlier
-        // damage. Until then nothing is removed, because an old damaged segment may have the last
-        // copy of some entries.
+        // After earlier damage, the node keeps files named `left-…` (`LeftFiles`) until it has new
+        // replicas of all its groups. While such files exist, nothing is removed here, because an
+        // old damaged segment may have the last copy of some entries.
         if !files.keys.contains(where: LeftFiles.contains) {
             directives += aside.dropLast(max(count, damaged.count)).map { .remove($0.name) }
         }

@@ -61,7 +61,7 @@ public struct WriteAheadLog: Sendable {
         var created: [FileName] = []
     }
 
-    /// The next step of `renewFiles`.
+    /// The next step of `renewFiles`, which replaces all files of the log after a purge.
     enum Renewal: Sendable { case replaceSpares, leaveSegments }
 
     let settings: LogStorageSettings
@@ -98,9 +98,10 @@ public struct WriteAheadLog: Sendable {
     var confirmedFrame: UInt64
     /// Whether the current segment got a frame that no directive has synced.
     var hasUnsyncedFrame = false
-    /// A durable frame says that recovery needs no segment before this one.
+    /// The oldest segment that recovery needs, according to the frames that are durable.
     var released: UInt64
-    /// The newest segment in which a scrub has found damage.
+    /// The newest segment that the log must get rid of, because a scrub has found damage in it or
+    /// `renewFiles` replaces it. The log writes no more batches into segments up to this one.
     var damagedThrough: UInt64 = 0
     /// Segments up to this one may contain purged texts, so they are removed instead of recycled.
     var discardedThrough: UInt64 = 0
@@ -116,8 +117,8 @@ public struct WriteAheadLog: Sendable {
 
     /// Files that wait to become segments. They are also the reserve for a full disk.
     var spares: [FileName]
-    /// A small file that reserves space on a full disk. It is given up for the small segments that
-    /// restarts begin.
+    /// A small file that reserves space on a full disk. Each start of the node must begin a new
+    /// segment, and removes this file to make room for a small one.
     var remnant: (name: FileName, bytes: Int)?
     var nextSpare: UInt64
     var maintenance: Maintenance?
@@ -133,8 +134,9 @@ public struct WriteAheadLog: Sendable {
     public var incarnation: Incarnation { identity.incarnation }
 
     /// The last frame that the next start will find, even after a power cut. Peers remember it, to
-    /// detect a rollback of this disk. It is below `durableFrame` while the name of a recovered
-    /// segment may not be durable.
+    /// detect a rollback of this disk. It can be below `durableFrame` just after a start: the
+    /// previous process may have renamed its last segment without syncing the directory, so a power
+    /// cut could still lose that segment.
     public var lastingFrame: UInt64 { lastingFrameAtStart ?? durableFrame }
     /// The last frame, durable or not.
     public var lastFrame: UInt64 { position.next - 1 }

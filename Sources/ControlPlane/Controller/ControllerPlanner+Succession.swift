@@ -2,8 +2,8 @@ import Base
 import Placement
 import ZooKeeperWire
 
-/// The controller's steps of a split. They read what the groups have done, not what was planned, so
-/// they also repair a tree that has lost the plan.
+/// The controller's steps of a split. They go by what the groups' leaders report, not by what was
+/// planned. So they also work if the coordination group has lost the znodes that ordered the split.
 ///
 /// A group's assignment is the znode that says which nodes should vote in it, and which should
 /// lead. A share is a group with its range of partitions.
@@ -56,8 +56,9 @@ extension ControllerPlanner {
                 !tables.groups.values.contains(where: { $0.parent == id })
             else { continue }
             var operations = heirs.compactMap { tables.checking(RookeryPaths.group($0)) }
-            // Before format 7, the controller copies the parent's recovery to the successors. Since
-            // then their leaders store it themselves.
+            // If an operator has recovered the parent, the successors need the znode that records
+            // this. Before format 7, the controller copies it. From then on their leaders store it
+            // themselves.
             if tables.format?.has(.successorsStoreRecoveries) != true,
                 let recovery = Self.recovery(of: id, tables)
             {

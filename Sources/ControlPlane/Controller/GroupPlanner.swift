@@ -12,7 +12,7 @@ struct GroupPlanner {
     let tables: DecodedTables
     /// Since when each node has been registered or absent.
     let watch: NodeWatch
-    /// The delays of moves and splits.
+    /// The timers for which moves and splits wait, such as the time since the cluster last changed.
     let balance: BalanceWatch
     let settings: ControllerSettings
     let now: Instant
@@ -105,8 +105,9 @@ struct GroupPlanner {
         let unable = groups.values.map(\.preferredLeader).filter {
             watch.isAway($0, for: settings.leaderGrace, at: now) || tables.state(of: $0) != .active
         }
-        // A node that only restarts hands its leaderships over by itself, and is back within
-        // `leaderGrace`. So only nodes that drain for longer lose them in the assignments.
+        // A node drains when it is about to stop. One that only restarts hands its leaderships over
+        // by itself, and is back within `leaderGrace`. So only nodes that drain for longer lose
+        // their leaderships in the assignments.
         let stopping = watch.draining(for: settings.leaderGrace, at: now)
         let better = moves.betterLeader(
             able: Set(tables.members.keys.filter(isUsable)), unable: stopping.union(unable),
@@ -173,7 +174,8 @@ struct GroupPlanner {
     }
 
     /// The groups whose replicas may move for balance or for a better spread. Such moves wait until
-    /// the cluster is at rest, since a node that joins or returns may make them needless.
+    /// the nodes and groups have not changed for a while and no node is expected back, since a node
+    /// that joins or returns may make them needless.
     private var movable: [ReplicaGroupID] {
         let isAwaited = { (node: NodeID) in
             !tables.isLeaving(node) && !watch.isPresent(node) && !isLost(node)
@@ -188,7 +190,8 @@ struct GroupPlanner {
         }.map(\.key)
     }
 
-    /// Moves a voter out of a zone or host that has too many of its group.
+    /// Moves a voter that shares its zone or host with another voter of the same group, if that
+    /// spreads the voters better.
     private func spreadingMove() -> ControllerChange? {
         if isPlanted(.crowdingNotMended) { return nil }
         return movable.firstResult { group in
@@ -287,7 +290,7 @@ struct GroupPlanner {
     }
 
     /// - Parameter given: the node that gets a replica or a leadership. The change fails if that
-    ///   node's registration or record has changed since the planning.
+    ///   node's registration, or its record in the node list, has changed since the planning.
     func change(
         _ change: ReplicaMoves.Change, _ reason: ControllerChange.Reason, given: NodeID?
     ) -> ControllerChange {

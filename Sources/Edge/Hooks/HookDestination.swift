@@ -143,6 +143,8 @@ public struct HookDestination: Sendable {
         case .status(410, let pause) where sent.items.isEmpty:
             hookTokens.forgetAll()
             (failure.cause, failure.pause) = (.service, pause)
+        // 410 for a single notification: its push token may be dead. Until that is confirmed, an
+        // empty request tests whether the hook accepts anything at all.
         case .status(410, let pause) where sent.items.count == 1 && !sent.receivers.isEmpty:
             if hookTokens.recordRefusal(of: sent.receivers[0].device, sent: sent.time, at: now) {
                 end(sent, at: now, into: &seen)
@@ -218,8 +220,9 @@ public struct HookDestination: Sendable {
 
     var hookState: HookState? {
         guard let hook else { return nil }
-        // Also require `failingSince`, which is cleared when the node loses a leadership. The node
-        // may then have no events left, and no success would ever end the failure.
+        // Also require `failingSince`, which is cleared when the node loses the leadership of a
+        // group. The node may then have no events left to send, so no request would ever succeed,
+        // and the hook would count as failing for ever.
         let isFailing =
             lastFailure?.isFollowedBySuccess == false && queues[0].retries.failingSince != nil
         return HookState(

@@ -5,9 +5,10 @@ import MessageWire
 /// How long push notifications wait for their users' unread totals, which the badge on the app's
 /// icon shows. A total needs answers from many message groups.
 ///
-/// A group without a quorum must not delay the notifications of other groups, and an old total must
-/// not replace a newer one. So the wait is short. But on slow links every total would miss a fixed
-/// limit, so the limit is twice the time of the last answer, from 0.6 to 5 s.
+/// A group without a quorum must not delay the notifications of other groups. And a total that
+/// arrives late may be out of date, and must not replace a newer one on the badge. So the wait is
+/// short. But on slow links every total would miss a fixed limit, so the limit is twice the time
+/// that the last answer took, from 0.6 to 5 s.
 struct TotalsTimeout: Sendable {
     private static let minimum: Duration = .milliseconds(600)
     private static let maximum: Duration = .seconds(5)

@@ -32,6 +32,8 @@ extension PushPost {
 
 /// The parts of a request to APNs. A request to FCM contains them too, for apps on iOS.
 extension PushNotice {
+    /// Whether the notification shows nothing, and only tells the app that the user has read a
+    /// chat.
     private var isSilent: Bool { if case .read = content { true } else { false } }
 
     /// The dictionary `aps`, which Apple's system reads, without its alert.
@@ -47,8 +49,8 @@ extension PushNotice {
     }
 
     func apnsHeaders(at now: WallTime) -> [PushPost.Header] {
-        // APNs keeps one notification of an app for a device that is off. A silent notification
-        // must not replace a visible one there, so it expires at once.
+        // While a device is offline, APNs stores only one notification for each app. A silent
+        // notification must not replace a stored visible one, so it expires at once.
         let seconds = isSilent ? 0 : lifetimeSeconds(at: now)
         let expiration = seconds == 0 ? 0 : now.seconds + seconds
         // A payload with a badge counts as an alert.

@@ -38,6 +38,8 @@ extension NodeInstance {
         case .clientReceived(let connection, let bytes):
             gateway.call { $0.clientReceived(connection, bytes, at: moment, into: &$1) }
         case .overdueClientReceived(let connection, let bytes):
+            // An overloaded node has left these bytes unread for too long. It refuses the chat
+            // messages in them, and serves the other requests.
             gateway.call { gateway, _ in gateway.refusesMessages = true }
             handleClient(.clientReceived(connection, bytes), at: moment, into: &directives)
             gateway.call { gateway, _ in gateway.refusesMessages = false }
@@ -70,6 +72,8 @@ extension NodeInstance {
     /// Recomputes the time on which the nodes' clocks agree, and gives it to the gateway for
     /// clients, because this node's own clock may be wrong.
     mutating func followClocks(at moment: Moment) {
+        // If only two clocks are known, log time decides between them. In older formats there is no
+        // `logTime`, so that the earlier clock always counts.
         let logTime = diskFormat.has(.laterClockMayCount) ? replicas.lastLogTime : nil
         peers.followClocks(logTime: logTime, at: moment)
         if isPlanted(.clientsToldOwnTime) { return }
@@ -113,7 +117,7 @@ extension NodeInstance {
     /// Submits a request of the gateway. Some kinds are treated specially:
     ///
     /// - The answer to a sent message is filtered for the recipients' privacy.
-    /// - A backup may delay the answer to a command that precedes the use of an attachment.
+    /// - A call reserves an attachment before it uses it. A backup may delay the answer to that.
     /// - Marks are collected, so that many share one command.
     /// - An attachment part is read from this node's own replica, if it can be.
     private mutating func ask(_ wanted: ClusterRequest, for request: RequestID, at moment: Moment) {
@@ -176,6 +180,7 @@ extension NodeInstance {
     ) {
         let unsure = replicas.removeBlockers(
             of: sender, from: &posted.recipients, in: tables.accounts)
+        // A recipient who is connected is not reported as offline, and so needs no check.
         guard unsure.isEmpty || gateway.read({ unsure.allSatisfy($0.connected.isConnected) }) else {
             return blockChecks.hold(
                 posted, of: sender, for: request, unchecked: unsure, tables.accounts,

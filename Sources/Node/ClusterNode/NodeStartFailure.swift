@@ -10,8 +10,8 @@ public enum NodeStartFailure: Error, Hashable, Sendable {
     case damaged([LogDamage])
     /// This program cannot decode an undamaged snapshot.
     case snapshot(FileName, DecodeFailure)
-    /// A history file belongs to another history than the snapshot of its group, or than another
-    /// file.
+    /// A history file does not fit the snapshot of its group, or another history file. For example,
+    /// it is from before the group began anew.
     case otherLineage(FileName, reason: String)
     /// A new log and its reserve do not fit on the disk.
     case noSpace(freeBytes: Int, neededBytes: Int)
@@ -19,7 +19,7 @@ public enum NodeStartFailure: Error, Hashable, Sendable {
 
 extension StoredFiles {
     /// Refuses to create a log without space for its reserve, the spare segments with which it
-    /// survives a full disk.
+    /// survives a full disk. The space must also hold the segment in use, and one more.
     func checkSpace(
         for settings: LogStorageSettings
     ) throws(NodeStartFailure) {

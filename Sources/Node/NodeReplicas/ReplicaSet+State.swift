@@ -147,7 +147,7 @@ extension ReplicaSet {
         }
     }
 
-    /// The latest revision of the settings that any log here has followed.
+    /// The newest version (revision) of the cluster's settings that any replica here has applied.
     public var latestRevision: UInt64 {
         groups.reduce(0) { max($0, loggedRules(of: $1)?.revision ?? 0) }
     }

@@ -215,7 +215,8 @@ public struct BackupManifest: Hashable, Sendable {
         } catch {
             throw .undecodable(Self.file, error)
         }
-        // Each kind of group must cover all partitions, in order.
+        // Each kind of group must cover all partitions, in order. 2^47 milliseconds are over 4,000
+        // years, so a larger number is no plausible time.
         let layout = BackupGroups(
             messageGroups.map(\.share), accounts: membershipGroups.map(\.share))
         guard layout?.ids == groups.map(\.id),

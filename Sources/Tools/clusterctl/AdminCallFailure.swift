@@ -42,7 +42,8 @@ enum AdminCallFailure: Error, Hashable, CustomStringConvertible {
         switch self {
         case .notReached: true
         case .refused where isUnknownPath: true
-        // Another node would not help, because every node would find that the group has no quorum.
+        // With 409, the node has found that too few of the group's voters answer, and every node
+        // would find the same. With 503, the node has merely failed to reach a leader.
         case .refused(status: 409, let error) where error.code == "no_quorum": false
         case .refused(_, let error): ["no_quorum", "not_ready", "overloaded"].contains(error.code)
         case .noAnswer, .unreadable: false

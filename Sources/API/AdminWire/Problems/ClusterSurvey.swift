@@ -40,7 +40,7 @@ public struct ClusterSurvey: AdminShape {
     /// replicas`.
     var groupsInTables: [PlannedGroup]? { newestReport?.health?.planned }
 
-    /// The rates and levels of all nodes together, such as messages per second.
+    /// The main measurements of all nodes added up, such as messages per second and users online.
     public var figures: Figures {
         reports.compactMap(\.health).reduce(into: Figures()) { $0.add($1.figures) }
     }

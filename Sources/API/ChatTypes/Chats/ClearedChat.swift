@@ -18,7 +18,7 @@ public struct ClearedChat: Hashable, Sendable, ByteCodable {
 }
 
 extension [ClearedChat] {
-    /// How far the chat is cleared; 0 if it is not. The list must ascend.
+    /// How far the chat is cleared; 0 if it is not. The list must be sorted by chat.
     public func through(in chat: ChatID) -> SequenceNumber {
         let index = indices.lowerBound { self[$0].chat < chat }
         return index < count && self[index].chat == chat ? self[index].through : .zero

@@ -7,7 +7,8 @@ internal import MembershipWire
 //
 // With several membership groups, a command may be "referred": redirected to the partition that
 // must go on with it. `context.referral` is set if that has happened, and the reply `again` tells
-// the caller to start anew. `holds` says whether this group stores a user or chat.
+// the caller to start anew. `holds` says whether this group stores a user or chat, and `isDivided`
+// whether there are other membership groups.
 extension MembershipMachine {
     /// Creates the direct chat of two users, or returns the one that they have.
     ///
@@ -29,7 +30,8 @@ extension MembershipMachine {
         chat.addMember(pair.smaller, role: .member)
         chat.addMember(pair.larger, role: .member)
         guard isLiving(other) else { return .refused(.notFound) }
-        // The other user may have blocked the actor since the call read that user's account.
+        // If another membership group stores one of the two accounts, the command carries what was
+        // read from that account earlier. Its user may have blocked the other one since.
         guard !mayMissBlock(in: pair) else { return .partition(.again) }
         // The blocker cannot start a chat either, because the blocked user could write in it before
         // the right to write is withdrawn.
@@ -50,8 +52,9 @@ extension MembershipMachine {
     mutating func replyElsewhere(about pair: DirectPair) -> MembershipReply? {
         guard isDivided else { return nil }
         if let chat = context.referral?.id.map(ChatID.init(rawValue:)), !holds(pair.smaller) {
-            // The pair's partition has sent the call here, but a recovery has lost the chat. Tell
-            // that partition to forget it.
+            // The partition of the user with the smaller id records the pair's direct chat, and has
+            // sent the call here. But a recovery has lost the chat, so tell that partition to
+            // forget it.
             enqueue(.unlist(chat, for: pair.smaller))
             return .partition(.again)
         }
@@ -73,6 +76,7 @@ extension MembershipMachine {
         let members = group.allMembers
         guard members.allSatisfy(isLiving) else { return .refused(.notFound) }
         guard members.count <= limits.chatMembersMaximum else { return .refused(.limitReached) }
+        // Blocks do not stop a server key that manages all chats (`isByKey`).
         guard group.isByKey || !isBlocked(group.actor, byAnyOf: members) else {
             return .refused(.notAllowed)
         }
@@ -226,7 +230,8 @@ extension MembershipMachine {
         restores.chats.advance()
         chats.append(chat)
         if let data = app?.storedData { chats[index].extras.settings.data = data }
-        // The action has its own field for `isSealed`, so its settings leave that out.
+        // Put the creation into the outbox, for the chat's message group. `Action.create` has its
+        // own field for `isSealed`, so its settings leave that out.
         var settings = chats[index].extras.settings
         settings.isSealed = false
         let action = MembershipChange.Action.create(
@@ -234,6 +239,7 @@ extension MembershipMachine {
             time: app?.time, isSealed: chat.isSealed,
             settings: settings == GroupSettings() ? nil : settings)
         _ = decide(action, by: actor, in: index, into: &effects)
+        // Add the chat to each member's chat list.
         for member in chat.members {
             let (peer, sender) = (chat.peer(of: member.user), asking ? actor : nil)
             send(.list(chat.chat, for: member.user, peer: peer, sender: sender), into: &effects)

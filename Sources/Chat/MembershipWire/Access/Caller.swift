@@ -2,7 +2,8 @@ public import Base
 
 /// Who asks for an `AccessChange`.
 public enum Caller: Hashable, Sendable {
-    /// The operator, a server key with the right `users`, or the holder of a reset code.
+    /// The operator, a server key with the right `users`, or somebody who has a valid code for
+    /// resetting the password.
     case trusted
     /// A user with a token. `isStrict` is the setting `accounts.strict` of the node that asks. With
     /// it, more changes need the password.
@@ -31,6 +32,7 @@ public struct PasswordProof: Hashable, Sendable {
 public enum OneTimeCode: Hashable, Sendable {
     /// The digits of an authenticator app.
     case timed(UInt32)
+    /// One of the recovery codes that stand in for a lost authenticator app.
     case recovery(hash: Bytes)
 }
 

@@ -8,7 +8,8 @@ public struct AccountCommand: Hashable, Sendable {
         case logIn(DeviceID?, PasswordMark)
         case refresh(RefreshUse)
         case describeDevice(DeviceID, ClientDescription)
-        /// Revokes the device's tokens, even if the device is unknown.
+        /// Removes the device and revokes its tokens. Unlike `removeDevice`, it also succeeds if
+        /// the device is unknown.
         case logOut(DeviceID)
         case removeDevice(DeviceID)
         case removeDevices
@@ -25,7 +26,7 @@ public struct AccountCommand: Hashable, Sendable {
         case setDisabled(Bool)
         case editProfile(ProfileChange)
         /// Deletes the account. One command takes the user out of only a limited number of group
-        /// chats, so the caller must send it again until the reply is `revoked`.
+        /// chats, so the caller must send it again while the reply is `unfinished`.
         case delete
         /// Like `delete`, but also removes the name and the copies of the user's messages in
         /// reports. It works on an account that is already deleted, too.
@@ -69,7 +70,7 @@ public struct PasswordMark: Hashable, Sendable, ByteCodable {
 /// The fields of a refresh token whose signature the node has already checked.
 public struct RefreshUse: Hashable, Sendable {
     public var device: DeviceID
-    /// The number by which tokens name their log-in on the device (see `LogInID`).
+    /// Tells the log-ins of one device apart, from format 4 on (see `LogInID`).
     public var generation: UInt32
     /// Identifies the log-in from which the token comes. Log-ins from before format 4 share a
     /// generation, so only this number tells them apart.

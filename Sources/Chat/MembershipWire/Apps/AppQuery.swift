@@ -15,7 +15,7 @@ public enum AppQuery: Hashable, Sendable {
     case accounts(before: UserID, limit: UInt16)
     /// Lists what users have reported to the operator, the newest first.
     case reports(before: ReportID, limit: UInt16)
-    /// The oldest reports that the operator's server behind this hook has not accepted yet.
+    /// The oldest reports that still have to be delivered to the hook with this name.
     case backlog(hook: String)
     /// Audit entries, the newest first. Without an actor, it lists the entries of all actors.
     case audit(of: AuditActor?, before: UInt64, limit: UInt16)
@@ -29,7 +29,7 @@ public enum AppQuery: Hashable, Sendable {
     case matchingAccounts(String, before: UserID, limit: UInt16)
 }
 
-/// The answers to an `AppQuery` that no other query has.
+/// The kinds of answer that only an `AppQuery` can get. The others are in `MembershipAnswer`.
 public enum AppAnswer: Hashable, Sendable {
     case key(ServerKey, KeySubject)
     case keys([ServerKey])

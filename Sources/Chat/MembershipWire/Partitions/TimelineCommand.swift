@@ -4,15 +4,16 @@ public import ChatTypes
 /// A command that invalidates all tokens, or repairs the state after a loss of log entries. It is
 /// refused until the group has a `Timeline`.
 public enum TimelineCommand: Hashable, Sendable {
-    /// Invalidates all tokens of all users, by beginning another `TokenEpoch`. Server keys stay
-    /// valid.
+    /// Invalidates all tokens of all users, by changing the `TokenEpoch`, a number that the
+    /// signature of each token covers. Server keys stay valid.
     case voidTokens
     /// Puts the members and settings of each of these chats into the outbox, to replace those in
     /// the chat's message group. The digests describe the chats as their message group has them.
     case repair([ChatDigest])
-    /// Records that this group agrees with the named group again after a loss: a message group has
-    /// the same members of chats, or a membership group was sent all facts again. The timeline is
-    /// that of the named group.
+    /// Records that this membership group agrees with the named group again after a loss. If that
+    /// is a message group, both now have the same members of chats. If it is a membership group,
+    /// this group has sent it everything again that it should know. The timeline is that of the
+    /// named group.
     case agree(ReplicaGroupID, Timeline)
 }
 

@@ -13,7 +13,7 @@ struct FlushedAmendments: Hashable, Sendable {
     /// The keys of `nodes`, in the order in which they were found.
     private var places: [NodePlace] = []
     /// The summaries of target messages that the tree does not have, because their amendments are
-    /// from before format 3. The index has those as a list of records.
+    /// from before format 3. Those are stored as a plain list of records (see `RecordCursor`).
     var recorded: [Recorded] = []
     /// The mentions of the target message. Its first reply needs them, because the mentioned users
     /// begin to follow the thread. An edit needs them if it replaces only one of `mentions` and
@@ -76,9 +76,10 @@ struct AmendmentLookup: Sendable {
     private static let bytesMaximum = 1 << 20
 
     private let history: ChatHistory
-    /// The root of the tree, including the changes since the last flush.
+    /// The root of the chat's `AmendmentTree`, including the changes since the last flush.
     private let root: AmendmentTree?
-    /// The chat's position at the last flush.
+    /// The chat's counters at the last flush, such as its newest `seq` and its number of
+    /// amendments.
     private let flushed: ChatPosition
     private let targets: [SequenceNumber]
     /// Whether the command needs the mentions of its targets.
@@ -90,7 +91,7 @@ struct AmendmentLookup: Sendable {
     /// The pinned messages whose expiry must be checked.
     var pins: [SequenceNumber] = []
 
-    /// - Parameter isOpen: whether the newest log of `history` is not flushed yet.
+    /// - Parameter isOpen: whether the entries in `history.newest` are not flushed yet.
     init(of targets: [SequenceNumber], in history: ChatHistory, isOpen: Bool) {
         self.history = history
         self.targets = targets
@@ -144,6 +145,8 @@ struct AmendmentLookup: Sendable {
         for level in (0...AmendmentTree.rootLevel).reversed() {
             guard var node = next else { return false }
             let place = NodePlace(number: node.number, level: level)
+            // A node has the number of the last amendment below it. If that amendment is flushed,
+            // so is the node.
             if node.number <= flushed.amendments.count {
                 node = try cursor.node(at: place, toward: target, load)
                 if found.add(node, at: place) { bytes += node.bytesEstimate }

@@ -31,7 +31,8 @@ struct RunDamage: Error, Hashable, Sendable {
 /// pages, and the footer says where the table is (see `RunLayout`).
 struct RunFile: Sendable {
     let run: Run
-    /// The file to read. It differs from the name in `run` during a fetch, and for a search index.
+    /// The file to read. It is not the one that `run` names if this reads a copy, such as one just
+    /// fetched from another node, or the history file's search index.
     let file: FileName
     /// A hash of the cluster's name, which is in the file's header.
     let cluster: UInt64

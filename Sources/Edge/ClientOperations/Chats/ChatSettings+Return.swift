@@ -5,8 +5,9 @@ public import MembershipWire
 public import MessageWire
 
 /// A user can archive a chat until its next message. The chat then *returns* to the user's list.
-/// The user's account stores the archiving, and only the chat's row in the chat list shows later
-/// activity, so the gateway compares the two.
+/// The user's account stores the point at which the chat was archived, but a new message does not
+/// change the account. Only the chat's row in the chat list shows that message, so the gateway
+/// compares the two.
 extension ChatSettings {
     /// If activity in the chat has brought it back from the user's archive, returns the point of
     /// that activity: the row's time of last activity (`active`), and the `seq` of the message that

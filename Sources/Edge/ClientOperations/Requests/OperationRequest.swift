@@ -18,14 +18,14 @@ public struct OperationRequest: Sendable {
     /// The field `Range` of an HTTP request.
     var range: String?
     var attachments = AttachmentSettings()
-    /// The limits in force, which the texts of refusals name.
+    /// The limits in force, so that an error message can say what the limit is.
     public var limits = MachineLimits()
     /// The setting `accounts.reach`: which other users a user may find and contact.
     var reach = AccountReach.everybody
     /// Whether users may search for other users.
     var hasDirectory = false
     var isRegistrationOpen = false
-    /// How many message groups the cluster has. An unknown number counts as many.
+    /// How many message groups the cluster has. `Int.max` if that is not known.
     public var messageGroupsCount = Int.max
     /// The setting `accounts.strict`.
     var isStrict = false

@@ -9,8 +9,8 @@ struct RelocationQueue: Sendable {
     private var front = 0
     /// Gives each client a slot: the time at which it should leave.
     private var pace: Pace
-    /// After a change of the ring, the sockets are checked for a new home node. This is the index
-    /// in their `SlotTable` at which the check continues.
+    /// After a change of the ring, the gateway checks for each WebSocket whether its user has a new
+    /// home node. This is the index in the `SlotTable` of sockets at which the check continues.
     var reviewed = Int.max
     /// When that check continues; nil if it is done.
     var reviewAt: Instant?
@@ -35,7 +35,7 @@ struct RelocationQueue: Sendable {
 
     mutating func append(_ connection: ConnectionID) { waiting.append(connection) }
 
-    /// The next client, if its slot is near.
+    /// Removes and returns the next client, if the first free slot is at most `notice` away.
     mutating func next(at now: Instant) -> ConnectionID? {
         guard front < waiting.count, pace.slot(at: now) - now <= Self.notice else { return nil }
         let next = waiting[front]
@@ -47,7 +47,8 @@ struct RelocationQueue: Sendable {
         return next
     }
 
-    /// Assigns a slot. Returns the time until then.
+    /// Reserves the first free slot, for a client that gets its `goaway` frame now. Returns the
+    /// time until that slot.
     mutating func takeSlot(at now: Instant) -> Duration { pace.take(at: now) - now }
 
     /// The time between two slots.

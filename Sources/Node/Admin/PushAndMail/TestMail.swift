@@ -31,6 +31,7 @@ public enum MailTest: Sendable {
     case running
     case ended(DeliveryFailure?, for: ConnectionID)
 
+    /// Whether the node has something to do: to send the mail, or to respond to the operator.
     @usableFromInline var hasWork: Bool { if case .running = self { false } else { true } }
 }
 

@@ -14,8 +14,9 @@ extension NodeRegistration {
         self.version = version
     }
 
-    /// What this node writes into `/rookery/nodes/<id>`. `files` has hashes of the settings and
-    /// secrets that must be equal on all nodes.
+    /// What this node writes into `/rookery/nodes/<id>`. Its host and addresses are empty if the
+    /// plan does not describe it. `files` has hashes of the settings and secrets that must be equal
+    /// on all nodes.
     init(of plan: NodePlan, incarnation: Incarnation) {
         self =
             plan.nodes.first { $0.id == plan.node }.map {

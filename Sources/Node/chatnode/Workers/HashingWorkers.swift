@@ -2,7 +2,8 @@ import Base
 import ClusterNode
 import SystemIO
 
-/// The threads that hash passwords. Each has one task at a time: the node decides who comes next.
+/// The threads that hash passwords. Each has one task at a time. The other passwords wait in the
+/// gateway's `PasswordQueue`, which decides which is next.
 struct HashingWorkers {
     private let workers: [ComputeWorker]
     /// Positions in `workers`.
@@ -38,7 +39,7 @@ struct HashingWorkers {
         workers[worker].tasks.post(task)
     }
 
-    /// Work of other threads is ignored.
+    /// Frees the worker that has done `work`. Does nothing if that was no hashing task.
     mutating func finished(_ work: WorkID) {
         if let worker = busy.removeValue(forKey: work) { free.append(worker) }
     }

@@ -50,8 +50,9 @@ public struct OldEntry: Hashable, Sendable {
     /// False if the entry takes a reaction or a pin back.
     public var isOn = true
 
-    /// A hash of an entry's `source`, for use in tables. The cluster puts the same bits into the
-    /// low half of an imported entry's client id, so a stored chat shows which entries it has.
+    /// A hash of an entry's `source`, as a short key for dictionaries. The cluster puts the same
+    /// bits into the low half of an imported entry's client id, so a repeated import can tell from
+    /// the client ids which entries the chat has already.
     public static func key(of source: String) -> UInt64 {
         let random = (UInt64(0), XXH64.hash(Bytes(source), seed: 1))
         return ClientMessageID(time: WallTime(milliseconds: 0), random: random).low

@@ -39,7 +39,8 @@ public struct Person: Hashable, Sendable {
         return "\((name ?? "user").prefix(59))-\(number)"
     }
 
-    /// Fits what a service says to the rules for accounts: `Åse Moe` logs in as `ase.moe`.
+    /// Changes the names from the old system so that they are valid for an account: `Åse Moe` logs
+    /// in as `ase.moe`. A bot gets no name for logging in.
     mutating func fitToAccount() {
         displayName = (displayName ?? name ?? external).prefix(bytes: 256)
         let given = (name ?? displayName ?? "").lowercased()
@@ -54,7 +55,8 @@ public struct Person: Hashable, Sendable {
     }
 
     /// Removes accents by way of Unicode's character names: LATIN SMALL LETTER A WITH RING ABOVE
-    /// gives `a`.
+    /// gives `a`. The base letter is the first word of one or two letters, such as A or AE. A
+    /// character that is not Latin becomes a space.
     private static func plainLetters(_ scalar: Unicode.Scalar) -> String {
         if isInName(scalar) { return String(scalar) }
         if scalar == "ß" { return "ss" }

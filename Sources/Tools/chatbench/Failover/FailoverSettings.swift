@@ -5,7 +5,7 @@ public struct FailoverSettings: Hashable, Sendable {
     public var ports: [Int] = []
     /// Process id of the leader.
     public var process: Int32 = 0
-    /// Name of the system in the line of figures.
+    /// The name of the tested system, which the result line prints as `peer=NAME`.
     public var peer = Comparison.ourName
 
     public init() {}

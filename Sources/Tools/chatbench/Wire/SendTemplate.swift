@@ -2,8 +2,9 @@ public import Base
 import ChatWire
 import HTTPWire
 
-/// A message to one chat, encoded in advance. Only the number, the client id and the first digits
-/// of the text change from message to message.
+/// A message to one chat, encoded in advance. The benchmark numbers its messages. Only three things
+/// change from message to message: the frame's `id`, the client id, and the start of the text,
+/// where the message's number is written.
 ///
 /// The `id` of frames is `idBase` plus the message's number, so all have the same length.
 public struct SendTemplate: Sendable {
