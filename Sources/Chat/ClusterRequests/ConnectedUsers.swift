@@ -4,6 +4,7 @@ public import Base
 ///
 /// The leaders of message groups use it to stream entries only to the nodes of their readers. Each
 /// node numbers the changes among its own users, and the other nodes acknowledge these numbers.
+/// Until a node has acknowledged a new session, its streams may leave out that user's entries.
 ///
 /// A session that has lost its socket is suspended: it stays for a while, so that its client can
 /// resume it. A node is linked while this node has a connection to it.
@@ -56,7 +57,7 @@ public struct ConnectedUsers: Sendable {
         )
     }
 
-    /// The memory of all tables.
+    /// The memory that `locations` and `byNode` take.
     public var allocatedBytes: Int {
         byNode.values.reduce(locations.read { $0.allocatedBytes }) { $0 + $1.allocatedBytes }
     }
@@ -126,7 +127,8 @@ public struct ConnectedUsers: Sendable {
         update(user, on: node) { _ in isHere ? true : nil }
     }
 
-    /// Changes a session if it exists. Returns whether the user had a socket on the node before.
+    /// Records that a session has lost or regained its socket; does nothing if there is no session.
+    /// Returns whether the user had a socket on the node before.
     @discardableResult
     public mutating func set(_ user: UserID, on node: NodeID, hasSocket: Bool) -> Bool {
         update(user, on: node) { $0 == nil ? nil : hasSocket }

@@ -21,7 +21,7 @@ public enum DeliveryEvent: Hashable, Sendable {
 }
 
 extension [DeliveryEvent] {
-    /// The readers of the last event, if that has an entry.
+    /// The readers of the last event if that is `appended`; otherwise empty.
     public var lastReaders: [UserID] {
         isEmpty ? [] : read(at: count - 1) { $0.entryReaders }
     }

@@ -67,15 +67,18 @@ extension ChatState {
         return outcome
     }
 
-    /// Records the newest message for unread counts and mentions. If it is a reply in a thread, it
-    /// returns the indexes of its sender and of the members to whom it is relevant.
+    /// Records the newest message for unread counts and mentions. If it is a reply in a thread,
+    /// this returns the indexes in `members` of its sender and of the members to whom it is
+    /// relevant.
     private mutating func recordRecipients(
         of post: Post, lasting lifetime: Lifetime, in thread: OpenThread?, _ rules: MessageRules
     ) -> [Int] {
         let message = message(at: head, by: post.sender, lasting: lifetime, in: thread?.first)
         if post.body.hasMentions {
+            // A mention does not count for users who have blocked the sender.
             let blockers = post.extras?.blockers ?? []
             recordMentions(in: post.body, of: message, except: blockers, under: rules)
+            // Older rules record the author of a mention only if `blockers` is not empty.
             if rules.has(.mentionAuthors) || !blockers.isEmpty {
                 authors.record(head, by: post.sender)
             }
@@ -113,7 +116,8 @@ extension ChatState {
         return thread
     }
 
-    /// Adds a checked message. Returns its lifetime; nil for an MLS commit or proposal.
+    /// Adds a checked message. Returns its lifetime, which decides when it expires; nil for an MLS
+    /// commit or proposal.
     @discardableResult
     mutating func append(message: ChatEntry, to thread: OpenThread?, _ expiry: Expiry) -> Lifetime?
     {
@@ -124,15 +128,18 @@ extension ChatState {
         var entry = message
         let seconds = groupRules?.read { $0.settings.expireSeconds }
         let lifetime = expiry.lifetime(ofMessageAt: entry.time, lasting: seconds)
+        // The entry stores its lifetime only if that does not follow from its time alone.
         if lifetime != Lifetime(start: entry.time) { entry.setLifetime(lifetime) }
         if let thread { append(entry, to: thread) } else { append(entry) }
         return lifetime
     }
 
     /// The fast path for a message with only a text. It adds the message if that is new, breaks no
-    /// rule and needs no further fields. Otherwise it returns nil and changes nothing. It also
-    /// returns nil for a message that completes a batch of `recent`, the list behind the unread
-    /// counts, because all members must then be updated.
+    /// rule and needs no further fields. Otherwise it returns nil and changes nothing.
+    ///
+    /// `recent`, the list behind the unread counts, is shortened after each batch of
+    /// `recentMessagesCount` messages, which changes the state of all members. So this also returns
+    /// nil for the last message of a batch.
     mutating func post(
         _ post: PlainPost, at position: AppliedPosition, under rules: MessageRules,
         into effects: inout [AppliedChange]
@@ -185,15 +192,15 @@ extension ChatState {
     }
 
     /// Checks the post's client id. Returns the first answer for a retry, a refusal, or nil if the
-    /// post may go on. A post with an `unseenAttachment`, which its sender may not see, succeeds
-    /// only as a retry.
+    /// post may go on. The gateway sets `unseenAttachment` if the post names an attachment that its
+    /// sender may not see. Such a post succeeds only as a retry.
     @inline(__always)
     func outcome(ofIDIn post: Post, at now: WallTime, knowing findings: Findings) -> MessageOutcome?
     {
         let refusal = post.clientID.refusal(at: now)
         switch refusal {
-        // An id that now seems too early may have been accepted while log time was ahead. The first
-        // answer then still holds.
+        // An id whose time now lies too far in the future may have been accepted while log time was
+        // ahead. The first answer then still holds.
         case nil, .clientIDEarly?:
             if isPlanted(.repeatAppendedAgain) { break }
             if let original = findings.original ?? original(of: post, at: now) {
@@ -254,8 +261,9 @@ extension ChatState {
         func position(of id: ClientMessageID) -> SequenceNumber? {
             index.position(of: MessageKey(sender: post.sender, id: id), in: entries)
         }
-        // Skip expired ids and choose the oldest entry, as the leader's lookup in flushed entries
-        // does. The answer then does not depend on when the group has flushed.
+        // An id that is derived from an `Idempotency-Key` changes each day, so an earlier attempt
+        // may have another id. Skip expired ids and choose the oldest entry, as the leader's lookup
+        // in flushed entries does. The answer then does not depend on when the group has flushed.
         let found =
             post.hasDerivedID
             ? post.idsOfAttempts.filter { !$0.isExpired(at: now) }.compactMap(position).min()

@@ -36,7 +36,7 @@ extension RookeryClient {
         } catch {
             throw .invalid("invalid path \((route.target.text ?? "").debugDescription): \(error)")
         }
-        // A client that was resumed with a folder starts without an access token.
+        // With `ClientOptions.folder`, `resume` returns a client that has no access token yet.
         if token.isEmpty, let failure = await refreshToken() { throw failure }
         var call = HTTPCall(route, body: body, token: token)
         if route.method == "POST" { call.idempotencyKey = String(DeviceSystem.seed(), radix: 16) }
@@ -57,6 +57,7 @@ extension RookeryClient {
 
     private func performOnce(_ call: HTTPCall) async throws(ChatClientFailure) -> HTTPAnswer {
         let answer = try await nodes.perform(call)
+        // Tell the app which fields of its request have not taken effect.
         if !answer.ignored.isEmpty {
             noticeSubscribers.publish(
                 .ignored(fields: answer.ignored, call: call.route.description))

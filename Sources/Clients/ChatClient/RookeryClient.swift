@@ -31,8 +31,8 @@ public actor RookeryClient {
     /// This client's device, from the log-in. For a server key it comes with `welcome`, before the
     /// app gets the client.
     public internal(set) var device = DeviceID(0)
-    /// The access token or server key. If the client was resumed with a folder, it is empty until
-    /// the first refresh.
+    /// The access token or server key. After `resume` with `ClientOptions.folder`, it is empty
+    /// until the first refresh.
     var token: Bytes
     /// The running refresh. All callers share it, because a refresh token works only once.
     var refresh: Task<ChatClientFailure?, Never>?
@@ -71,14 +71,15 @@ public actor RookeryClient {
     /// The same for format 4, which added the calls for threads.
     var hasThreadCalls = false
 
-    /// The files for offline use. Without a folder, `outbox` and `cache` stay empty.
+    /// The files for offline use, in `ClientOptions.folder`. Without a folder, `outbox` and `cache`
+    /// stay empty.
     let folder: UserFolder?
     /// The unsent messages in the folder.
     var outbox: UnsentQueue
     /// The list of chats in the folder, and their newest messages.
     var cache: ChatCache
     var saveTimer: (deadline: Instant, task: Task<Void, Never>)?
-    /// The last call of `updateFolder`.
+    /// The task of the last call of `updateFolder`, which brings `cache` up to date.
     var update: Task<ChatClientFailure?, Never>?
     /// Calls `updateFolder` every few seconds, for as long as `isUpdateDue` is set again.
     var updateLoop: Task<Void, Never>?
@@ -94,10 +95,11 @@ public actor RookeryClient {
         let folder = try UserFolder(of: user, options)
         var settings = settings
         if let folder {
+            // Report the error `out_of_order`, instead of retrying the message for ever.
             settings.reportsOutOfOrder = true
-            // The outbox limits the number of messages instead. It may start with more than its own
-            // limit, if two clients have left their files in the folder, and must still send them
-            // all.
+            // `outbox` limits the number of unsent messages, so `instance` needs no limit. If two
+            // clients have left their files in the folder, `outbox` may start with more than its
+            // limit, and all of them must still be sent.
             settings.sendsQueuedMaximum = .max
             settings.clockOffsetMilliseconds =
                 folder.load(StoredClock.self).first?.offsetMilliseconds ?? 0
@@ -158,8 +160,8 @@ public actor RookeryClient {
         end(.closed)
     }
 
-    /// The number of messages that `close` waits for. While the client is offline, it does not wait
-    /// for those from `enqueue` alone, because they stay in the folder.
+    /// The number of messages that `close` waits for. It is 0 if the client is offline and no call
+    /// waits for an acknowledgement, because messages from `enqueue` stay in the folder.
     private var unfinishedCount: Int {
         sends.isEmpty && !instance.isConnected ? 0 : max(sends.count, outbox.waitingCount)
     }

@@ -1,9 +1,9 @@
 import Base
 import Settings
 
-/// What recovery can save of a damaged write-ahead log. All of it is written again into a new
-/// segment. A replica that may have forgotten a vote or an entry gets a new replica id, so that
-/// Raft no longer counts on it.
+/// What recovery can save of a damaged write-ahead log. Everything that is saved is written into a
+/// new segment. A replica that may have forgotten a vote or an entry (`LogHistory.affected`) gets a
+/// new replica id, so that Raft no longer counts on it.
 struct Salvage {
     private(set) var groups: SortedMap<ReplicaGroupID, RecoveredGroup>
     /// Where each group's entries lie after `rewrite`.
@@ -45,7 +45,7 @@ struct Salvage {
 
     /// The batches that write the entries of all saved groups into one new segment.
     ///
-    /// - Parameter first: the sequence number of the first batch (frame).
+    /// - Parameter first: the sequence number of the first batch. On disk, a batch is a *frame*.
     mutating func rewrite(into segment: UInt64, from first: UInt64) -> [LogHistory.Batch] {
         var frame = first
         var batches: [LogHistory.Batch] = []

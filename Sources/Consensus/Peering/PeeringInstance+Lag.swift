@@ -3,14 +3,17 @@ import Base
 /// Relays a link (a connection to a peer) through a third node, the helper, if the link is very
 /// slow but never silent.
 ///
-/// Nothing else would end that state. Both nodes stay registered as long as they reach the leader
-/// of the coordination group, and so other work would keep waiting for what the link carries, such
-/// as revocations of tokens. Since both reach that leader, a quicker path exists through it.
+/// Nothing else would end such a lag. Neither node is fenced as long as it reaches the leader of
+/// the coordination group, and so other work would keep waiting for what the link carries, such as
+/// revocations of tokens. Since both reach that leader, a quicker path exists through it.
 extension PeeringInstance {
     /// A link is relayed if its round trip is longer than this, and `speedUpMinimum` times that of
-    /// the relay. With the default `greetingTimeout`, the periodic test whether the direct path
-    /// works again gets 2 s, or three round trips of the relay. So the test fails while the lag
-    /// lasts, and the link does not go back and forth.
+    /// the relay.
+    ///
+    /// A relayed link periodically tests whether the direct path works again. With the default
+    /// `greetingTimeout`, a step of that test may take up to 2 s, or three round trips of the
+    /// relay. The lagging path needs longer than both. So the test fails while the lag lasts, and
+    /// the link does not go back and forth.
     private static var roundTripMaximum: Duration { .seconds(3) }
     private static var speedUpMinimum: Int { 3 }
     /// Links are checked once a second, and must lag at more checks in a row than this. After a
@@ -41,6 +44,7 @@ extension PeeringInstance {
             guard case .open(let connection, _) = links[index].state else { continue }
             directives.append(.close(connection))
             lose(index, as: .stuck, at: now, into: &directives)
+            // The count of failures selects the path of the next dial.
             links[index].failures = Self.failures(beforeHelper: helper)
         }
     }

@@ -16,10 +16,11 @@ public enum ReplicaEvent: Sendable {
     case turnEnded(clock: GroupClock, deferral: Duration)
     case recordsPersisted(AwaitedRecords)
     case snapshotEncoded(Bytes, SnapshotPurpose)
-    /// What a `MachineRestoration` returned.
+    /// A worker has decoded a received snapshot. The value is what its `MachineRestoration`
+    /// returned.
     case snapshotRestored(any Sendable, SnapshotPosition)
     case snapshotSaved(SnapshotMaterial, as: FileName)
-    /// The disk had no space for the replica's own snapshot, and now has space again.
+    /// The disk had no space for the last snapshot that this replica took, and now has space again.
     case snapshotPossible
     /// A received snapshot had no space on the disk.
     case arrivalDropped(SnapshotPosition)
@@ -28,13 +29,14 @@ public enum ReplicaEvent: Sendable {
     /// A worker has read what a command needs from the history files (the directive `lookUp`). The
     /// bytes are the command with that result added or, if `isRefusal`, the reply that refuses it.
     case lookedUp(RequestID, Bytes, isRefusal: Bool)
-    /// The flush's history file is durable. `rows` is the packed state of each chat without the
-    /// flushed entries, for the state machine.
+    /// The flush's history file is durable. `rows` is the encoded state of each chat without the
+    /// flushed entries, which the state machine adopts.
     case historyFlushWritten(HistoryFlush, rows: any Sendable)
     /// The history files (runs) that a received snapshot needs are on the disk.
     case runsArrived(through: HistoryFlush)
-    /// The history files that the received snapshot needs have been merged with later ones on the
-    /// other replicas. So this replica needs a newer snapshot.
+    /// On the other replicas, the history files that the received snapshot needs have been merged
+    /// with files of later flushes. The snapshot does not know those flushes, so this replica needs
+    /// a newer one.
     case runsOutdated
     case peerUnreachable(NodeID)
     /// The node's port refuses connections, so its process is probably gone.

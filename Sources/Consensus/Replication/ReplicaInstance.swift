@@ -33,7 +33,7 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     /// has committed entries that its leader does not have.
     public internal(set) var isStopped = false
     /// The rules that the cluster's tables ask for, as far as this node knows; nil while the node
-    /// writes format 1.
+    /// writes cluster format 1.
     var wantedRules: MachineRules?
     /// True if the leader has compared `wantedRules` with the rules in the log, and has nothing to
     /// propose. It only saves repeating that comparison, and is reset when either of them changes
@@ -41,9 +41,11 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     var hasWantedRules = false
     /// The rules that this node has last proposed as a leader.
     var proposedRules: (term: Term, rules: MachineRules)?
-    /// Whether a command was applied under the limits of the configuration file.
+    /// Whether a command was applied before the log had rules, and so under `limits`. The first
+    /// rules then cause a snapshot, so that no restart replays that command with other limits.
     var hasFollowedFile = false
-    /// Whether this process has told the node of the group's end.
+    /// Whether the replica has reported, since the node's start, that the group has ended in a
+    /// split.
     var hasReportedEnd = false
 
     let settings: ReplicaSettings
@@ -138,12 +140,13 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     public var term: Term { raft.term }
     /// The term of the last entry applied; nil before the first.
     public var appliedTerm: Term? { raft.term(at: applied) }
-    /// Whether the state has all that earlier terms have committed.
+    /// Whether an entry of the current term is applied, and so all that earlier terms have
+    /// committed.
     public var hasAppliedOwnTerm: Bool { appliedTerm == term }
 
-    /// The facts that the node reads from every replica in every turn. The getter changes nothing.
-    /// It is mutating because the compiler might otherwise copy the replica, which would cost more
-    /// than the rest of the turn.
+    /// What the node reads from every replica in every turn. The getter changes nothing. It is
+    /// mutating because the compiler might otherwise copy the replica, which would cost more than
+    /// the rest of the turn.
     public var pulse: ReplicaPulse {
         mutating get {
             let deadline = Instant.earliest(
@@ -183,6 +186,8 @@ public struct ReplicaInstance<Machine: ReplicatedMachine>: Sendable {
     ) {
         refuseCommandsIfEnded(into: &directives)
         machine.setQueryTime(max(clock.correction(of: stamped) ?? stamped, clock.time))
+        // Requests stay queued while the leader waits for a log entry that must precede them, such
+        // as one with a new timeline, new rules or a flush. Only some of these hold up queries too.
         if awaitsTimeline {
             proposeTimeline(clock: clock, at: now, into: &directives)
             return rejectExcess(into: &directives)

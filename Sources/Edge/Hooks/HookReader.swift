@@ -35,7 +35,8 @@ protocol HookReader: Sendable {
     /// - Returns: when to call `advance` because of these changes.
     mutating func record(_ changes: [AppliedEffect<AppliedChange>], at now: Instant) -> Instant?
 
-    /// Records which chats of the group were counted in some users' badges.
+    /// Records which chats of the group were counted in some users' badges, the unread totals on
+    /// the app's icon. A badge may need a correction when one of these chats changes.
     mutating func record(_ badges: [BadgeShare])
 
     /// Tells the reader of a change in an account, such as a friend request. It ignores the kinds

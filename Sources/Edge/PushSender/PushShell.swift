@@ -17,12 +17,12 @@ public struct PushShell<Ticket> {
     public init(
         _ credentials: PushCredentials, connectionsMaximum: Int, proxy: HTTPProxy?
     ) throws(CurlFailure) {
-        // The hosts of Web Push share the connections. A host that hangs may take only a quarter of
-        // them.
+        // Web Push goes to many hosts, which share the connections. So that a host that hangs
+        // cannot take them all, each gets at most a quarter, as do all unknown hosts together.
         let share = max(1, connectionsMaximum / 4)
         instance = PushInstance(credentials, unknownAttemptsMaximum: share)
         var hostConnectionsMaximum = share
-        // APNs allows only one HTTP/2 stream on a connection until it has seen the node's token.
+        // APNs allows only one HTTP/2 stream on a connection until a request has authenticated.
         // Without a low limit, libcurl would open a connection for each further request.
         if case .apns(let settings, _) = credentials.service, settings.address?.usesTLS ?? true {
             hostConnectionsMaximum = min(4, share)

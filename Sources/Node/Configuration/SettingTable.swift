@@ -10,7 +10,8 @@ public enum SettingTable {
     public static let keys: [SettingKey] =
         consensus + storage + bucket + links + clients + MachineLimits.all.map { SettingKey($0) }
 
-    /// The objects that contain the keys, in the order of the reference.
+    /// The names of the file's JSON objects that contain the keys, in the order of
+    /// `reference.json5`.
     public static let sections: [String] = keys.map(\.section).reduce(into: []) { sections, next in
         if !sections.contains(next) { sections.append(next) }
     }
@@ -26,7 +27,8 @@ public enum SettingTable {
         keys.filter { $0.value(in: old) != $0.value(in: new) }
     }
 
-    /// Keys of earlier versions that have no effect any more. They are accepted for good.
+    /// Keys of earlier versions that have no effect any more. They will always be accepted, so that
+    /// old configuration files stay valid.
     static func retiredKeys(of section: String) -> [String] {
         guard section == "gateway" else { return [] }
         return [

@@ -1,7 +1,8 @@
 import Base
 import ClusterRequests
 
-/// The inputs that the publishers of all groups share in one iteration of the event loop (a turn).
+/// The inputs that the senders of all groups' streams (`DeliveryPublisher`) share in one iteration
+/// of the event loop (a turn).
 struct StreamTurn: Sendable {
     /// This node.
     let own: NodeID
@@ -20,7 +21,7 @@ struct StreamTurn: Sendable {
     }
 }
 
-/// A `DeliveryBatch` on its way to a subscriber.
+/// A `DeliveryBatch` on its way to a subscriber, which is a node that gets a group's stream.
 enum StreamedBatch<Event: StreamedEvent>: Sendable {
     /// To this node itself.
     case here(DeliveryBatch<Event>)

@@ -80,8 +80,8 @@ enum ChatNodeCommand {
             refuse("\(error)", arguments)
         }
         let configuration = file.configuration
-        // Take the files' versions before reading the certificates, so that a change in between is
-        // noticed later.
+        // The node notices a changed certificate by its file's version. Take the versions before
+        // reading the files, so that a change in between is noticed too.
         let certificateVersions = configuration.tls?.versions ?? []
         let files = StartFiles(of: configuration)
         guard files.failures.isEmpty else {
@@ -171,8 +171,9 @@ enum ChatNodeCommand {
             threads: threads, share: share)
     }
 
-    /// Raises the limit of file descriptors and divides it. If it is too low for
-    /// `connectionsMaximum`, this warns at the start, before the node has to reject clients.
+    /// Raises the limit of file descriptors, and divides it between clients and the node's other
+    /// needs. If it is too low for `connectionsMaximum`, this warns at the start, before the node
+    /// has to reject clients.
     private static func descriptorBudget(
         _ configuration: ClusterConfiguration, _ threads: ConnectionThreads.Options,
         _ arguments: ChatNodeArguments

@@ -27,8 +27,8 @@ extension AdminEndpoints {
                 guard found.roster.isFenced else { return found }
                 fenced = fenced ?? found
             } catch {
-                // Ignore the failure here. The command's own request will fail in the same way,
-                // and report that.
+                // After a refusal, ask no further node, and report nothing. The command's own
+                // request will fail in the same way, and report that.
                 if case .refused = error { break }
             }
         }
@@ -36,7 +36,8 @@ extension AdminEndpoints {
     }
 
     /// The hosts, zones and roles of `allNodes`. The node list takes precedence over the
-    /// configuration file, whose addresses may be those of tunnels.
+    /// configuration file, which may name an operator's tunnel to a node instead of the node's real
+    /// host.
     var places: [NodeDescription] {
         allNodes.map { node in
             let row = roster?[node.id]
@@ -47,7 +48,7 @@ extension AdminEndpoints {
     }
 
     /// The nodes that were not removed. A node's entry in the configuration file takes precedence,
-    /// so that tunnels keep working.
+    /// because `clusterctl` may reach the node only at that address, such as through a tunnel.
     static func nodes(of roster: RosterStatus?, file: [NodeConfiguration]) -> [NodeConfiguration] {
         guard let roster, roster.format.has(.roster) else { return file }
         let present = roster.nodes.filter { $0.state != .gone }.map { row in
@@ -77,7 +78,8 @@ extension AdminEndpoints {
         }
     }
 
-    /// The nodes that vote in a group, whether they answer or not.
+    /// The nodes that vote in a group, whether they answer or not. If the node list shows no voters
+    /// for the group yet, these are the voters of its assignment.
     func voters(of group: ReplicaGroupID) -> [NodeID] {
         guard let roster else { return configuration.groups.first { $0.id == group }?.voters ?? [] }
         return roster[group].map { $0.voters.isEmpty ? $0.assigned : $0.voters } ?? []

@@ -25,14 +25,15 @@ public struct StopCheck {
     /// A sentence for each reason against stopping the nodes together. One such reason is that a
     /// node could not start again.
     public func obstacles(toStopping nodes: [NodeID]) -> [String] {
+        // A remaining node that answers without a readable report is an obstacle too.
         let unreported = found(.nodeUnreported).filter { $0.node.map(nodes.contains) != true }
         return groups.compactMap { obstacle(in: $0, without: nodes) }
             + otherObstacles(without: nodes) + restartObstacles(for: nodes) + unreported.map(\.what)
     }
 
     /// The failure domains (nodes, hosts and zones) without which some users would not be served,
-    /// ascending. Zones count only if a node names one. A domain in which no node answers has
-    /// failed already, and is left out.
+    /// ascending. Zones count only if at least one node is configured with a zone. A domain in
+    /// which no node answers has failed already, and is left out.
     public var mustNotFail: [NeededDomain] {
         let hasZones = places.contains { !$0.zone.isEmpty }
         var domains = SortedMap<FailureDomain, [NodeID]>()
@@ -60,6 +61,7 @@ public struct StopCheck {
     /// voter that has all history files.
     private func obstacle(in group: GroupSummary, without lost: [NodeID]) -> String? {
         guard let leader = group.leader else { return "\(group.group) has no leader" }
+        // While the configuration is joint, the old and the new voters each need a majority.
         for voters in group.electorates {
             let inStep = voters.filter { $0.node == leader || Self.isInStep($0, in: group) }
                 .map(\.node).filter { !lost.contains($0) && !survey.silent.contains($0) }

@@ -1,7 +1,7 @@
 import Base
 
-/// Reads a plain `send`, `mark` or `typing` in one pass: no nested values, no escapes, no duplicate
-/// members.
+/// Reads a plain frame `send`, `mark` or `typing` in one pass. A frame is *plain* if its JSON
+/// object has no nested values, no escapes, and no unknown or repeated keys.
 ///
 /// Most frames are like this. All others go to the general decoder, which also reports errors.
 struct PlainFrameReader {
@@ -59,7 +59,7 @@ struct PlainFrameReader {
         return MessageDraft(clientID: clientID, text: bytes.slice(text), seen: seen)
     }
 
-    // MARK: Members
+    // MARK: Members of the JSON object
 
     /// Whether the whole document is one object with plain members.
     private mutating func readMembers() -> Bool {
@@ -118,6 +118,8 @@ struct PlainFrameReader {
         return take(UInt8(ascii: "\"")) ? ClientMessageID(text: value) : nil
     }
 
+    /// The limit counts Unicode scalars, but this counts bytes. A text with more bytes may still be
+    /// valid, and is left to the general decoder.
     private mutating func messageText() -> Range<Int>? {
         guard let value = string(), value.count <= Limits.textScalarsMaximum else { return nil }
         return value
@@ -159,6 +161,7 @@ struct PlainFrameReader {
         digits(atMost: 15).map { Int64($0) }
     }
 
+    /// A number in a JSON string. It has at most 19 digits, so it fits into 64 bits.
     private mutating func numberInQuotes() -> UInt64? {
         guard take(UInt8(ascii: "\"")), let number = digits(atMost: 19),
             take(UInt8(ascii: "\""))

@@ -9,8 +9,8 @@ extension PushRecipient {
         func chats(_ isWanted: (ChatSettings) -> Bool) -> [ChatID] {
             state.settings.filter { isWanted($0.value) }.map(\.key)
         }
-        // A declined chat counts as muted. Otherwise messages from just before the decline would
-        // notify like those of an accepted chat.
+        // A chat whose chat request the user has declined counts as muted. Otherwise messages from
+        // just before the decline would notify like those of an accepted chat.
         let muted = chats { $0.mutedUntil > now || $0.request?.isDeclined == true }
         self.init(
             user: user, devices: devices, muted: muted,

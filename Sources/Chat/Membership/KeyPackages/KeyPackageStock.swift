@@ -20,8 +20,8 @@ struct KeyPackageStock: Hashable, Sendable {
         }
     }
 
-    /// The most hashes in `spent`, which is more than claims can take in three hours. A further
-    /// hash replaces the oldest.
+    /// The most hashes in `spent`. Claims have a rate limit, and take fewer packages than this in
+    /// three hours. A further hash replaces the oldest.
     private static let spentMaximum = 256
 
     let device: DeviceID
@@ -111,6 +111,7 @@ extension KeyPackageStock: ByteCodable {
     func encode(into writer: inout ByteWriter) {
         writer.write(device, oneTime.map(\.bytes))
         let ends = oneTime.map(\.expires)
+        // A later format has added suites and expiry. A stock without them keeps its old bytes.
         if suite != nil || lastResort?.expires != nil || ends.contains(where: { $0 != nil }) {
             writer.write(tag: ByteWriter.additionTag, suite, lastResort?.expires)
             for end in ends { writer.write(optional: end) }

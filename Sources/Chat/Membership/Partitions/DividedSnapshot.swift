@@ -4,12 +4,14 @@ internal import Base
 /// snapshot with what such a group stores in addition.
 struct DividedSnapshot: MachineSnapshot {
     private let partitions: PartitionRange
+    /// The ids of the group's users and chats, and the next ids that it will give.
     private let ids: (users: Numbering, chats: Numbering)
-    /// The owners of unique keys, such as names, who are in other groups.
+    /// For unique keys, such as names, whose owners are in other groups: who owns each key.
     private let pointers: ChunkedArray<(key: UniqueKey, pointer: Pointer)>
     private let crossPartitionQueue: CrossPartitionQueue
-    /// What the commands from other groups have caused lately.
+    /// What recent cross-partition commands have caused here, for the callers that wait for that.
     private let trails: Trails
+    /// Whether the group has ever counted an erasure, such as that of an account.
     private let hasErased: Bool
     private let users: ChunkedArray<UserState>
     private let chats: ChunkedArray<ChatRecord>

@@ -35,8 +35,8 @@ public enum AppBounds {
     /// that has been idle longest.
     public static let hooksMaximum = 16
 
-    /// The most audit entries for each kind of actor. The kinds have separate limits, so that users
-    /// cannot displace the record of what operators did.
+    /// The most entries of the audit log for each kind of actor, such as users or operators. The
+    /// kinds have separate limits, so that users cannot displace the record of what operators did.
     public static let auditEntriesMaximum = 10_000
     static let auditTextBytesMaximum = 512
     /// The most reports or audit entries in one answer.

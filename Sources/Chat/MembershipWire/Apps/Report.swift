@@ -84,7 +84,7 @@ extension Report: ByteCodable {
     public func encode(into writer: inout ByteWriter) {
         writer.write(id, time, from, user)
         writer.write(reason, text)
-        // An addition is a field of a later format. It takes no bytes if it is nil.
+        // A later format has added `closed`. Such an *addition* takes no bytes if it is nil.
         writer.write(addition: closed)
         writer.write(optional: message)
     }

@@ -52,7 +52,8 @@ public struct PushRecipient: Hashable, Sendable, ByteCodable {
         writer.write(uncounted: uncounted, archived: archived)
     }
 
-    /// The most users in one query. The largest answer must fit one frame between nodes.
+    /// The most users in one `filteringRecipients` query. The largest answer must fit one frame
+    /// between nodes.
     public static let usersMaximum = 24
     /// The most users in one `pushRecipients` query, whose answer is smaller.
     public static let unfilteredUsersMaximum = 32
@@ -65,8 +66,8 @@ public struct FilteringRecipient: Hashable, Sendable, ByteCodable {
     public var blocked: [UserID]
     /// The chats whose history the user has cleared, each with the last hidden entry.
     public var cleared: [ClearedChat]
-    /// This field is encoded by `MembershipAnswer`, so that answers without chat requests keep the
-    /// bytes of earlier formats.
+    /// `encode(into:)` leaves this field out, and `MembershipAnswer` writes it. So answers without
+    /// chat requests keep the bytes of earlier formats.
     public var requests = RequestedChats()
     /// The partitions with the user's chats, ascending. Before format 5 it has all partitions.
     public var partitions = PartitionID.everyPartition
@@ -116,16 +117,17 @@ public struct FilteringRecipient: Hashable, Sendable, ByteCodable {
     }
 }
 
-/// The open chat requests to a user. All lists are ascending, and no chat is in two of them.
+/// The chat requests that a user has neither accepted nor declined. All lists are ascending, and no
+/// chat is in two of them.
 public struct RequestedChats: Hashable, Sendable, ByteCodable {
     /// The chat requests that cause one notification each.
     public var ringing: [ChatID]
     /// The chat requests that cause no notification.
     public var silent: [ChatID]
     /// The friends who may have added the user to a group chat within the last day. Such an
-    /// addition is no chat request, but should notify the user. The author of the join entry would
-    /// not be enough to tell, because joins from imports, server keys and repairs have an author
-    /// too, and must not notify.
+    /// addition is no chat request, but should notify the user. The chat's entry for the join names
+    /// an author, but cannot replace this list: joins from imports, server keys and repairs have an
+    /// author too, and must not notify.
     public var addingFriends: [UserID] = []
 
     public init(ringing: [ChatID] = [], silent: [ChatID] = []) {

@@ -6,9 +6,10 @@ public struct WantedReport: Hashable, Sendable, ByteCodable {
     public var chat: ChatID
     /// A member, or a former one.
     public var user: UserID
-    /// The position of the reported message, or of one of its edits.
+    /// The `seq` of the reported message, or of one of its edits.
     public var seq: SequenceNumber
-    /// Whether the chat is a chat request to the user.
+    /// Whether the chat is a chat request to the user. For messages that the user got without
+    /// having accepted the chat, the answer also has deleted, expired and replaced texts.
     public var isRequest: Bool
 
     public init(chat: ChatID, user: UserID, seq: SequenceNumber, isRequest: Bool) {

@@ -3,8 +3,8 @@ public import ChatTypes
 
 /// What a member has not read of one chat.
 public struct UnreadCounts: Hashable, Sendable, ByteCodable {
-    /// This bit in the byte of `mentions` says that the fields from `replies` on follow. Counts
-    /// without them keep the bytes of format 2.
+    /// In the encoding, this bit is set in `mentions` if `replies`, `repliesMentions` and `hasMore`
+    /// follow. Counts without them keep the bytes of format 2.
     private static let repliesBit: UInt8 = 0x80
 
     /// The unread messages after the member's read position in the main conversation, including
@@ -17,7 +17,8 @@ public struct UnreadCounts: Hashable, Sendable, ByteCodable {
     /// `repliesMentions` counts those that mention the member.
     public var replies: UInt32 = 0
     public var repliesMentions: UInt8 = 0
-    /// Whether more may be unread than these counts say.
+    /// Whether more may be unread than these counts say, for example because the chat has stopped
+    /// tracking one of the member's unread threads to make room for another.
     public var hasMore = false
 
     public var total: UInt32 { UInt32(clamping: UInt64(messages) + UInt64(replies)) }

@@ -3,8 +3,10 @@ internal import MessageWire
 
 /// Finds an `UnreadMessage` for each member who may have something unread in a span of entries, or
 /// has joined within it. This only selects the members for whom a notification is worth checking
-/// (`NoticeReading`), so it ignores blocks and expiry. `load` reads from the history files. For an
-/// entry that cannot be read, its `FlushedPlace` is thrown.
+/// (`NoticeReading`), so it ignores blocks and expiry.
+///
+/// The parameter `load` reads from the history files. If an entry cannot be read, the error is a
+/// `FlushedPlace`, which says where that entry is stored.
 struct UnreadReading: EntryReading {
     /// A span of one chat's entries, and what is needed of that chat's state to check it.
     struct Source: Sendable {
@@ -100,8 +102,8 @@ struct UnreadReading: EntryReading {
 }
 
 extension MemberState {
-    /// The newest position in the member's `OlderMessages`, which sum up the unread messages that
-    /// have left `RecentMessages`. It covers the main conversation and all threads.
+    /// The highest `seq` in the member's `OlderMessages` of the main conversation and of all
+    /// threads. These sum up the unread messages that have left `RecentMessages`.
     fileprivate var lastOlder: SequenceNumber {
         threads.reduce(main.older?.last ?? .zero) { max($0, $1.position.older?.last ?? .zero) }
     }

@@ -9,9 +9,9 @@ struct UserList: Sendable {
         /// The log index at which the chat, or the user's read position in it, last changed.
         let changedAt: LogIndex
         let unreadCount: UInt32
-        /// Nothing up to here is unread.
+        /// No message up to this `seq` is unread.
         let unreadAfter: SequenceNumber
-        /// When the first of the unread messages expires.
+        /// When the first of the unread messages expires, so that they must be counted again.
         let recount: WallTime?
 
         init(of chat: ChatID, changedAt: LogIndex, _ concerns: Concerns) {

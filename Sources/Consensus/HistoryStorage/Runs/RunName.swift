@@ -20,9 +20,9 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
     /// The number of the flush at which the file's last purge was ordered; 0 if it was never
     /// purged.
     public let generation: UInt64
-    /// The stamp of the flush whose number is `generation`; nil for a flush from before format 7.
-    /// After a restore, the old and the new history can purge the same flushes at the same number,
-    /// and remove different texts.
+    /// The stamp of the flush whose number is `generation`; nil for a flush from before format 7. A
+    /// restored cluster and the original one can each purge the same file at the same flush number,
+    /// and remove different texts. The stamp gives the two results different names.
     public let purgeStamp: UInt64?
     /// The partitions whose chats the file has, if it was trimmed to them after a split. Nil if it
     /// has all chats of its group.
@@ -75,8 +75,8 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
         guard self.file == file else { return nil }
     }
 
-    /// Whether the file is a history file, an index or a part, finished or not. A starting node
-    /// needs only the names and sizes of such files.
+    /// Whether the file is a history file, a search index or an attachment part, finished or not. A
+    /// starting node needs only the names and sizes of such files.
     public static func isHistory(_ file: FileName) -> Bool {
         file.text.hasPrefix(prefix) || file.text.hasPrefix(IndexLayout.prefix)
             || AttachmentPart.isPart(file)
@@ -92,8 +92,8 @@ public struct RunName: Hashable, Sendable, CustomStringConvertible {
             + (partitions.map { "-p\($0.lowerBound)-\($0.upperBound - 1)" } ?? "")
     }
 
-    /// The newest flush whose stamp is in the name. Only a state that has this flush can tell
-    /// whether the history file is its own.
+    /// The number of the newest flush whose stamp is in the name. A replica can tell whether the
+    /// file belongs to its own history only once it has reached that flush.
     var reach: UInt64 { purgeStamp == nil ? last.number : max(last.number, generation) }
 
     /// The purges that were ordered up to this flush have nothing left to remove from the file.

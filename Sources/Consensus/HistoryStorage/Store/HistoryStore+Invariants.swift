@@ -6,7 +6,7 @@ import Base
 //   Otherwise flushes, merges or repairs would stop for good.
 // - A group without a replica here writes and fetches nothing.
 // - A group with work has `mayHaveWork` set, or the store would skip it.
-// - `RunSet` and `PartSet` have the rules for the files of a group.
+// - Each group's history files (`RunSet`) and attachment parts (`PartSet`) pass their own checks.
 extension HistoryStore {
     /// Stops the process if one of the rules above is broken. Slow; for simulations and tests.
     public func checkInvariants() {

@@ -36,16 +36,16 @@ public struct PeerSection: Hashable, Sendable {
         case proposalFailed = 15
         /// The ZooKeeper sessions from which the sender has had requests lately.
         case touches = 16
-        /// How far the write-ahead logs of both nodes reach, as the sender knows it. This reveals a
-        /// disk that was rolled back.
+        /// How far the sender's and the receiver's write-ahead logs reach, as the sender knows it.
+        /// This reveals a disk that was set back to an older state.
         case logReport = 17
         /// A leader that should not lead, for example because its disk is nearly full, asks a voter
         /// to send a `claim`.
         case offer = 18
         /// The sender knows all revocations of tokens up to this log index.
         case revocationsKnown = 19
-        /// After a `proposalFailed`, the sender has stopped sending the commands of that client's
-        /// connection.
+        /// The answer to `proposalFailed`: the sender has stopped sending the commands of that
+        /// client's connection, so the leader no longer needs to refuse them.
         case proposalsEnded = 20
         /// A `proposal` that only the leader of the named term may accept.
         case proposalInTerm = 21
@@ -53,12 +53,12 @@ public struct PeerSection: Hashable, Sendable {
         case reconfiguration = 22
         /// The leader has refused a `reconfiguration`.
         case reconfigurationRefused = 23
-        /// The ZooKeeper sessions that were silent under the previous leader, which has transferred
-        /// its leadership to the receiver.
+        /// After a transfer of the leadership, tells the new leader which ZooKeeper sessions have
+        /// been silent for their whole timeout.
         case silentSessions = 24
         /// A question or an answer about history files.
         case history = 25
-        /// The sender has no space for the leader's commands.
+        /// A follower tells its leader that its disk is too full to store commands.
         case noSpace = 26
         /// The group has ended in a split, and so has its stream of entries.
         case streamEnd = 96

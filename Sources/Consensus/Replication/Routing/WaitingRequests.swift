@@ -14,6 +14,7 @@ struct WaitingRequests<Purpose: Sendable>: Sendable {
         let submittedAt: Instant
         /// When the caller stops waiting, at `deadline` or earlier.
         let wantedUntil: Instant
+        /// When the router's own time limit for the request ends.
         let deadline: Instant
     }
 
@@ -65,6 +66,8 @@ struct WaitingRequests<Purpose: Sendable>: Sendable {
     }
 
     /// Marks the first queued request as sent and returns it; nil if none is queued.
+    ///
+    /// - Parameter stream: the number of the present series of requests (`RoutedRequest.stream`).
     @inline(__always)
     mutating func sendNextQueued(to group: ReplicaGroupID, in stream: UInt64) -> RoutedRequest? {
         guard let request = nextQueued?.request else { return nil }

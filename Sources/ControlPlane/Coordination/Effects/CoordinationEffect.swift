@@ -6,7 +6,7 @@ public enum CoordinationEffect: Hashable, Sendable {
     /// Fires watches. It comes before the reply that shows the change.
     case changed(ZnodeChange)
     case sessionOpened(CoordinationSession)
-    /// The session has moved to a new connection, its owner. The old connection is closed.
+    /// The session has moved to a new connection. `from` is the old one, which is closed.
     case sessionMoved(CoordinationSession, from: CoordinationOwner)
     /// The session was closed or expired. It comes after the deletions of the session's znodes, or
     /// after the first of them if they are too many for one entry.

@@ -3,7 +3,7 @@ import Base
 import ZooKeeperWire
 
 // Watches. Their events are sent before any reply that shows the change. A `slot` is a connection's
-// index in `table`.
+// index in `table`. Each watch is recorded twice: by path in `watches`, and with its connection.
 extension CoordinationServiceInstance {
     /// Sends the events of one change: first to watchers of the znode, then to watchers of its
     /// parent's children. Each connection gets each of the two events once, whatever kinds of
@@ -45,8 +45,7 @@ extension CoordinationServiceInstance {
         }
     }
 
-    /// Removes one-shot watches from their connections after they were removed from the watch
-    /// table.
+    /// Removes fired one-shot watches from their connections. `watches` has dropped them already.
     private mutating func consume(_ list: SlotList, _ kind: WatchKinds, at path: ZnodePath) {
         for slot in list.slots {
             removeKind(kind, at: path, Int(slot))

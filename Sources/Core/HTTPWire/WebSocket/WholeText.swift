@@ -19,6 +19,7 @@ struct WholeText {
         headCount = 2 + lengthCount + (isMasked ? 4 : 0)
         guard short < 127, bytes.count >= headCount else { return nil }
         payloadCount = short < 126 ? short : Int(bytes[2]) << 8 | Int(bytes[3])
+        // The length must have its shortest encoding (RFC 6455 §5.2).
         guard short < 126 || payloadCount >= 126, bytes.count >= headCount + payloadCount else {
             return nil
         }

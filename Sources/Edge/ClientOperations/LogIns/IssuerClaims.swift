@@ -10,7 +10,8 @@ struct IssuerClaims: Sendable {
     let issuer: IssuerSettings
     let token: SignedClaims
     let claims: JSONObject
-    /// The setting `accounts.strict`.
+    /// The setting `accounts.strict`. With it, access tokens are refused unless the issuer allows
+    /// them.
     let isStrict: Bool
     /// The nonce that the client sent to the provider with its log-in. The token must repeat it.
     var nonce: String?
@@ -31,6 +32,9 @@ struct IssuerClaims: Sendable {
         var verified = try VerifiedAssertion(
             assertion, idFrom: issuer.sharesUsers ? .signer : .hash)
         (verified.issuer, verified.fingerprint) = (issuer.name, SHA256.hash(token.signed))
+        // The setting `subjectClaim` names users by another claim than `sub`. An account from
+        // before that setting has the id derived from `sub`, which is `earlierSubject`.
+        //
         // With the setting `sharesUsers`, the issuer's ids are the app's own ids, and are not
         // hashed. This user's `sub` could then be the app's id of somebody else, so it must not be
         // used to find an earlier account.

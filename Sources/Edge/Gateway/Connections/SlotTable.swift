@@ -2,7 +2,8 @@ import Base
 
 /// A key of a `SlotTable`.
 protocol SlotKey: Comparable, Sendable {
-    /// Equal for equal keys, and nearly always different for others.
+    /// The number that the table hashes. It is equal for equal keys, and nearly always different
+    /// for others.
     var slotNumber: UInt64 { get }
 }
 
@@ -26,8 +27,9 @@ extension SlotValue {
 /// and back. A standard dictionary also pays for a hash that resists chosen keys, which is not
 /// needed here, because clients choose no keys.
 ///
-/// The index uses open addressing with linear probing, like `HashTable`. Unlike there, a value
-/// keeps its slot when the index grows.
+/// A *slot* is an element of the array of values. A hash table, the index, finds a key's slot, and
+/// its elements are called *places*. It uses open addressing with linear probing, like `HashTable`.
+/// Unlike there, a value keeps its slot when the index grows.
 struct SlotTable<Key: SlotKey, Value: SlotValue>: Sendable {
     /// The slot for each place of the index; -1 if the place is free.
     private var index: [Int32] = []

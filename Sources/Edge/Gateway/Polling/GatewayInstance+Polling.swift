@@ -7,7 +7,8 @@ import Settings
 
 // Long polling: HTTP requests carry the frames of a session. Such a *polled* session gets a
 // connection id and a `SocketSession` like a WebSocket, but its output waits in `polls`. A request
-// that reaches another node than the session's is passed on by `relay`.
+// that reaches another node than the session's is passed on to that node, and waits in `relay` for
+// the answer. A method that returns a nil `OperationResult` answers its request later.
 extension GatewayInstance {
     /// The most polled sessions of one user on this node. They need a limit of their own, because a
     /// client can open them without keeping a socket.
@@ -42,6 +43,8 @@ extension GatewayInstance {
 
     mutating func serve(_ request: PollRequest, for context: RequestContext) -> OperationResult? {
         let owner = request.session.node
+        // Without a link to `owner`, the session is either on this node, or out of reach. In the
+        // second case it is not found here, and the client is told that it has ended.
         guard connected.isLinked(owner) else { return serve(request, for: .client(context)) }
         do throws(ErrorReport) {
             let id = try relay.add(
@@ -86,7 +89,8 @@ extension GatewayInstance {
         sockets[connection]?.lastReceivedAt = now.monotonic
         switch request.action {
         case .receive(let ack, let waitMilliseconds):
-            // A polled session has no pong. Its next request counts as the answer to a ping.
+            // The node pings a session to learn whether its user is at the device. A polled session
+            // has no pong, so its next request counts as the answer.
             pingAnswered(on: connection)
             let wait = Duration.milliseconds(waitMilliseconds)
             guard
@@ -100,7 +104,7 @@ extension GatewayInstance {
                 takeText(frame, from: connection)
             }
             // Count the request as a pong only after its frames, because one of them may say that
-            // the user has left the page.
+            // the app has gone to the background.
             pingAnswered(on: connection)
             return .body(status: 202, Bytes())
         case .end:

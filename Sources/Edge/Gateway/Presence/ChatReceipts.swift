@@ -4,9 +4,10 @@ import MessageWire
 /// The delivery and read receipts of one chat that wait to be sent. They are either every member's
 /// receipts, or the candidates for a **summary**, which tells only the highest positions in a chat.
 ///
-/// Receipts are sent in **rounds**. A round has the marks that were waiting when it began. Chats
-/// take turns in `ReceiptQueue`, and a large round needs several turns. In a large chat, at most
-/// one round begins in a second.
+/// Receipts are sent in **rounds**. A round has the marks that were waiting when it began.
+/// `ReceiptQueue` serves the chats in rotation. In its **turn**, a chat sends a limited number of
+/// receipts, so a large round needs several turns. For a summary, or with more members than
+/// `promptMembersMaximum`, at most one round begins in a second.
 struct ChatReceipts: Sendable {
     /// A chat's turn ends with the receipt that reaches this number of recipients.
     static let turnRecipientsMaximum = 1_024
@@ -19,8 +20,9 @@ struct ChatReceipts: Sendable {
     /// delivered, read, and read in a thread. If a block hides the highest position from a
     /// recipient, that recipient gets the next one.
     private static let holdersMaximum = 64
-    /// How many members of each kind a turn offers. Two usually suffice: the member with the
-    /// highest position gets the second highest, and everybody else the highest.
+    /// How many members' positions of each kind a summary sends in one turn. Two usually suffice:
+    /// the member with the highest position gets the second highest, and everybody else the
+    /// highest.
     private static let turnHoldersMaximum = 2
 
     private let isSummary: Bool
@@ -99,6 +101,7 @@ struct ChatReceipts: Sendable {
         -> [PendingReceipt]
     {
         if isSummary { return takeHighest(for: sessions, in: table) }
+        // In a larger chat, the sessions that have asked for summaries get only those.
         let audience: ReceiptSessions.Audience =
             membersCount <= ReceiptLimits.smallChatMaximum ? .all : .withoutSummaries
         let users = readers.filter { sessions.hasSession($0, of: audience, in: table) }
@@ -112,8 +115,9 @@ struct ChatReceipts: Sendable {
         return receipts
     }
 
-    /// Offers the next highest positions of each kind to the sessions that know only lower ones. If
-    /// these are withheld from a session, the next turn offers it the following ones.
+    /// Addresses the next highest positions of each kind to the sessions that know only lower ones.
+    /// If a session does not get them, for example because of a block, the next turn tries the
+    /// following ones.
     private mutating func takeHighest(for sessions: ReceiptSessions, in table: SessionTable)
         -> [PendingReceipt]
     {

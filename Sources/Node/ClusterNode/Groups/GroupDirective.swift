@@ -21,8 +21,8 @@ enum GroupDirective: Sendable {
     /// Begin a change of the Raft configuration for which no operator waits. If Raft refuses it,
     /// the check of all groups, once a second, tries again.
     case change(ReplicaGroupID, ConfigurationChange)
-    /// Write or delete a znode that tells the controller a fact, such as a low disk: see
-    /// `BalanceMarks`.
+    /// Write or delete a znode that tells the controller what only this node knows, such as that
+    /// its disk is nearly full: see `BalanceMarks`.
     case mark(MultiOperation, for: ReplicaGroupID)
     /// Add a learner that the tables call for. No operator waits for it.
     case addLearner(ReplicaGroupID, RaftMember)
@@ -33,11 +33,12 @@ enum GroupDirective: Sendable {
     case propose(ConfigurationChange, for: GroupChangeRequest)
     /// Begin an operator's transfer of the leadership, and report the outcome to `GroupReconciler`.
     case transfer(for: GroupChangeRequest)
-    /// As the group's leader, write one of the group's znodes, such as its voters or its
-    /// assignment. Skip it if this node's last write for the group has no answer yet.
+    /// As the group's leader, write one of the group's znodes. Despite the name, that can be its
+    /// assignment or its recovery as well as its voters. Skip it if this node's last write for the
+    /// group has no answer yet.
     case writeVoters(ReplicaGroupID, Bytes, to: ZnodePath)
-    /// Like `writeVoters`, but write two znodes in one transaction: the assignment, which has the
-    /// voters that the group should have, and the voters that it has now.
+    /// Like `writeVoters`, but write two znodes in one transaction: the group's present voters, and
+    /// its assignment, whose `formerVoters` no longer lists the nodes that have stopped voting.
     case confirm(GroupAssignment, voters: [NodeID], of: ReplicaGroupID)
     /// Write a znode of the tables.
     case write(Bytes, to: ZnodePath, for: TableChange)

@@ -11,17 +11,18 @@ import Settings
 /// 1. An operator's order or the controller writes a `SplitPlan` into the tables.
 /// 2. The parent's leader finds the plan, and proposes the entry that ends the group.
 /// 3. Each voter that has applied the end makes its replicas of the successors.
-/// 4. The controller publishes the new partition map when both successors have had a leader.
+/// 4. When both successors have had a leader, the controller writes the new partition map into the
+///    tables.
 /// 5. A successor's leader takes `parent` out of its assignment when all its voters have their
-///    replicas. If the parent has been recovered, the leader first stores that recovery for its own
-///    group.
+///    replicas. If an operator has recovered the parent, the leader first copies the znode that
+///    records this recovery to its own group.
 /// 6. When no successor names the parent, the controller retires it: it deletes the parent's
 ///    assignment, and the nodes remove their replicas.
 ///
 /// No node coordinates these steps or remembers how far they are, since that node could crash. Each
 /// step follows from the tables and the local replica alone, so it goes on after any crash. If a
-/// recovery of the coordination group loses the plan after the end, the leaders write it again from
-/// their own rules.
+/// recovery of the coordination group loses the plan after the end, the leaders write the
+/// assignments again, from the rules in their groups' logs.
 ///
 /// A group's *assignment* is its znode with the wanted voters. It also names the group's successors
 /// or its parent during a split. A successor's `Descent`, in its rules, says where it comes from.
@@ -30,7 +31,8 @@ enum GroupSuccession {
         guard group.id != GroupNumbers.coordination, group.node.isRunning, !group.node.isFenced,
             let raft = group.raft
         else { return [] }
-        // A replica without entries cannot know its partitions, and has nothing to lose.
+        // Also remove an empty replica of a group that the tables do not have. It cannot know its
+        // partitions, and has nothing to lose.
         if group.isRetired || group.plan == nil && raft.lastIndex == .zero {
             return [.drive(group.id, .retired)]
         }
@@ -38,7 +40,8 @@ enum GroupSuccession {
         guard group.isAssigned, let assignment = group.assignment else {
             return rules.descent.map { writeAgain($0, of: group, raft) } ?? []
         }
-        // Nodes inherit a recovery only while the assignment names the parent.
+        // The parent's recovery counts for a successor only while the successor's assignment names
+        // the parent. So copy it before `release` removes that name.
         if group.isRecoveryInherited, let recovery = group.recovery {
             let path = RookeryPaths.recovery(of: group.id)
             return [.writeVoters(group.id, recovery.encoded(), to: path)]
@@ -96,15 +99,15 @@ enum GroupSuccession {
 }
 
 extension ReplicaSet {
-    /// Whether this node may still create the successor's replica from its replica of the parent,
-    /// as the voter `replica`.
+    /// Whether this node may still create its replica of the successor `group` from its replica of
+    /// the parent, which must have the id `replica`.
     func canBegin(_ group: ReplicaGroupID, as replica: ReplicaID, tables: ClusterTables) -> Bool {
         guard let parent = tables.assignments[group]?.parent else { return false }
         return replicaID(of: parent) == replica && !wasRemoved(group)
     }
 
-    /// Whether the log has or had a replica of the group. A node creates a successor's replica only
-    /// once, because a second creation would forget votes and entries.
+    /// Whether this node has or had a replica of the group. A node creates a successor's replica
+    /// only once, because a second creation would forget votes and entries.
     func knows(_ group: ReplicaGroupID) -> Bool {
         if isPlanted(.successorBegunTwice) { return false }
         return hasReplica(of: group) || wasRemoved(group)

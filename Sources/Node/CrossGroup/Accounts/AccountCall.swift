@@ -9,16 +9,16 @@ public import MembershipWire
 /// But one call often involves several groups: a friendship has two users, a chat has members, and
 /// a name must be unique among all accounts. No log entry can change two groups at once.
 ///
-/// The rule is that exactly one partition decides each fact, in one log entry. The same entry
+/// The rule is that exactly one partition makes each decision, in one log entry. The same entry
 /// queues a `CrossPartitionCommand` for each other partition that must learn of the decision. A
 /// command therefore takes three steps:
 ///
-/// 1. The call reads the `UserFacts` of the users in other groups. They go into the log with the
-///    command, because applying a command cannot ask another group.
+/// 1. The call reads what the command must know of the users in other groups, their `UserFacts`.
+///    These go into the log with the command, because applying a command cannot ask another group.
 /// 2. The call sends the command to the partition that decides it.
-/// 3. For `Request.decide`, the call waits until those commands are applied and the chat's message
-///    group has the change. So once a call has answered that a user is blocked, that holds
-///    everywhere.
+/// 3. For `Request.decide`, the call waits until the cross-partition commands are applied and the
+///    chat's message group has the change. So once a call has answered that a user is blocked, that
+///    holds everywhere.
 ///
 /// It would be simpler to let the caller's node write to each group in turn. But a crash between
 /// two writes would leave half a friendship, and two callers could reach the groups in opposite
@@ -27,13 +27,13 @@ public import MembershipWire
 /// node crashes or the call times out. A timeout therefore does not mean that nothing has happened.
 ///
 /// There are two costs. Until its cross-partition commands have arrived, other callers can see a
-/// decision in one group and not yet in another. And facts can be outdated when the command is
-/// applied, so overlapping calls can together exceed another user's limit of chats, requests or
+/// decision in one group and not yet in another. And `UserFacts` can be outdated when the command
+/// is applied, so overlapping calls can together exceed another user's limit of chats, requests or
 /// friends. Blocks must not be missed in this way: see `MembershipMachine.mayMissBlock(in:)`.
 ///
 /// While there is only one membership group, no cross-partition command is stored, and a call has
-/// one step, unless it is refused at a limit and first removes deleted accounts from the full list
-/// (see `LimitReview`).
+/// one step. The exception is a command that is refused because a list, such as a user's friends,
+/// is full. The call then removes deleted accounts from that list (see `LimitReview`).
 public struct AccountCall: Sendable {
     public enum Request: Hashable, Sendable {
         /// Finishes when the command and all its consequences are in force.
@@ -98,7 +98,7 @@ public struct AccountCall: Sendable {
     /// - Parameters:
     ///   - outcomes: one for each step of the last round, in order. It is empty at first and after
     ///     a pause.
-    ///   - shares: the membership groups, in the order of their partitions.
+    ///   - shares: each membership group with its partitions, in the order of the partitions.
     public mutating func advance(_ outcomes: [Outcome], among shares: [GroupShare]) -> Next {
         switch kind {
         case .command(var call):

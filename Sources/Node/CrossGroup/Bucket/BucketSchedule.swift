@@ -11,8 +11,8 @@ import Settings
 /// passes, so a part that always fails delays no other.
 ///
 /// To "cool" a part is to evict its local copies once the bucket has it. That happens at a flush. A
-/// probe reads an object to see whether the bucket still has it. To claim the bucket is to record
-/// in it that this cluster owns its prefix.
+/// probe reads an object to see whether the bucket still has it. To claim the bucket is to write an
+/// *owner object*, which says that this cluster owns the configured prefix of object keys.
 struct BucketSchedule: Sendable {
     private typealias Chore = BucketBatch.Chore
 
@@ -31,7 +31,7 @@ struct BucketSchedule: Sendable {
     /// If parts are waiting and none has moved for this long, the bucket is reported as failing.
     private static let standstillMaximum: Duration = .seconds(24 * 60 * 60)
 
-    /// Identifies the group's present use of the bucket.
+    /// Differs each time that the bucket is turned on for the group.
     let epoch: UInt64
     private(set) var report: BucketReport
     private let settings: BucketSettings
@@ -47,7 +47,7 @@ struct BucketSchedule: Sendable {
     /// When to count `report.waitingBytes` again.
     private var nextCount: Instant
     private var lastProgress: Instant
-    /// A part that could not be copied, because no replica has supplied it.
+    /// A part that could not be copied, because no replica has supplied its bytes.
     private var unreadable: AttachmentPart?
     private var needsRecopy = false
     var failedProbes = FailedProbes()
@@ -84,8 +84,12 @@ struct BucketSchedule: Sendable {
         if machine.bucketLedger?.copied.isEmpty == false { needsRecopy = true }
     }
 
-    /// - Parameter probeFailure: the worst level among all groups of the node, since all of them
-    ///   use one prefix in the bucket.
+    /// Returns the work of the next chore in the rotation that has some.
+    ///
+    /// - Parameters:
+    ///   - mayDelete: false while a backup is being made.
+    ///   - probeFailure: the worst result of the probes of all groups of the node, since all of
+    ///     them use one prefix in the bucket. After a failure, no part is copied or evicted.
     mutating func next(
         in machine: MessageMachine, mayDelete: Bool, probeFailure: FailedProbes.Level,
         at now: Moment
@@ -104,7 +108,8 @@ struct BucketSchedule: Sendable {
         return nil
     }
 
-    /// Nil if the chore has nothing to do.
+    /// The parts for the chore's next batch; nil if the chore has nothing to do. An empty list
+    /// means that the chore runs, but needs no parts.
     private mutating func parts(
         for chore: Chore, _ ledger: BucketLedger, _ machine: MessageMachine, at now: Moment
     ) -> [AttachmentPart]? {
@@ -144,7 +149,7 @@ struct BucketSchedule: Sendable {
             return [copied, machine.coldPart(seed: seed)].compactMap(\.self)
         case .probe:
             guard isProbeDue || failedProbes.needsProbe else { return nil }
-            // Without a part, the batch still checks the owner.
+            // Without a part, the batch still checks the owner object.
             return (failedProbes.failedPart ?? machine.coldPart(seed: seed)).map { [$0] } ?? []
         }
     }
@@ -168,8 +173,9 @@ struct BucketSchedule: Sendable {
         return parts
     }
 
-    /// Returns the next parts that are due, or ends the pass. If a failure has made the pass skip
-    /// parts, the next pass begins without a rest.
+    /// Returns the next parts that are due, or else ends the pass and returns nil. The next pass
+    /// begins at `rest`, but does not wait for that time if a failure has made this pass skip
+    /// parts.
     private mutating func continuePass(
         of chore: Chore, _ list: TimedParts, restingUntil rest: Instant,
         isDue: (AttachmentPart, WallTime) -> Bool

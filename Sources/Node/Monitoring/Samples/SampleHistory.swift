@@ -61,8 +61,8 @@ package struct SampleHistory: Sendable {
         return FigureHistory(time: time, stepSeconds: UInt32(step), points: points)
     }
 
-    /// The estimate at the rate of the last hour; nil if the free space does not shrink, and in the
-    /// first half hour.
+    /// Assumes that the free space keeps shrinking as in the last hour. Nil if it does not shrink,
+    /// and in the node's first half hour.
     package var secondsUntilDiskIsFull: Double? {
         guard let first = sample(secondsAgo: 3_600), let last = sample(secondsAgo: 0) else {
             return nil

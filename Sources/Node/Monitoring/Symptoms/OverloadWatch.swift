@@ -7,6 +7,7 @@ import Base
 /// that are refused by a client's own rate limits do not count.
 package struct OverloadWatch: Sendable {
     private struct Sample: Sendable {
+        /// Whether this node could not keep up with reading its own clients.
         let isBehind: Bool
         let isShedding: Bool
     }
@@ -41,8 +42,9 @@ package struct OverloadWatch: Sendable {
         samples.append(Sample(isBehind: wasBehind, isShedding: isShedding))
     }
 
-    /// The symptom of a lasting overload, if there is one. If it is mostly the router that sheds
-    /// load, the groups' leaders are the bottleneck, so the symptom does not name this node.
+    /// The symptom of a lasting overload, if there is one. If this node was behind in fewer than
+    /// half of the samples that shed load, the groups' leaders are the bottleneck, so the symptom
+    /// does not name this node.
     package func symptom(on node: NodeID) -> Symptom? {
         let sheddingCount: Int = samples.count(where: \.isShedding)
         guard sheddingCount >= Self.sheddingSamplesMinimum,

@@ -9,9 +9,9 @@ public struct FloodBudget {
     /// The share of the thread's time that all flooding clients together may use.
     private static let percent: Int64 = 3
     /// How long the budget stays in force after the last read of an ordinary client: one that sends
-    /// little, or sends real work such as messages. Such a client waits for a processor as well as
-    /// for this thread. So the node must already be holding the floods back, and leaving processors
-    /// free, when the client's next request comes.
+    /// little, or sends real work such as messages. Its next request is delayed by a busy machine
+    /// as well as by a busy thread. So the node must already be throttling the floods, and leaving
+    /// processors idle, when that request comes.
     private static let protectionTime: Duration = .seconds(5)
 
     private var budget = TimeBudget(burst: .milliseconds(20))
@@ -31,7 +31,8 @@ public struct FloodBudget {
         return reads.isFlooding && waitingCount >= Self.crowdCount && now < protectsUntil
     }
 
-    /// Returns until when the connection must wait; nil if there is time left.
+    /// Charges the time of a read. Returns until when the connection must wait; nil if the budget
+    /// is not used up.
     public mutating func spend(_ cost: Duration, at now: Instant) -> Instant? {
         budget.spend(cost, percent: Self.percent, at: now)
     }

@@ -3,12 +3,11 @@ public import ClientOperations
 public import ClusterNode
 public import SystemIO
 
-/// The known public keys of one issuer, that is, an identity provider. It checks the signatures of
-/// its tokens, and decides when to read the keys again.
+/// The known public keys of one issuer, that is, an identity provider. The cache checks the
+/// signatures of the issuer's tokens, and decides when to fetch the keys again (a *reading*).
 ///
 /// - A check with a known key never waits, and a failed reading keeps the known keys.
-/// - Any other check waits until the keys are read again (a reading), so a new key works at its
-///   first use.
+/// - Any other check waits for the next reading, so a new key works at its first use.
 /// - Readings begin at least `pause` apart, whatever clients send.
 public struct IssuerKeyCache {
     private struct Waiting {
@@ -29,6 +28,7 @@ public struct IssuerKeyCache {
     private var lastStart: Instant
     private var verdicts: [(WorkID, SignatureCheck.Verdict)] = []
 
+    /// The first reading is due at once.
     public init(at now: Instant) { lastStart = now + (.zero - Self.lifetime) }
 
     /// When the next reading is due; nil during one.

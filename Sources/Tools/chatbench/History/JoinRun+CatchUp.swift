@@ -7,24 +7,24 @@ import SystemIO
 /// Measures how the node catches up while clients send messages.
 ///
 /// There are two loads: `filling` writes long texts to build up history, and `sending` writes short
-/// ones at a fixed rate. `own` has the nodes' processes.
+/// ones at a fixed rate. `own` controls the nodes, which this program has started.
 extension JoinRun {
     /// The history that the follower has before it stops, as a fraction of what it then misses. The
     /// other replicas merge the two into the same history files.
-    private static var ownShare: (numerator: Int, denominator: Int) { (3, 8) }
+    private static var initialShare: (numerator: Int, denominator: Int) { (3, 8) }
 
     func measureCatchUp(bytes: Int) throws(BenchFailure) {
         // Accounts and chats are made while all nodes run.
         var filling = try prepareFilling()
         var sending = try prepareSending()
-        let ownBytes = bytes * Self.ownShare.numerator / Self.ownShare.denominator
+        let initialBytes = bytes * Self.initialShare.numerator / Self.initialShare.denominator
         try filling.connect()
-        try fill(&filling, through: ownBytes)
+        try fill(&filling, through: initialBytes)
         table.log("stopping \(follower.id)")
         _ = try own.awaitMerges(limit: .zero)
         let before = try runBytes(on: follower, meanwhile: own.idle)
         try own.stop(follower, meanwhile: own.idle)
-        try fill(&filling, through: ownBytes + bytes)
+        try fill(&filling, through: initialBytes + bytes)
 
         try sending.connect()
         var dueAt = SystemClock.instant()

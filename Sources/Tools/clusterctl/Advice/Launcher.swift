@@ -43,6 +43,7 @@ public enum Launcher: Hashable, Sendable {
                 && !exists("/run/systemd/system")
             self = !isInContainer ? .systemd : host == "\(node)" ? .compose : .docker
         } else if let file = seen.file {
+            // If the file does not name the node, the command shows the placeholder "FILE".
             self = .byHand(file: seen.nodes.contains(node) ? file : "FILE")
         } else {
             return nil

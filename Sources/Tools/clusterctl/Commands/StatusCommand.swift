@@ -68,8 +68,8 @@ struct StatusCommand: Command {
         guard let waitLimit else {
             return print(try ClusterReport(endpoints), options, &console)
         }
-        // Each round has the full timeout, even near the deadline. With less, the last round would
-        // report healthy nodes as down.
+        // Each report gives the nodes the full timeout to answer, even near the deadline of
+        // `--wait`. With less, the last report would show healthy nodes as down.
         var report = try ClusterReport(endpoints)
         while !report.isReady || report.status != .good {
             let left = deadline - SystemClock.instant()

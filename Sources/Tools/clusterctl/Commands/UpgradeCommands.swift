@@ -93,8 +93,10 @@ struct UpgradeFinishCommand: Command {
 }
 
 extension UpgradeStatus: TableResponse {
+    /// Of the nodes' answers, the one with the highest format is the newest.
     var version: UInt64 { UInt64(format.rawValue) }
-    /// Always empty. If a node cannot decode the format, it keeps the previous one.
+    /// Always empty. If a node cannot decode the znode with the format, it keeps the previous
+    /// format.
     var undecodable: [String] { [] }
 
     fileprivate var head: String { "The cluster writes format \(format.digits).\n" }

@@ -37,11 +37,13 @@ final class HistoryUpload {
     /// The cluster, for changes. Nil in a dry run.
     var target: ImportCluster? { cluster?.purpose == .upload ? cluster : nil }
 
+    /// - Parameter choice: the option `--chat`.
     func run(
         _ choice: ChatSearch.Choice?, _ console: inout some Console
     ) throws(ControlFailure) -> ImportSummary {
         let destinations = try destinations(choice)
         var people = PeopleUpload(self)
+        // People whom an earlier export named differently must not get a second account.
         for destination in destinations { people.renamed.merge(destination.renamed) { $1 } }
         try people.create(&console)
         var chats: [ChatReport] = []
@@ -55,6 +57,7 @@ final class HistoryUpload {
                     "stopped in \(chat.title ?? chat.external); the next run goes on there")
             }
         }
+        // The links at which people set their passwords.
         let links = try people.finish()
         return ImportSummary(
             history: history, isDryRun: target == nil, knowsCluster: cluster != nil, tally: tally,
