@@ -6,7 +6,7 @@ public import ChatTypes
 /// all chats, such as a hook or the sender of push notifications.
 public enum MessageQuery: Hashable, Sendable {
     case page(chat: ChatID, user: UserID, anchor: PageAnchor, limit: UInt16)
-    /// The newest entry of each listed chat of the user that changed after log index `since`.
+    /// The row of each chat in `chats` that has changed for the user after log index `since`.
     case heads(user: UserID, chats: [ChatID], since: LogIndex)
     case members(chat: ChatID, user: UserID)
     /// How far the other members have received and read the chat.
@@ -20,8 +20,8 @@ public enum MessageQuery: Hashable, Sendable {
     /// ascending.
     case list(
         user: UserID, since: LogIndex, before: ListPlace?, limit: UInt16, uncounted: [ChatID] = [])
-    /// What a device of `user` has missed in this group after log index `since`: the chats above
-    /// `after` that have changed.
+    /// What a device of `user` has missed in this group after log index `since`: the chats with ids
+    /// above `after` that have changed.
     case updates(user: UserID, since: LogIndex, after: ChatID)
     /// The members who get a transient notice, such as typing, from `user`; with `among`, only
     /// those in that list. `at` is the caller's time. It decides whether a moderator's silencing of

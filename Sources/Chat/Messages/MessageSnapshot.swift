@@ -30,7 +30,8 @@ struct Appendix: Sendable {
 /// | 4 | the same as 3, before the first flush | the same |
 ///
 /// A packed chat, or "row", is a chat's state without its entries. Open chats are those that
-/// commands have touched since the last flush.
+/// commands have touched since the last flush. Before the first flush, version 4 is needed if a
+/// chat has state that cannot be derived from its entries (`needsRow`).
 ///
 /// A group writes the oldest version that can express its state. If the top bit of the version is
 /// set, an `Appendix` stands before the partitions. If the next bit is set, the stamps of the

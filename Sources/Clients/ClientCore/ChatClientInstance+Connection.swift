@@ -88,7 +88,7 @@ extension ChatClientInstance {
         link = .open(connection)
         correctClock(by: welcome.time, at: now)
         // A new session numbers its pushed frames from 1, and entries may have been missed. So
-        // fetch the list of chats, unless the client only reports what is pushed.
+        // fetch the list of chats, unless the client never fetches missed entries (`pushes`).
         if !welcome.isResumed || session != welcome.session {
             lastPush = 0
             acknowledgedPush = 0

@@ -50,6 +50,7 @@ extension ReplicaInstance {
             // Tell the sender at which offset to continue.
             return answer(piece, .goOn, next: heldBytes(of: piece), to: sender, into: &directives)
         }
+        // Drop the second reference to the buffer, or appending would copy it.
         snapshots.arrival = nil
         arrival.from = sender
         arrival.lastPiece = now
@@ -180,6 +181,7 @@ extension ReplicaInstance {
         giveUp(stalled.arrival, into: &directives)
     }
 
+    /// Stops waiting for the snapshot's history files, and tells the sender that it was refused.
     private func giveUp(
         _ arrival: SnapshotState<Machine>.Arrival, into directives: inout [ReplicaDirective]
     ) {
@@ -226,6 +228,8 @@ extension ReplicaInstance {
             snapshots.lastBytes = restored.bytes
             snapshots.bytesSince = 0
             snapshots.entriesSince = 0
+            // Answer the commands that this replica proposed as a leader. Up to the snapshot's
+            // index, their outcome is unknown. A later one from an earlier term can never commit.
             while let waiting = pending.removeFirst(decidedAt: position.index, position.term) {
                 directives.append(
                     .reply(waiting.requester, waiting.index > position.index ? .lost : .unknown))

@@ -78,7 +78,8 @@ public struct ReplicaMoves: Sendable {
         let ofMembership = counts(of: GroupNumbers.storesAccounts)
         let fewestOfMessages = receivers.map { ofMessages[$0] ?? 0 }.min() ?? 0
         let fewestOfMembership = receivers.map { ofMembership[$0] ?? 0 }.min() ?? 0
-        // A move's gain is the difference between the two nodes' counts, and then 1 for a follower.
+        // Gains are compared first by the difference between the two nodes' counts. The second
+        // number breaks ties: it is 1 if the replica to move does not lead.
         var best: (move: Move, gain: (Int, Int))?
         for group in movable {
             guard let assignment = groups[group] else { continue }

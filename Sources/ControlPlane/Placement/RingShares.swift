@@ -7,7 +7,8 @@ import Base
 struct RingShares {
     /// The target of every node, including 0.
     private(set) var targets = SortedMap<NodeID, Int>()
-    /// Whether a disconnected node lacks arcs. The other nodes' shares will change when it returns.
+    /// Whether a disconnected (`away`) node owns fewer arcs than its share. The other nodes own
+    /// them for now, so their targets will change when it returns.
     private(set) var areProvisional = false
 
     /// Returns nil if no node may own arcs.
@@ -24,7 +25,8 @@ struct RingShares {
         else { return nil }
         let owners = able.filter { $0.state == state }
         for node in nodes { targets[node.id] = 0 }
-        // These nodes keep their arcs, up to their shares, but get no more.
+        // Nodes that are disconnected (`away`), or that disconnect repeatedly (`unsteady`), keep
+        // their arcs up to their shares, but get no more.
         var waiting = able.filter {
             $0.state == .away || ($0.state == .unsteady && state != .unsteady)
         }

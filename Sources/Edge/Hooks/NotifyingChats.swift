@@ -81,8 +81,9 @@ struct NotifyingChats: Sendable {
     private var parked = HeldChats()
     /// The number of members in all jobs who are not in a batch yet.
     private(set) var membersCount = 0
-    /// Finds the chats with new entries. It also moves the reader's *position*, which the message
-    /// group stores, past the entries that are done. A chat that is released there is found again.
+    /// Finds the chats with entries beyond the reader's *position*, which the message group stores
+    /// for each chat. It does not find a chat a second time until `finish` has moved the position,
+    /// or `release` has given the chat back with its position unchanged.
     var backlog: HookBacklog
     /// Chats whose failed notifications are not retried. The reader takes them, and logs them.
     var givenUp: [ChatID] = []
@@ -125,7 +126,9 @@ struct NotifyingChats: Sendable {
         }
     }
 
-    /// - Parameter unread: in the order of the spans.
+    /// Creates a job for each span, and starts its reading time.
+    ///
+    /// - Parameter unread: the members with unread messages, in the order of the spans.
     mutating func begin(_ spans: [ChatSpan], unread: [UnreadMessage], at now: Instant) {
         var rest = unread[...]
         for span in spans {
@@ -163,8 +166,9 @@ struct NotifyingChats: Sendable {
         if postponed.remove(user, from: chat), parked.remove(chat) { backlog.release(chat) }
     }
 
-    /// The user has read up to `seq`, so the ten minutes of postponement begin anew. In a busy
-    /// chat, a member who is reading along may never have read everything.
+    /// The user has read up to `seq`, so the longest time for which their notification may be
+    /// postponed (ten minutes) begins anew. `recordAllRead` is not enough: in a busy chat, a member
+    /// who is reading along may never have read everything.
     mutating func recordRead(
         through seq: SequenceNumber, by user: UserID, in chat: ChatID, at now: Instant
     ) {
@@ -244,8 +248,9 @@ struct NotifyingChats: Sendable {
         -> Bool
     {
         let device = receiver.device.device
-        // Do not notify a device twice. A chat request notifies only once, but while another device
-        // fails, the position stays and each new message would count as the first.
+        // Do not notify a device twice. Only the first message of a chat request notifies. But
+        // while another device fails, the chat's position does not move, so each new message would
+        // be taken for the first.
         if let seq = notifiedSeqs[event.chat]?[device], seq >= event.seq || receiver.isRequest {
             return false
         }
@@ -302,6 +307,7 @@ struct NotifyingChats: Sendable {
         if !job.failed.isEmpty { givenUp.append(chat) }
         jobs[chat] = nil
         if !job.hasNotified { earlyEntries[chat] = job.nextEntryAt }
+        // Store who is still postponed, so that a new leader does not notify the others again.
         if notifiedSeqs[chat] != nil, let rest = postponed.postponement(after: job.span) {
             backlog.store(rest)
         }

@@ -110,8 +110,8 @@ private struct SecretReader {
         } catch {
             throw failure(error.text)
         }
-        // Google gives an access token to whoever has the node's signed request for one, so only
-        // tests may skip TLS.
+        // Google gives an access token to whoever has the node's signed request for one, so that
+        // request needs TLS. Only tests, which set `fcm.address`, may do without.
         guard account.tokenAddress.usesTLS || fcm.address != nil else {
             throw failure("has a \"token_uri\" that does not begin with https://")
         }

@@ -29,8 +29,8 @@ public struct WebPushSubscription: Hashable, Sendable {
         }
     }
 
-    /// The index of the first pattern that allows the subscription's host and port; nil if none
-    /// does.
+    /// The index of the first pattern in `hostsAllowed` that matches the subscription's host and
+    /// port; nil if none does. A leading `*.` stands for any name below a domain.
     public func index(among hostsAllowed: [String]) -> Int? {
         let host = endpoint.host.lowercased()
         // Other characters could make libcurl see another host than this code does.

@@ -6,7 +6,7 @@ public import Base
 /// - The restore first writes a *marker*, an object that names the backup. The prefix must be
 ///   empty, or have the marker of the same backup. So a restore can be retried, and can run on
 ///   several machines at once: all write the same bytes under the same keys.
-/// - Each batch first checks that no cluster owns the prefix. Nothing is ever deleted.
+/// - Each call of `fill` first checks that no cluster owns the prefix. Nothing is ever deleted.
 /// - A part counts as copied only after it was read back intact.
 public struct RestoredPrefix: Sendable {
     /// Performs the requests in any order, and returns their results in the order of the requests.

@@ -7,9 +7,9 @@ public import Base
 /// compares the hashes of their images, and sends the membership group's image to the message group
 /// if they differ.
 public struct ChatImage: Hashable, Sendable {
-    /// Each change of a chat's members has a version number, and a repair can jump over versions.
-    /// This is the longest such jump. Both groups keep a `seq` for each version, so this bounds
-    /// their memory.
+    /// Each change of a chat's members has a version number, and a repair by reconciliation can
+    /// skip versions. This is the most that it may skip. Both groups store a `seq` for each
+    /// version, even a skipped one, so this bounds their memory.
     public static let skippedVersionsMaximum: UInt64 = 1 << 22
 
     public var kind: ChatKind

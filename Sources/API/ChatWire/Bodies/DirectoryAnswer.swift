@@ -2,7 +2,8 @@ import Base
 
 /// The answer to `GET /v1/users?q=`, which searches the directory of all users.
 public struct DirectoryAnswer: Hashable, Sendable {
-    /// The user with exactly this name, then the caller's contacts, then others.
+    /// The user whose name is exactly `q`, then the caller's friends and partners in direct chats,
+    /// then others.
     public var users: [UserProfile]
     /// For the next page; nil after the last one.
     public var cursor: String?

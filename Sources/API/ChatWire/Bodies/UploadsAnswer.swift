@@ -8,6 +8,8 @@ public struct ListedUpload: Hashable, Sendable {
     public var upload: UploadRequest
     /// The number of bytes that are stored; nil if all are.
     public var offset: UInt64?
+    /// When the upload began. For an upload from before format 3, it may be the time of a later
+    /// use.
     public var time: WallTime
 
     public init(attachment: String, upload: UploadRequest, offset: UInt64?, time: WallTime) {

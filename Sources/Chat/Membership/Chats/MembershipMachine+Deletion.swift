@@ -10,9 +10,9 @@ extension MembershipMachine {
         index(of: chat).flatMap { chats[$0].isDeleted ? nil : $0 }
     }
 
-    /// Deletes a chat. If the chat was deleted before, the reply has `isNew` false. The caller
-    /// still waits for that earlier deletion, so it is never told that a chat is gone while the
-    /// chat can still be read.
+    /// Deletes a chat. If the chat was deleted before, the reply has `isNew` false. The reply is
+    /// still `pending` until the chat's message group has applied that earlier deletion. So the
+    /// caller is never told that a chat is gone while the chat can still be read.
     mutating func deleteChat(
         at index: Int, by actor: ChatActor, into effects: inout [MembershipEffect]
     ) -> MembershipReply {
@@ -32,8 +32,7 @@ extension MembershipMachine {
     /// users of a direct chat create a new one.
     mutating func endChat(at index: Int, by actor: UserID, into effects: inout [MembershipEffect]) {
         let (chat, members) = (chats[index].chat, chats[index].members.map(\.user))
-        // This comes first, because `unlist` reads the other member of a direct chat from the
-        // record.
+        // This comes first, because `unlist` looks up the other member of a direct chat in `chats`.
         for user in members { send(.unlist(chat, for: user), into: &effects) }
         if chats[index].kind == .direct { directs.remove(index, for: DirectPair(chats[index])) }
         let external = apps.retireExternalID(of: chat)

@@ -2,8 +2,13 @@ internal import Base
 internal import MembershipWire
 
 /// One installation of an app in which a user has logged in.
+///
+/// Tokens name their log-in by a number, its *generation*. From format 4 on, each log-in has its
+/// own generation, and is a `LogIn` in `logIns`. All older log-ins of the device have the same
+/// generation, and are called *shared*.
 struct Device: Sendable {
-    /// The refresh tokens of one log-in from before format 4, once the first one was used.
+    /// The series of refresh tokens of one shared log-in: each token is exchanged for the next. The
+    /// record is created when the first token is used.
     struct RefreshChain: Sendable {
         let id: UInt64
         /// When the log-in's first refresh token was issued.
@@ -26,8 +31,7 @@ struct Device: Sendable {
     let id: DeviceID
     /// A name given by an operator, or empty.
     var label: String
-    /// Tokens name their log-in by a number, its generation. This is the generation that all
-    /// log-ins from before format 4 share. Tokens of earlier generations are revoked.
+    /// The generation of the shared log-ins. Tokens of earlier generations are revoked.
     private(set) var generation: UInt32 = 0
     /// The day of the last log-in or refresh, in days since 1970; 0 if it is not known.
     var lastSeenDay: UInt32 = 0
@@ -36,7 +40,7 @@ struct Device: Sendable {
     /// Set if another device of the user has registered `push` for this device.
     private(set) var registrar: DeviceID?
     /// The log index at which `push` was registered. It keeps a late cross-partition command from
-    /// removing a newer registration, so it is set only if there are several membership groups.
+    /// removing a newer registration. With only one membership group, it is not needed and not set.
     var pushTicket = LogIndex.zero
     /// The most recently refreshed chain is the last.
     private(set) var chains: [RefreshChain] = []
@@ -78,7 +82,7 @@ struct Device: Sendable {
             || generation == self.generation && logIns.hasShared
     }
 
-    /// The list of log-ins, which a device from before format 4 gets at its first use.
+    /// `logIns`, or if that is nil, a new empty list in which the shared log-ins are still valid.
     var listedLogIns: LogInList {
         get { logIns ?? LogInList(from: min(generation, .max - 1) + 1, hasShared: true) }
         set { logIns = newValue }
@@ -122,8 +126,8 @@ struct Device: Sendable {
         chains.append(chain)
     }
 
-    /// Closes a chain that a `LogIn` takes over. If that log-in ends later, the chain's tokens
-    /// count as reused.
+    /// Closes the chain of a shared log-in that becomes a `LogIn` with its own generation. If that
+    /// `LogIn` ends later, the chain's tokens count as reused.
     ///
     /// - Returns: when the chain began.
     mutating func retire(chain id: UInt64) -> WallTime? {

@@ -29,6 +29,8 @@ extension MessageMachine {
     /// if the command needs nothing from flushed entries.
     public func lookUp(before command: Bytes, at now: WallTime) -> MachineResponse? {
         guard chats.lastFlush.number > 0 else { return nil }
+        // A shortcut for a post with only a text, which avoids decoding it. It needs no lookup
+        // unless it, or the sender's previous message that it names (`follows`), may be flushed.
         let plain: (ChatID, MessageKey, ClientMessageID?)? = command.withUnsafeBytes {
             guard let post = PlainPost($0), post.seen == nil else { return nil }
             return (post.chat, post.key, post.follows)
@@ -69,7 +71,8 @@ extension MessageMachine {
         case .importEntries(let batch): plan(batch, in: &lookup)
         case .follow(let choice):
             plan(target: choice.thread, of: choice.chat, by: choice.user, for: nil, in: &lookup)
-        // A tick may first need the times of old messages with attachments.
+        // A tick only moves log time forward. But if a retention is set, and the state lacks the
+        // times of old messages with attachments, the leader reads and proposes those instead.
         case .expiry(.tick): return dateLookup
         case .change, .moveHook, .attachment, .erase, .purge, .expiry, nil: break
         }
@@ -128,6 +131,9 @@ extension MessageMachine {
         if search.start.time >= search.since { lookup.searches.append(search) }
     }
 
+    /// `hasTree`, here and below, says whether the chat indexes its edits, deletions, reactions and
+    /// pins in a tree, as from format 3 on. The lookup then reads the tree's paths to their
+    /// targets.
     private func plan(_ batch: EntryImport, in lookup: inout Lookup) {
         chats.withChat(batch.chat) { state, isOpen -> Void? in
             guard !state.isDeleted else { return () }
@@ -172,6 +178,7 @@ extension MessageMachine {
                     tellsImports: rules.has(.importedTargets))
             }
             var path = AmendmentLookup(of: [target], in: history, isOpen: isOpen)
+            // An edit that replaces only one of `mentions` and `mentionsAll` keeps the other.
             let given = extras?.editedFields.intersection(.anyMentions) ?? []
             path.needsMentions = !given.isEmpty && given != .anyMentions
             path.mayBeginThread =
@@ -190,7 +197,8 @@ extension MessageMachine {
     ) {
         let history: ChatHistory? = chats.withChat(chat) { state, isOpen in
             let flushed = isOpen ? state.entries.base : state.entries.end
-            // If only messages follow `seq`, the number of messages up to it can be calculated.
+            // `lastOther` is the last flushed entry that is not a message. From there on, the
+            // number of messages up to `seq` can be calculated without a read.
             guard seq < flushed.lastOther, let member = state.memberIndex(of: user),
                 seq > state.members[member].read
             else { return nil }

@@ -1,7 +1,8 @@
 internal import Base
 
 /// The chats that changed between two flushes, as they were at the second. They are held in memory
-/// while a worker writes their entries, and for a while after.
+/// while a worker writes their entries. They then stay until the next flush is written, so that
+/// queries and deliveries find recent entries in memory.
 struct HeldTable: Sendable {
     let flush: HistoryFlush
     /// The log index and the log time of the flush.
@@ -22,7 +23,8 @@ extension [PackedPartition] {
 }
 
 /// The work of one flush: it writes a held table's entries as the chunks of a history file, and
-/// packs its chats into new `PackedPartition`s. A packed chat is called a row.
+/// packs its chats into new `PackedPartition`s. A packed chat, or row, is the encoded state of a
+/// chat without its entries.
 ///
 /// A chunk has consecutive entries of one chat. A chat's index of amendments (edits, deletions,
 /// reactions and pins) is written in chunks too, under a chat id of its own.

@@ -15,7 +15,7 @@ struct HookPositions: Sendable {
             repeating: SortedMap(), count: Int(Limits.partitionsCount))
         /// For each chat, the members whose notifications the reader has put off because they seem
         /// to be using the app. A postponement is dropped once the reader's position in that chat
-        /// has reached its `through`.
+        /// has reached the last entry to which it applies (`through`).
         var postponed = SortedMap<ChatID, Postponement>()
     }
 

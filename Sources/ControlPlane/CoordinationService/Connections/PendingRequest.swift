@@ -13,8 +13,8 @@ struct PendingRequest: Sendable {
         /// that it can be proposed again to the next leader.
         case proposed(sequence: Int32, CoordinationOperation?)
         /// To be answered from the local tree once this read barrier is passed, that is, once this
-        /// node has applied all that was committed when it asked the leader. It is `none` if the
-        /// request need not wait.
+        /// node has applied all that was committed when it asked the leader. The barrier is `none`
+        /// if the request need not wait.
         case read(ZooKeeperRequest, barrier: CoordinationBarrier)
         /// To be refused once every earlier request is answered. `closes` says whether the
         /// connection is then closed.

@@ -1,8 +1,8 @@
 import Base
 
-/// Reports of active sessions (touches) that were sent to the leader together. A read barrier asks
-/// the leader for its commit index. When a barrier that was requested after the touches is answered
-/// and applied, the leader has received them.
+/// Reports of active sessions (touches) that were sent to the leader together. The leader does not
+/// answer touches. So the node then asks it for its commit index (a read barrier). Once the node
+/// has applied the log up to that index, it knows that the leader has received the touches.
 struct TouchRound: Sendable {
     let sentAt: Instant
     let connections: [ConnectionID]

@@ -98,8 +98,8 @@ extension Feature {
     @inlinable public static var clusterID: Self { Self(since: .fourth) }
     /// An MLS commit that admits devices can have attachments. Before, it was refused.
     @inlinable public static var commitAttachments: Self { Self(since: .fourth) }
-    /// An end-to-end encrypted chat records the sender of each MLS commit. Before, all MLS commits
-    /// counted as one sender's.
+    /// An end-to-end encrypted chat records the sender of each MLS commit. Before, it recorded the
+    /// same placeholder for all senders.
     @inlinable public static var commitSenders: Self { Self(since: .fourth) }
     /// A chat can be deleted, so its files are purged like deleted texts, and a pair of users can
     /// get a second direct chat. Before, chats stayed for ever.
@@ -139,14 +139,15 @@ extension Feature {
     @inlinable public static var lastCopyOffers: Self { Self(since: .fifth) }
     /// A purge skips the history files that have nothing to remove. Before, it rewrote all of them.
     @inlinable public static var partialPurges: Self { Self(since: .fifth) }
-    /// After a flush has released attachment parts for removal, the group waits before it releases
-    /// more, in proportion to the size of its snapshot. Before, it did not wait.
+    /// Removing the files of deleted attachments costs a flush and a whole snapshot. So the group
+    /// waits between two removals, for a time that grows with its snapshot. Before, it did not
+    /// wait.
     @inlinable public static var removalPauses: Self { Self(since: .fifth) }
 
     // MARK: Format 6
 
-    /// After a split, a successor keeps only the records of deletions in its own chats. Before, it
-    /// kept all of its parent's.
+    /// After a split, a successor keeps the records of deleted messages (`Erasures`) only for its
+    /// own chats. Before, it kept all of its parent's.
     @inlinable public static var dividedErasures: Self { Self(since: .sixth) }
     /// References to deleted accounts do not count towards any limit. Before, they counted.
     @inlinable public static var limitsWithoutDeletedAccounts: Self { Self(since: .sixth) }
@@ -170,12 +171,12 @@ extension Feature {
     /// it.
     @inlinable public static var formerVoters: Self { Self(since: .seventh) }
     /// During a backup, the nodes briefly delay changes that involve several replica groups (the
-    /// hold). With this feature, every node also delays the use of attachments. Before, some nodes
-    /// might not.
+    /// hold). With this feature, every node counts the use of an attachment as such a change.
+    /// Before, some nodes might not.
     @inlinable public static var heldAttachments: Self { Self(since: .seventh) }
-    /// If a node knows only two clocks, and they disagree, it may follow the later one. Before, it
-    /// always followed the earlier one. So a leader of an older release would refuse message ids
-    /// that were made by the later clock.
+    /// Nodes agree on the time by comparing their clocks. If a node knows only two clocks, and they
+    /// disagree, it may follow the later one. Before, it always followed the earlier one, so a
+    /// leader of an older release would refuse message ids with a time from the later clock.
     @inlinable public static var laterClockMayCount: Self { Self(since: .seventh) }
     /// Every new leader announces itself, so an idle stream of entries from a leader to a node
     /// reports its progress only once a second. Before, a node noticed a new leader by 300 ms of
@@ -185,16 +186,17 @@ extension Feature {
     /// same number in another history. A purged history file names the stamp of its purge. Before,
     /// the group kept only its last stamp.
     @inlinable public static var recordedStamps: Self { Self(since: .seventh) }
-    /// After a recovery, the blocks between users are also sent again to the replica groups that
-    /// have their direct chats. Before, a recovered group with a chat from before a split could
-    /// lose a block for good.
+    /// After a membership group's recovery, the other groups also send it again who has blocked
+    /// whom in the direct chats that it stores. Before, the group could lose a block for good if
+    /// the chat was created before a split.
     @inlinable public static var resentBlocks: Self { Self(since: .seventh) }
     /// The marks from several API calls can share one command. If one of them came from a user who
     /// is not a member, a leader of an older release would not report that, and the call would
     /// wrongly succeed.
     @inlinable public static var sharedMarkCalls: Self { Self(since: .seventh) }
-    /// The leader of a successor stores a recovery that it has inherited from its parent. Before,
-    /// the controller copied it to all successors, also to one that had lost no majority.
+    /// If a group was recovered and has split, the leader of each successor writes the recovery
+    /// that it has inherited into the tables. Before, the controller copied the parent's record to
+    /// all successors, also to one that had lost no majority.
     @inlinable public static var successorsStoreRecoveries: Self { Self(since: .seventh) }
     /// A group can have more than 255 learners, and so a cluster more than 256 nodes.
     @inlinable public static var twoByteLearnerCount: Self { Self(since: .seventh) }

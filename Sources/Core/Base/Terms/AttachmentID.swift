@@ -14,7 +14,7 @@ public struct AttachmentID: Identifier, ByteCodable {
         guard self.text == text else { return nil }
     }
 
-    /// The first id from `number` on that lies in the same partition as the owner's other
+    /// The lowest id, not below `number`, that lies in the same partition as the owner's other
     /// attachments. So one group stores them all, and can enforce the owner's quota.
     public init(from number: UInt64, for owner: UserID) {
         let partition = PartitionID.of(chat: ChatID(owner.rawValue))

@@ -6,7 +6,8 @@
 /// origin from the backup. A node may know both halves, only the origin, or nothing. It never
 /// changes a half that it knows.
 public struct ClusterID: Hashable, Sendable {
-    /// After a restore a hash of the backup, and otherwise 0. An empty disk does not know it.
+    /// After a restore a hash of the backup, and otherwise 0. Nil on a node with an empty disk,
+    /// which cannot tell yet whether its cluster was restored.
     public let origin: UInt64?
     /// A random number, which the controller chooses once when the cluster begins.
     public let nonce: UInt64?

@@ -27,7 +27,7 @@ extension WallTime: ByteCodable {
 }
 
 extension ClientMessageID: ByteCodable {
-    /// Writes the 16 bytes in the order of the text.
+    /// Writes the 16 bytes in the order in which the UUID is printed.
     @inlinable
     public func encode(into writer: inout ByteWriter) {
         writer.writeBigEndian(high)

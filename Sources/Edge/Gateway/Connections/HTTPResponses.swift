@@ -13,7 +13,7 @@ struct HTTPResponses: Sendable {
     private var date = HTTPDate()
 
     /// The precomputed start of the response's head. There is one only for a new message (201) and
-    /// for a document with the status 200.
+    /// for a JSON body with the status 200.
     static func usualHead(of result: OperationResult, status: Int) -> Bytes? {
         switch result {
         case .sent: status == 201 ? createdHead : nil
@@ -36,6 +36,8 @@ struct HTTPResponses: Sendable {
     }
 
     /// The fields of a response that cannot have a `usualHead`.
+    ///
+    /// - Parameter origin: the origin of a web page that may read the response (CORS).
     static func headers(
         of result: OperationResult, cookie: String?, readableBy origin: String?
     ) -> HTTPHeaders {
@@ -63,7 +65,8 @@ struct HTTPResponses: Sendable {
         return response
     }
 
-    /// An error response that needs no complete request, and after which the connection closes.
+    /// An error response after which the connection closes. It can be sent before the request has
+    /// arrived in full.
     mutating func last(
         status: Int, _ report: ErrorReport, readableBy origin: String?, at now: WallTime
     ) -> HTTPResponse {

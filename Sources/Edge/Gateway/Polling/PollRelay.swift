@@ -3,8 +3,9 @@ import ChatWire
 import ClientOperations
 import ClusterRequests
 
-/// Long polls that this node has passed on to the node with their session, and that await its
-/// answer.
+/// The requests of long-polling clients whose session is on another node. This node has passed them
+/// on to that node, and awaits its answers. Such a client receives frames by `GET`, and sends
+/// (posts) them by `POST`.
 ///
 /// A proxy may give each request of a session to any node. The relay keeps no state of a session,
 /// so any node can pass on the next request.

@@ -77,8 +77,8 @@ struct ListDevices: AdminOperation {
 }
 
 /// Changes an account: disables it, resets its password, revokes its devices and so on. An erasure
-/// repeats its command until the user has left all group chats, and then goes on in each message
-/// group.
+/// repeats its command until the user has left all group chats, and then tells each message group
+/// to erase the user's texts.
 struct ChangeUser: AdminOperation {
     static let route = AdminRoutes.changeUser
     let input: ChangeOf<UserReference, AccountChange>
@@ -99,10 +99,13 @@ struct ChangeUser: AdminOperation {
     {
         if case .found(.account(let account)) = response {
             user = account.user
+            // An account that an identity provider (an issuer) has created gets no password.
             if input.body.action == .resetPassword, account.belongsToIssuer {
                 return account.resetObstacle.map { [.refusing($0)] }
             }
         }
+        // If there is nothing to revoke, an earlier attempt may have revoked it. So refuse only
+        // when all nodes know of the revocations so far.
         let isNotFound: Bool =
             response == .found(.refused(.notFound)) || response == .membership(.refused(.notFound))
         if isNotFound, [.revoke, .revokeLogIn, .erase].contains(input.body.action) {
@@ -177,7 +180,8 @@ struct ImportUser: AdminOperation {
 }
 
 /// Issues an access token for a new device of an account, without its password. It finds the
-/// account, opens the device, and reads the token epoch, which the signature must cover.
+/// account, creates the device, and reads the *token epoch*. That is a number which each token's
+/// signature covers, so that changing it invalidates all tokens.
 struct IssueToken: AdminOperation {
     static let route = AdminRoutes.issueToken
     let input: TokenRequest

@@ -38,7 +38,8 @@ struct CoordinationServer: Sendable {
     /// start anew.
     private var nextLeader: NodeID?
     private var connections: Set<ConnectionID> = []
-    /// The inputs with which `publishServers` last found nothing to write.
+    /// The inputs with which `publishServers` last found the list of servers in `/zookeeper/config`
+    /// up to date.
     var unchangedServers = Boxed<ServerListInputs?>(nil)
     private var proposals: ProposalRouter
     private var directives = DirectiveQueue<CoordinationServiceDirective>()
@@ -180,6 +181,8 @@ struct CoordinationServer: Sendable {
         session.renewalAnswered(sentAt: sentAt, in: term, index: index, at: now)
     }
 
+    /// Extends the time for which this node's registration is confirmed, by the answered renewals
+    /// whose log index the replica has applied.
     @inline(never) mutating func countRenewals(_ replicas: ReplicaSet, at now: Instant) {
         guard session.hasRenewals, let tree = replicas.tree,
             let term = replicas.readCoordination({ $0.appliedTerm })
@@ -292,7 +295,8 @@ struct CoordinationServer: Sendable {
             return replicas.readCoordination { $0.isLeader } == true ? .own(term) : .unknown
         }
         if isPlanted(.brokenLinkGoesUnnoticed) { return .other(leader, term) }
-        // A broken connection may have lost commands, and none of the later ones may follow them.
+        // Commands go to the leader over the `bulk` connection. If it has broken, it may have lost
+        // commands, and no later one may follow them into the log. So the leader counts as unknown.
         return peers.isOpen(leader, .bulk) ? .other(leader, term) : .unknown
     }
 
@@ -330,6 +334,8 @@ struct CoordinationServer: Sendable {
             Proposal(command: command, proposer: proposer, term: term), under: leadership)
     }
 
+    /// On the node that should be the leader, decides whether the command goes into the log or is
+    /// refused. Nil drops it.
     @inline(__always) func admit(
         _ proposal: Proposal, to intake: ProposalRouter.Intake
     ) -> CoordinationDirective? {

@@ -4,8 +4,8 @@ import Raft
 import Replication
 
 /// A message about a group's leader or replicas, for another node. It travels as one *section* of a
-/// frame, over the connection for Raft's messages (the consensus channel). Only a new leader's
-/// announcement of itself takes the other connection.
+/// frame. Two nodes have one connection for Raft's messages (`consensus`), and one for requests
+/// (`bulk`). Only a new leader's announcement of itself takes the second.
 struct GroupMessage: Sendable {
     let section: PeerSection
     let node: NodeID
@@ -24,7 +24,7 @@ struct GroupMessage: Sendable {
         return GroupMessage(.leads, of: group, body: writer.take(), to: node)
     }
 
-    /// Names a replica that may become a learner.
+    /// Tells the leader on `node` that this node has a new replica, which it may add as a learner.
     static func created(
         _ replica: ReplicaID, of group: ReplicaGroupID, to node: NodeID
     ) -> GroupMessage {

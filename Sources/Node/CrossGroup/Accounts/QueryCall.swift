@@ -7,7 +7,8 @@ import MembershipWire
 /// different moments, so the merged answer is not one snapshot.
 struct QueryCall: Sendable {
     private var query: MembershipQuery
-    /// The partition to which an earlier answer has referred the query, as for an account's name.
+    /// The partition to ask next, if an answer has named one. For example, the partition of a name
+    /// knows only in which partition the account with that name is.
     private var referral: PartitionID?
     /// Whether the last step read the chats of the user who asks (the viewer). Some queries need
     /// them, because a viewer may find only users who share a chat with them.

@@ -75,12 +75,15 @@ public struct BucketMaintenance: Sendable {
     ) {
         review(led, given, at: now, into: &directives)
         assignProbe(every: given.settings.probeInterval, at: now.monotonic)
+        // All groups use one bucket, so the worst result of their probes counts for all of them.
         let levels = schedules.values.map(\.failedProbes.level)
         let probeFailure = given.lostPart == nil ? levels.max() ?? .absent : .confirmed
         // If the bucket has lost an object, the parts that are not evicted yet are uploaded again.
         if probeFailure == .confirmed {
             for machine in led { schedules[machine.group]?.distrustCopies(in: machine) }
         }
+        // Let the running batch go on, unless this node no longer leads its group, or the group's
+        // bucket was turned off or on again (a new `epoch`).
         if let batch, schedules[batch.group]?.epoch == batch.epoch { return }
         batch = nil
         let first = led.count { $0.group <= lastGroup }

@@ -127,6 +127,7 @@ struct MattermostReader {
         let name = try required("user", in: post)
         let key = XXH64.hash(Bytes("\(time)/\(name)"), seed: UInt64(chat))
         copies[key, default: 0] += 1
+        // These are not files, but boxes of text in Slack's format, as bots attach them.
         let cards = (post["props"]?.list("attachments") ?? []).map(SlackMarkup().card)
         var message = OldEntry(
             source: "\(time)/\(name)/\(copies[key] ?? 1)", time: time, from: Self.user(name),

@@ -20,6 +20,7 @@ struct WhatsAppFile {
         if last == ">", let named = inside.cut(at: ": ") ?? inside.cut(at: "：") {
             (name, caption) = (named.after.trimmed, String(parts: [before, caption]))
         } else if last == ">", before.isEmpty, inside.has(" ") {
+            // Such as `<Media omitted>`, which names no file.
             return
         } else {
             name = before

@@ -32,6 +32,7 @@ extension AdminEndpoints {
                 return "clusterctl config check \(file.shellWord) --node \(node.digits)"
             }
         }
+        // Add `--config` unless `clusterctl` would choose this configuration file by default.
         guard let command = problem.command, command.hasPrefix("clusterctl "), let file,
             file != GlobalOptions.defaultConfig, let operand = Checkout.operand(for: file)
         else { return problem.command }

@@ -1,8 +1,8 @@
 import ChatExports
 
-/// Recognizes the people and channels that were renamed between two exports of Mattermost. Their
-/// ids are their names, so they would otherwise be imported twice. They are recognized by the times
-/// and texts of their posts.
+/// Recognizes the people and channels that were renamed between two exports of Mattermost. An
+/// export identifies them only by name, so they would otherwise be imported twice. They are
+/// recognized by the times and texts of their posts.
 struct MattermostRenames {
     /// Posts by their time.
     private typealias Posts = [Int64: [MessageMatch.Message]]
@@ -20,7 +20,10 @@ struct MattermostRenames {
         (self.history, self.cluster) = (history, cluster)
     }
 
-    /// - Parameter destinations: one for each chat of the history.
+    /// Points each renamed channel to the chat that an earlier import has created, and records the
+    /// existing accounts and stored posts of renamed authors.
+    ///
+    /// - Parameter destinations: where each chat of the export (`history`) is imported to.
     mutating func apply(to destinations: inout [ChatDestination]) throws(ControlFailure) {
         let chats = history.chats.enumerated().filter { $0.element.isOf(.mattermost) }
         guard !chats.isEmpty else { return }

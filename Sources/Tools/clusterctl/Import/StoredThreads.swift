@@ -4,8 +4,8 @@ import ChatExports
 /// range of dates does.
 ///
 /// An entry's `source` is its id in the export, and `OldEntry.key` is a hash of that id.
-/// `chat.seqs` has the `seq` of each stored entry by that key, negated once this import has met the
-/// entry.
+/// `chat.seqs` has the `seq` of each stored entry by that key. A negative value marks an entry that
+/// this import has already found in the export.
 struct StoredThreads {
     private let isOfDiscord: Bool
     private let isOfTelegram: Bool
